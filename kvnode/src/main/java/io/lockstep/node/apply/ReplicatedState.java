@@ -307,10 +307,15 @@ public final class ReplicatedState implements AutoCloseable {
         return views.live().database().damage().isFound();
     }
 
-    /** Rewrites the files so that they hold only live data; blocks for as long as that takes. Any thread except the apply thread. */
-    public void compactFiles() {
+    /**
+     * Rewrites the files so that they hold only live data; blocks for as long as that takes. Any thread except the
+     * apply thread.
+     *
+     * @return false if the disk has too little free space
+     */
+    public boolean compactFiles() {
         views.refresh();
-        views.live().database().compact();
+        return views.live().database().compact();
     }
 
     /** Cancels {@link #compactFiles}, including future calls, so that the state can close quickly. Any thread. */

@@ -51,6 +51,10 @@ public enum KvError {
     COMPACTED(Code.OUT_OF_RANGE, "etcdserver: mvcc: required revision has been compacted"),
     FUTURE_REVISION(Code.OUT_OF_RANGE, "etcdserver: mvcc: required revision is a future revision"),
     NO_SPACE(Code.RESOURCE_EXHAUSTED, "etcdserver: mvcc: database space exceeded"),
+    NO_SPACE_TO_DEFRAGMENT(
+            Code.RESOURCE_EXHAUSTED,
+            "lockstep: this member's disk has no space for a second copy of the remaining data: enlarge the disk, or"
+                    + " delete more keys and compact, then defragment again"),
     /** etcd sends this error with the code Unknown; its client library turns that into ResourceExhausted. */
     TOO_MANY_REQUESTS(Code.UNKNOWN, "etcdserver: too many requests"),
     LEASE_NOT_FOUND(Code.NOT_FOUND, "etcdserver: requested lease not found"),

@@ -56,9 +56,9 @@ public final class DeadValues {
             }
         }
         long before = database.bytes(Family.VALUES);
-        database.pushDown(Family.VALUES);
+        boolean hadSpace = database.pushDown(Family.VALUES);
         // That neither joins small tables, nor drops the values that a view has kept during an earlier merge.
-        if (database.bytes(Family.VALUES) > before / 4 * 3) {
+        if (hadSpace && database.bytes(Family.VALUES) > before / 4 * 3) {
             database.merge(Family.VALUES);
         }
     }

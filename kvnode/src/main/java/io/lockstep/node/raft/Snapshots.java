@@ -92,6 +92,14 @@ public final class Snapshots {
                 hasAny() ? save() : CompletableFuture.failedFuture(new KvException.Failed(KvError.STOPPED)));
     }
 
+    /**
+     * Replaces the newest snapshot, if there is one, because its links keep old files of the state on disk. It never
+     * fails: JRaft declines only while it stops, or saves or installs another snapshot.
+     */
+    public CompletableFuture<Void> renew() {
+        return hasAny() ? save().exceptionally(declined -> null) : CompletableFuture.completedFuture(null);
+    }
+
     private boolean hasAny() {
         try {
             return SnapshotFiles.newestIn(context.config().snapshotDirectory()).isPresent();

@@ -13,7 +13,6 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.Checkpoint;
 import org.rocksdb.ColumnFamilyHandle;
-import org.rocksdb.CompactRangeOptions;
 import org.rocksdb.CompactRangeOptions.BottommostLevelCompaction;
 import org.rocksdb.FlushOptions;
 import org.rocksdb.IngestExternalFileOptions;
@@ -54,10 +53,7 @@ public final class Database implements Reader, AutoCloseable {
 
     private final ReadOptions readOptions = new ReadOptions();
     private final WriteOptions writeOptions = new WriteOptions().setDisableWAL(true);
-    /** The options of manual compactions. They are shared so that any thread can cancel a running one. */
-    private final CompactRangeOptions compactionHow = compactionOptions(BottommostLevelCompaction.kForceOptimized);
-
-    private final CompactRangeOptions pushHow = compactionOptions(BottommostLevelCompaction.kSkip);
+    private final ManualMerges merges;
     /**
      * One reference for the opener until {@link #close}, and one for each snapshot and maintenance call, on any thread.
      */
@@ -84,15 +80,9 @@ public final class Database implements Reader, AutoCloseable {
         this.options = options;
         this.rocks = rocks;
         this.handles = new CopyOnWriteArrayList<>(handles);
+        this.merges = new ManualMerges(directory.toFile()::getUsableSpace);
         this.recent = new RecentRows(options.recentBytes());
         this.deleted = new DeletedStretches(rocks, handle(Family.CURRENT));
-    }
-
-    private static CompactRangeOptions compactionOptions(BottommostLevelCompaction ofLastLevel) {
-        return new CompactRangeOptions()
-                .setExclusiveManualCompaction(false)
-                .setAllowWriteStall(false)
-                .setBottommostLevelCompaction(ofLastLevel);
     }
 
     public static void loadLibrary() {
@@ -294,14 +284,12 @@ public final class Database implements Reader, AutoCloseable {
     /**
      * Rewrites all tables so that they hold only live rows, while reads and writes continue. Blocks until it is done or
      * {@link #cancelCompaction} is called.
+     *
+     * @return false if the disk has too little free space for some of them
      */
-    public void compact() {
+    public boolean compact() {
         flush();
-        withReference(() -> {
-            for (ColumnFamilyHandle family : handles) {
-                merge(family, compactionHow);
-            }
-        });
+        return merge(handles, BottommostLevelCompaction.kForceOptimized);
     }
 
     /**
@@ -309,25 +297,26 @@ public final class Database implements Reader, AutoCloseable {
      * is done or {@link #cancelCompaction} is called.
      */
     public void merge(Family family) {
-        withReference(() -> merge(handle(family), compactionHow));
+        merge(List.of(handle(family)), BottommostLevelCompaction.kForceOptimized);
     }
 
-    /** Like {@link #merge}, but keeps the tables of the last level that no newer table overlaps. */
-    public void pushDown(Family family) {
-        withReference(() -> merge(handle(family), pushHow));
+    /**
+     * Like {@link #merge}, but keeps the tables of the last level that no newer table overlaps.
+     *
+     * @return false if the disk has too little free space
+     */
+    public boolean pushDown(Family family) {
+        return merge(List.of(handle(family)), BottommostLevelCompaction.kSkip);
     }
 
-    private void merge(ColumnFamilyHandle family, CompactRangeOptions how) throws RocksDBException {
-        try {
-            if (!how.canceled()) {
-                rocks.compactRange(family, null, null, how);
+    private boolean merge(List<ColumnFamilyHandle> families, BottommostLevelCompaction ofLastLevel) {
+        boolean[] hadSpace = {true};
+        withReference(() -> {
+            for (ColumnFamilyHandle family : families) {
+                hadSpace[0] &= merges.run(ofLastLevel, how -> rocks.compactRange(family, null, null, how));
             }
-        } catch (RocksDBException e) {
-            // RocksDB also reports a cancelled compaction as an exception.
-            if (!how.canceled()) {
-                throw e;
-            }
-        }
+        });
+        return hadSpace[0];
     }
 
     /** Returns the number of SST files of a family. */
@@ -344,8 +333,7 @@ public final class Database implements Reader, AutoCloseable {
 
     /** Makes running and future calls of {@link #compact} and {@link #merge} return early. */
     public void cancelCompaction() {
-        compactionHow.setCanceled(true);
-        pushHow.setCanceled(true);
+        merges.end();
     }
 
     /** Estimates the size of the rows in {@code [from, to)}. A null {@code to} means no upper bound. */
@@ -423,8 +411,6 @@ public final class Database implements Reader, AutoCloseable {
             rocks.close();
             readOptions.close();
             writeOptions.close();
-            compactionHow.close();
-            pushHow.close();
             options.close();
             afterClose.run();
         }

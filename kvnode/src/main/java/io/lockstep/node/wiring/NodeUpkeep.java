@@ -7,11 +7,13 @@ import io.lockstep.api.CompactionRequest;
 import io.lockstep.api.DeleteRangeRequest;
 import io.lockstep.node.apply.ReplicatedState;
 import io.lockstep.node.config.Upkeep;
+import io.lockstep.node.error.KvError;
 import io.lockstep.node.error.KvException;
 import io.lockstep.node.loops.DaemonThreads;
 import io.lockstep.node.mvcc.KeyRange;
 import io.lockstep.node.mvcc.ReadView;
 import io.lockstep.node.propose.Proposer;
+import io.lockstep.node.raft.Snapshots;
 import io.lockstep.node.rpc.LiveMetrics;
 import io.lockstep.node.rpc.Space;
 import io.lockstep.node.upkeep.AutoCompaction;
@@ -41,6 +43,7 @@ final class NodeUpkeep implements Space, AutoCloseable {
     private final long memberId;
     private final ReplicatedState state;
     private final Proposer proposer;
+    private final Snapshots snapshots;
     private final BooleanSupplier leads;
     private final FileStore disk;
     private final ThreadPoolExecutor thread;
@@ -59,6 +62,7 @@ final class NodeUpkeep implements Space, AutoCloseable {
         this.memberId = storage.identity.memberId();
         this.state = storage.state;
         this.proposer = replication.proposer;
+        this.snapshots = replication.group.snapshots();
         this.leads = replication::leads;
         this.disk = Files.getFileStore(storage.directory);
         this.thread = new ThreadPoolExecutor(
@@ -161,12 +165,19 @@ final class NodeUpkeep implements Space, AutoCloseable {
     synchronized CompletableFuture<Void> compactFiles() {
         if (compacting.isDone()) {
             compacting = CompletableFuture.runAsync(
-                            state::compactFiles,
-                            task -> newThread(task, "lockstep-defragment").start())
-                    // Measure the disk again, so that the next write sees the freed space.
-                    .thenRun(space::look);
+                    this::defragment,
+                    task -> newThread(task, "lockstep-defragment").start());
         }
         return compacting.copy();
+    }
+
+    private void defragment() {
+        boolean hadSpace = state.compactFiles();
+        snapshots.renew().join();
+        space.look(); // so that the next write sees the freed space
+        if (!hadSpace) {
+            throw new KvException.Failed(KvError.NO_SPACE_TO_DEFRAGMENT);
+        }
     }
 
     void onTick(long nowNanos) {
