@@ -8,16 +8,19 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.concurrent.CountDownLatch;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /** Adapts the replicated state to the Raft group's state machine interface. */
 public final class GroupState implements StateMachine {
     private final ReplicatedState state;
+    private final LongSupplier spareDiskBytes;
 
     /** The latch that the apply thread waits for, or null. Written by tests that pause the node. */
     private volatile @Nullable CountDownLatch held;
 
-    public GroupState(ReplicatedState state) {
+    public GroupState(ReplicatedState state, LongSupplier spareDiskBytes) {
+        this.spareDiskBytes = spareDiskBytes;
         this.state = state;
     }
 
@@ -86,6 +89,11 @@ public final class GroupState implements StateMachine {
     @Override
     public long flushMark() {
         return state.flushMark();
+    }
+
+    @Override
+    public long spareDiskBytes() {
+        return spareDiskBytes.getAsLong();
     }
 
     @Override

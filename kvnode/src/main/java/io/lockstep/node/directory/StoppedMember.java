@@ -39,6 +39,7 @@ public final class StoppedMember implements AutoCloseable {
     private final long memberId;
     private final ReplicatedState state;
     private boolean hasLog;
+    private boolean refusesToStart;
     private StoppedLog.End logEnd = new StoppedLog.End(0, 0);
 
     private StoppedMember(Path scratch, long clusterId, long memberId) {
@@ -125,18 +126,24 @@ public final class StoppedMember implements AutoCloseable {
 
     /** Applies the log to the copy of the state. Returns false if the member once had a log that is now missing. */
     private boolean apply(Path directory) throws IOException {
-        StoppedLog log = new StoppedLog(directory, new GroupState(state));
+        StoppedLog log = new StoppedLog(directory, new GroupState(state, () -> 0));
         long covered = log.installSnapshot(clusterId);
         if (log.exists()) {
             log.replay(covered, state.appliedTerm(), scratch);
         }
         logEnd = log.end();
+        refusesToStart = log.refusesToStart();
         return log.exists() || (covered == 0 && !log.wasWritten());
     }
 
     /** False if the member's log is missing, so that its newest writes may be missing too. */
     public boolean hasLog() {
         return hasLog;
+    }
+
+    /** See {@link StoppedLog#refusesToStart}. */
+    public boolean refusesToStart() {
+        return refusesToStart;
     }
 
     public long revision() {

@@ -105,7 +105,7 @@ public record NodeIdentity(long clusterId, long memberId, PeerAddress address, L
                         .map(FirstIdentity::founder))
                 .filter(first -> owner.equals(Optional.of(first.owner())))
                 .filter(first -> !RestoreMark.isIn(directory))
-                .orElseThrow(() -> new RaftStartException("the data directory " + directory + " has lost "
+                .orElseThrow(() -> RaftStartException.forGood("the data directory " + directory + " has lost "
                         + directory.resolve(DataDirectory.STATE) + ": put it back. " + StartChecks.RESTORE));
     }
 

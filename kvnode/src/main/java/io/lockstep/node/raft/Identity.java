@@ -47,7 +47,7 @@ public final class Identity {
             if (Files.exists(file)) {
                 check(config, file);
             } else if (holdsRaftData(config.raftDirectory())) {
-                throw new RaftStartException("the data directory " + config.directory()
+                throw RaftStartException.forGood("the data directory " + config.directory()
                         + " has Raft data but no FORMAT file: put the file back. " + StartChecks.RESTORE);
             } else {
                 Bootstrap.open(config);
@@ -154,7 +154,7 @@ public final class Identity {
     }
 
     private static RaftStartException damaged(Path file) {
-        return new RaftStartException(file + " is damaged: put a sound copy back. " + StartChecks.RESTORE);
+        return RaftStartException.forGood(file + " is damaged: put a sound copy back. " + StartChecks.RESTORE);
     }
 
     private static void check(RaftConfig config, Path file) throws IOException, RaftStartException {
@@ -176,7 +176,7 @@ public final class Identity {
                 "incarnation",
                 Integer.toString(config.me().address().incarnation()));
         if (!Bootstrap.isRecorded(config)) {
-            throw new RaftStartException("the data directory " + config.directory() + " has lost "
+            throw RaftStartException.forGood("the data directory " + config.directory() + " has lost "
                     + config.raftDirectory() + ", and with it what this member voted and acknowledged. "
                     + StartChecks.RESTORE);
         }

@@ -99,7 +99,7 @@ final class NodeStart implements Lifecycle.Starter {
                     config.limits().truncationLagEntries(),
                     context.metrics(),
                     this::fail);
-            log.useSegments(context.state()::excludesOldReleases);
+            log.useSegments(context.state()::excludesOldReleases, context.state()::spareDiskBytes);
             compare(log);
             accepted = true;
             return log;

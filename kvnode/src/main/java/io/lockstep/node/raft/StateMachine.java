@@ -40,6 +40,11 @@ public interface StateMachine {
         return false;
     }
 
+    /** How much disk space may be used before this member refuses writes. Any thread may call this. */
+    default long spareDiskBytes() {
+        return Long.MAX_VALUE;
+    }
+
     /** Whether no release before 0.4.0 can open this member's data any more. Any thread may call this. */
     default boolean excludesOldReleases() {
         return false;

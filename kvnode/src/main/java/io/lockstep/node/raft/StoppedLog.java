@@ -7,11 +7,13 @@ import com.alipay.sofa.jraft.storage.snapshot.Snapshot;
 import com.alipay.sofa.jraft.storage.snapshot.local.LocalSnapshotMetaTable;
 import io.lockstep.node.raft.log.GuardedLogStorage;
 import io.lockstep.node.raft.log.StartChecks;
+import io.lockstep.node.raft.log.StartFacts;
 import io.lockstep.node.raft.snapshot.SnapshotFiles;
 import io.lockstep.proto.peer.RunRecord;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
@@ -29,6 +31,8 @@ public final class StoppedLog {
     private final Path raft;
     private final StateMachine state;
     private End end = new End(0, 0);
+    private long snapshotIndex;
+    private boolean refusesToStart;
 
     /** @param directory the member's data directory, which is only read */
     public StoppedLog(Path directory, StateMachine state) {
@@ -39,6 +43,12 @@ public final class StoppedLog {
     /** Whether the directory has a log at all. */
     public boolean exists() {
         return Files.isDirectory(raft.resolve("log"));
+    }
+
+    private List<Path> files() throws IOException {
+        try (Stream<Path> files = Files.list(raft.resolve("log"))) {
+            return files.toList();
+        }
     }
 
     /** Whether the member has ever opened a log, which leaves a mark next to it. */
@@ -58,15 +68,15 @@ public final class StoppedLog {
     /** Installs the newest snapshot if the state is older. Returns the last entry that the state then covers. */
     public long installSnapshot(long clusterId) throws IOException {
         Optional<Path> newest = SnapshotFiles.newestIn(raft.resolve("snapshot"));
-        long index = newest.map(SnapshotFiles::indexOf).orElse(0L);
+        snapshotIndex = newest.map(SnapshotFiles::indexOf).orElse(0L);
         if (newest.isPresent()) {
-            end = new End(termOf(newest.get()), index);
+            end = new End(termOf(newest.get()), snapshotIndex);
         }
-        if (index > state.appliedIndex()) {
+        if (snapshotIndex > state.appliedIndex()) {
             new SnapshotFiles(clusterId, 0).verify(newest.orElseThrow());
             state.install(SnapshotFiles.checkpointIn(newest.orElseThrow()));
         }
-        return Math.max(index, state.appliedIndex());
+        return Math.max(snapshotIndex, state.appliedIndex());
     }
 
     /** Returns 0 if the snapshot does not say, since the state may be sound without it. */
@@ -98,12 +108,28 @@ public final class StoppedLog {
                 if (!isSuperseded(log, appliedTerm)) {
                     apply(log, covered);
                 }
+                check(log, covered);
             } finally {
                 log.shutdown();
             }
         } catch (RaftStartException e) {
-            throw damaged(String.valueOf(e.getMessage()).replace(". " + StartChecks.RESTORE, ""));
+            throw damaged(String.valueOf(e.getMessage())
+                    .replace(". " + StartChecks.RESTORE, "")
+                    .replace(scratch.toString(), raft.toString()));
         }
+    }
+
+    private void check(GuardedLogStorage log, long covered) {
+        try {
+            StartChecks.check(log, raft.resolve("vote"), new StartFacts(covered, snapshotIndex, true));
+        } catch (RaftStartException refused) {
+            refusesToStart = true;
+        }
+    }
+
+    /** Whether a node would refuse the log that was replayed: it may lack applied entries, or its vote file. */
+    public boolean refusesToStart() {
+        return refusesToStart;
     }
 
     /**
@@ -140,10 +166,8 @@ public final class StoppedLog {
 
     private Path copyTo(Path scratch) throws IOException {
         Path copy = Files.createDirectory(scratch.resolve("log"));
-        try (Stream<Path> files = Files.list(raft.resolve("log"))) {
-            for (Path file : files.toList()) {
-                Files.copy(file, copy.resolve(file.getFileName()));
-            }
+        for (Path file : files()) {
+            Files.copy(file, copy.resolve(file.getFileName()));
         }
         if (Files.exists(raft.resolve("log.mark"))) {
             Files.copy(raft.resolve("log.mark"), scratch.resolve("log.mark"));
@@ -151,8 +175,16 @@ public final class StoppedLog {
         return copy;
     }
 
-    private IOException damaged(String what) {
+    private IOException damaged(String what) throws IOException {
+        List<Path> files = files();
+        String advice = files.stream()
+                .filter(file -> files.size() > 1
+                        && what.contains(file.toString())
+                        && file.toFile().length() == 0)
+                .findAny()
+                .map(empty -> "the empty file " + empty + " away and try again")
+                .orElse(raft.resolve("log") + " away and try again, which loses the newest writes");
         return new IOException("the log in " + raft + " is damaged: " + what + ". Use another member if one is left."
-                + " Otherwise move " + raft.resolve("log") + " away and try again, which loses the newest writes");
+                + " Otherwise move " + advice);
     }
 }

@@ -90,7 +90,7 @@ final class Choice {
     private void requireReadable(CopyReport place) {
         if (place.getKind() == Kind.UNREADABLE && (place.getPeerUrl().isEmpty() || !lost.contains(place.getName()))) {
             throw new Refused(describe(place)
-                    + ". It may have the newest writes, so correct that first. Only if you can't, "
+                    + ". This copy may be the best one, so correct that first. Only if you can't, "
                     + (place.getPeerUrl().isEmpty() ? "leave it out" : "add --lost " + ShellWord.of(place.getName())));
         }
         requireAddress(place);
@@ -155,7 +155,8 @@ final class Choice {
     }
 
     private void requireNoMajority() {
-        long able = voters(copy -> copy.getKind() == Kind.MEMBER && !copy.getSetAside() && !hasMoved(copy));
+        long able = voters(copy ->
+                copy.getKind() == Kind.MEMBER && !copy.getSetAside() && !copy.getRefusesToStart() && !hasMoved(copy));
         // A cluster that has had no term yet, as just after a restore, bootstraps only with all of its members.
         if (best.getTerm() == 0 ? able > 0 && able == voters() : able > voters() / 2) {
             throw new Refused(
@@ -272,7 +273,8 @@ final class Choice {
         return copy.getName()
                 + switch (copy.getKind()) {
                     case EMPTY -> " has no data";
-                    case MEMBER -> " has a log up to " + end;
+                    case MEMBER ->
+                        " has a log up to " + end + (copy.getRefusesToStart() ? ", but can't start with it" : "");
                     case WITHOUT_LOG -> " has lost its log, and has a state at " + end;
                     case ETCD -> " has a log of etcd up to " + end;
                     case BACKUP -> " is a backup at revision " + copy.getRevision();

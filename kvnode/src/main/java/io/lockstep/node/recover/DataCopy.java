@@ -68,7 +68,7 @@ record DataCopy(CopyReport report, Optional<Place> place, Optional<StoppedMember
                 FoundingRecord.parseFrom(Files.exists(founding) ? Files.readAllBytes(founding) : new byte[0]);
         StoppedMember member = StoppedMember.read(folder, scratch);
         describe(member, report.setKind(member.hasLog() ? Kind.MEMBER : Kind.WITHOUT_LOG));
-        report.setRuns(StoppedLog.runsIn(folder));
+        report.setRuns(StoppedLog.runsIn(folder)).setRefusesToStart(member.refusesToStart());
         if (disks.getFounded()) {
             report.putAllFoundingNonces(disks.getSeenNoncesMap())
                     .putFoundingNonces(member.memberId(), disks.getNonce());

@@ -31,6 +31,7 @@ import io.lockstep.node.site.role.LeadCheck;
 import io.lockstep.node.site.role.ThisSite;
 import io.lockstep.node.site.source.FollowedSite;
 import io.lockstep.proto.site.SiteRecord;
+import java.io.File;
 import java.io.IOException;
 import java.util.List;
 
@@ -104,7 +105,9 @@ final class NodeReplication {
         storage.events.connect(new AppliedEvents.Calls(proposer, gate, this::onView));
         gate.onPublished(new Position(storage.state.appliedIndex(), storage.state.revision()));
         leadership = new LeadershipEvents(proposer, gate);
-        groupState = new GroupState(storage.state);
+        File disk = storage.directory.toFile();
+        groupState = new GroupState(
+                storage.state, () -> disk.getUsableSpace() - config.upkeep().minFreeBytes(disk.getTotalSpace()));
         group = parts.opened(startGroup(setup, storage));
         answers.serve(group.messenger()::loopHere);
         link.connect(group, proposer, committed, gate);

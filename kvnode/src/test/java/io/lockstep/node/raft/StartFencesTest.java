@@ -53,7 +53,7 @@ class StartFencesTest {
     void logDirectoryGone_isRefused() throws Exception {
         try (TestCluster cluster = grown()) {
             deleteTree(cluster.nodes.get(0).config().logDirectory());
-            assertRefused(cluster, "the log ends at entry 0", "its tail is lost");
+            assertRefused(cluster, "has lost its files");
         }
     }
 

@@ -106,15 +106,19 @@ public final class GuardedLogStorage implements LogStorage {
         try {
             log = new LogFiles(directory, mark.index(), groupId, options);
         } catch (DamagedLogException e) {
-            throw new RaftStartException(
-                    "the Raft log can't be opened: " + e.getMessage() + ". " + StartChecks.RESTORE);
+            String why = "the Raft log can't be opened: " + e.getMessage() + ". " + StartChecks.RESTORE;
+            // JRaft does not say why its RocksDB did not open. After a full disk, a later attempt may work.
+            throw RocksLog.isIn(directory) ? new RaftStartException(why) : RaftStartException.forGood(why);
         }
         durable = new DurableEnd(log.last(), this::getTerm);
     }
 
-    /** @param allowed whether the log may be kept in segments from now on; older releases can't read them */
-    public void useSegments(BooleanSupplier allowed) {
-        log.useSegments(allowed);
+    /**
+     * @param allowed whether the log may be kept in segments from now on; older releases can't read them
+     * @param spareBytes the disk space that the copy of an older log may still use
+     */
+    public void useSegments(BooleanSupplier allowed, LongSupplier spareBytes) {
+        log.useSegments(allowed, spareBytes);
     }
 
     /** The index up to which {@link LogMark} says the log is durable; 0 if there is no valid mark. */

@@ -9,6 +9,7 @@ import java.util.Optional;
 import java.util.concurrent.locks.ReadWriteLock;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
 import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -30,15 +31,15 @@ final class LogFiles {
     /** Replaced by the log thread, under the write lock. */
     private volatile StoredLog log;
 
-    /** Set before JRaft starts. */
+    /** Set before JRaft starts, like the next one. */
     private BooleanSupplier allowsSegments = () -> false;
+
+    private LongSupplier spareBytes = () -> 0;
 
     LogFiles(Path directory, long marked, String groupId, RaftOptions options) throws IOException {
         this.directory = directory;
         this.move = new LogMove(directory);
-        this.log = RocksLog.isIn(directory) || Segment.numbersIn(directory).isEmpty()
-                ? new RocksLog(directory, marked, groupId, options)
-                : SegmentLog.open(directory, marked, SegmentLog.SEGMENT_BYTES);
+        this.log = open(directory, marked, groupId, options);
         try {
             this.configurations = new LoggedConfigurations(log.configurations());
         } catch (IOException e) {
@@ -47,7 +48,21 @@ final class LogFiles {
         }
     }
 
-    void useSegments(BooleanSupplier allowed) {
+    private static StoredLog open(Path directory, long marked, String groupId, RaftOptions options) throws IOException {
+        if (!RocksLog.isIn(directory)) {
+            if (!Segment.numbersIn(directory).isEmpty()) {
+                return SegmentLog.open(directory, marked, SegmentLog.SEGMENT_BYTES);
+            }
+            // A new RocksDB would hide the segments if somebody puts them back.
+            if (marked > 0) {
+                throw new DamagedLogException(directory + " has lost its files, which held entries up to " + marked);
+            }
+        }
+        return new RocksLog(directory, marked, groupId, options);
+    }
+
+    void useSegments(BooleanSupplier allowed, LongSupplier spare) {
+        spareBytes = spare;
         allowsSegments = allowed;
     }
 
@@ -95,7 +110,7 @@ final class LogFiles {
     void append(List<LogEntry> entries) throws IOException {
         log.append(entries);
         if (log instanceof RocksLog old && allowsSegments.getAsBoolean()) {
-            SegmentLog copy = move.step(old, entries.size());
+            SegmentLog copy = move.step(old, entries.size(), spareBytes);
             if (copy != null) {
                 replace(old, copy);
             }

@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -35,11 +36,12 @@ final class LogMove {
     }
 
     /** Returns the copy once it is complete. The caller must then delete the old log before it appends again. */
-    synchronized @Nullable SegmentLog step(StoredLog old, int appended) {
+    synchronized @Nullable SegmentLog step(StoredLog old, int appended, LongSupplier spareBytes) {
         if (ended) {
             return null;
         }
         try {
+            requireSpace(copy == null ? old.bytes(old.first() - 1, old.last()) : 0, spareBytes.getAsLong());
             SegmentLog next = copy == null ? SegmentLog.create(directory, old.first(), SegmentLog.SEGMENT_BYTES) : copy;
             copy = next;
             long last = old.last();
@@ -51,6 +53,15 @@ final class LogMove {
             LOG.warn("the Raft log stays in its slower format until the next start: {}", Reason.of(e));
             end();
             return null;
+        }
+    }
+
+    /** The copy must not raise NOSPACE. Its size is an estimate, and others fill the disk too, so each step checks. */
+    private static void requireSpace(long copyBytes, long spareBytes) throws IOException {
+        long needed = copyBytes + SegmentLog.SEGMENT_BYTES;
+        if (spareBytes < needed) {
+            throw new IOException(
+                    "its copy needs at least " + (needed - spareBytes) + " more bytes of free disk space");
         }
     }
 

@@ -48,7 +48,7 @@ class GuardedLogStorageTest {
                 LAG,
                 RaftMetrics.NONE,
                 broken::add);
-        log.useSegments(() -> allowsSegments);
+        log.useSegments(() -> allowsSegments, () -> Long.MAX_VALUE);
     }
 
     @AfterEach

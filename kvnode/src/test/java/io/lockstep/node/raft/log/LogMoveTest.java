@@ -37,6 +37,7 @@ class LogMoveTest {
     private GuardedLogStorage log;
     private ConfigurationManager configurations;
     private long lag;
+    private long spareBytes = Long.MAX_VALUE;
 
     @BeforeEach
     void writeOldLog() throws Exception {
@@ -89,7 +90,7 @@ class LogMoveTest {
     }
 
     private void append(int times, long term) {
-        log.useSegments(() -> true);
+        log.useSegments(() -> true, () -> spareBytes);
         for (int i = 0; i < times; i++) {
             written.add(data(written.size() + 1, term, 10));
             assertThat(log.appendEntry(written.get(written.size() - 1))).isTrue();
@@ -158,6 +159,16 @@ class LogMoveTest {
         append(1, 1);
         assertThat(RocksLog.isIn(directory)).isFalse();
         assertWhole(500);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1})
+    void move_thatWouldUseTheDisksReserve_endsAndLeavesNothing(int stepsBefore) throws Exception {
+        append(stepsBefore, 1);
+        spareBytes = stepsBefore == 0 ? SegmentLog.SEGMENT_BYTES + 100 : 100;
+        append(4, 1);
+        assertThat(Segment.numbersIn(directory)).as("the segments").isEmpty();
+        assertWhole(1);
     }
 
     @Test

@@ -1,0 +1,118 @@
+package io.lockstep.node.recover;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import com.google.common.base.Throwables;
+import com.google.protobuf.ByteString;
+import io.lockstep.api.KVGrpc;
+import io.lockstep.api.PutRequest;
+import io.lockstep.node.embedded.EmbeddedCluster;
+import io.lockstep.node.raft.RaftStartException;
+import io.lockstep.proto.backup.CopyReport;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Set;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The only member has stopped, and something has happened to the files of its log. */
+@Tag("cluster")
+class DamagedLogTest {
+    @TempDir
+    Path temp;
+
+    private EmbeddedCluster cluster;
+    private Path data;
+    private Path log;
+    private long revision;
+
+    @BeforeEach
+    void start() {
+        cluster = EmbeddedCluster.start(1);
+        data = cluster.directory().resolve("n1");
+        log = data.resolve("raft/log");
+    }
+
+    @AfterEach
+    void close() {
+        cluster.close();
+    }
+
+    private void stopOnceThereIs(String segment) {
+        PutRequest put = PutRequest.newBuilder()
+                .setKey(ByteString.copyFromUtf8("key"))
+                .setValue(ByteString.copyFrom(new byte[1 << 20]))
+                .build();
+        await().atMost(Duration.ofMinutes(2))
+                .pollInterval(Duration.ofMillis(1))
+                .ignoreExceptions()
+                .until(() -> {
+                    revision = KVGrpc.newBlockingStub(cluster.channel(0))
+                            .put(put)
+                            .getHeader()
+                            .getRevision();
+                    return Files.exists(log.resolve(segment)) && !Files.exists(log.resolve("CURRENT"));
+                });
+        cluster.stop(0);
+    }
+
+    private CopyReport report() throws IOException {
+        DataCopy copy = DataCopy.of(Place.of(data), temp);
+        if (copy.data().isPresent()) {
+            copy.data().get().close();
+        }
+        return copy.report();
+    }
+
+    private Choice choose() throws IOException {
+        return new Choice(List.of(report()), Set.of(), url -> false);
+    }
+
+    private void assertRefusedForGood() {
+        assertThatThrownBy(() -> cluster.restart(0))
+                .satisfies(e -> assertThat(Throwables.getCausalChain(e))
+                        .anyMatch(cause -> cause instanceof RaftStartException refusal && refusal.isFinal()));
+    }
+
+    @Test
+    void appliedSegment_thatIsLost_isRecoveredWithoutLoss() throws IOException {
+        stopOnceThereIs("2.segment");
+        assertThatThrownBy(this::choose).hasMessageContaining("start it");
+        Files.delete(log.resolve("1.segment"));
+
+        assertRefusedForGood();
+        assertThat(choose().best().getRevision()).isEqualTo(revision);
+    }
+
+    @Test
+    void segments_putBackAfterARefusedStart_areUsed() throws IOException {
+        stopOnceThereIs("1.segment");
+        Path away = Files.move(log.resolve("1.segment"), temp.resolve("away"));
+        assertRefusedForGood();
+        assertThat(log).isEmptyDirectory();
+        assertThat(report().getProblem()).contains(log + " has lost its files");
+
+        Files.move(away, log.resolve("1.segment"));
+        cluster.restart(0);
+        assertThat(cluster.awaitLeader()).isZero();
+    }
+
+    @Test
+    void emptySegment_isAllThatTheAdviceMovesAway() throws IOException {
+        stopOnceThereIs("1.segment");
+        Path empty = Files.createFile(log.resolve("9.segment"));
+
+        assertRefusedForGood();
+        assertThat(report().getProblem()).endsWith("move the empty file " + empty + " away and try again");
+        Files.delete(empty);
+        assertThat(report().getRevision()).isEqualTo(revision);
+    }
+}
