@@ -4,8 +4,8 @@ import io.grpc.StatusRuntimeException;
 import io.lockstep.harness.cluster.Cluster;
 import io.lockstep.harness.cluster.NodeStatus;
 import io.lockstep.jepsen.client.NodeClient;
+import java.io.File;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -147,20 +147,19 @@ final class Damage implements Fault {
                 + (failed.isEmpty() ? "" : ", could not read their keys: " + failed);
     }
 
-    private Optional<Path> fileOf(int node) throws IOException {
-        Path folder = cluster.data(node).resolve(part.folder);
-        if (!Files.isDirectory(folder)) {
-            return Optional.empty();
-        }
-        try (Stream<Path> files = Files.walk(folder)) {
-            return files.filter(file -> file.getFileName().toString().matches(part.names)
-                            && file.toFile().length() > 0)
-                    // To damage the state, pick its largest file: the newest file has only a few rows, which may never
-                    // be read.
-                    .max(Comparator.comparingLong(file -> part == Part.STATE
-                            ? file.toFile().length()
-                            : file.toFile().lastModified()));
-        }
+    private Optional<Path> fileOf(int node) {
+        return filesIn(cluster.data(node).resolve(part.folder).toFile())
+                .filter(file -> file.getName().matches(part.names) && file.length() > 0)
+                // To damage the state, pick its largest file: the newest file has only a few rows, which may never be
+                // read.
+                .max(Comparator.comparingLong(part == Part.STATE ? File::length : File::lastModified))
+                .map(File::toPath);
+    }
+
+    /** Includes files that a running node deletes meanwhile. {@code Files.walk} would fail on those. */
+    static Stream<File> filesIn(File tree) {
+        File[] entries = tree.listFiles();
+        return entries == null ? Stream.of(tree) : Stream.of(entries).flatMap(Damage::filesIn);
     }
 
     private Optional<FileDamage> hurt(int node, Path file) throws IOException {
