@@ -76,10 +76,11 @@ class DamagedLogTest {
         return new Choice(List.of(report()), Set.of(), url -> false);
     }
 
-    private void assertRefusedForGood() {
+    private void assertRefusedForGood(String reason) {
         assertThatThrownBy(() -> cluster.restart(0))
                 .satisfies(e -> assertThat(Throwables.getCausalChain(e))
-                        .anyMatch(cause -> cause instanceof RaftStartException refusal && refusal.isFinal()));
+                        .filteredOn(cause -> cause instanceof RaftStartException refusal && refusal.isFinal())
+                        .anySatisfy(refusal -> assertThat(refusal).hasMessageContaining(reason)));
     }
 
     @Test
@@ -88,7 +89,7 @@ class DamagedLogTest {
         assertThatThrownBy(this::choose).hasMessageContaining("start it");
         Files.delete(log.resolve("1.segment"));
 
-        assertRefusedForGood();
+        assertRefusedForGood("the log begins at entry");
         assertThat(choose().best().getRevision()).isEqualTo(revision);
     }
 
@@ -96,7 +97,7 @@ class DamagedLogTest {
     void segments_putBackAfterARefusedStart_areUsed() throws IOException {
         stopOnceThereIs("1.segment");
         Path away = Files.move(log.resolve("1.segment"), temp.resolve("away"));
-        assertRefusedForGood();
+        assertRefusedForGood("has lost its files");
         assertThat(log).isEmptyDirectory();
         assertThat(report().getProblem()).contains(log + " has lost its files");
 
@@ -106,11 +107,31 @@ class DamagedLogTest {
     }
 
     @Test
+    void middleSegment_putBackAsTheRefusalAdvises_isUsed() throws IOException {
+        stopOnceThereIs("3.segment");
+        Path away = Files.move(log.resolve("2.segment"), temp.resolve("away"));
+        assertRefusedForGood("If a file of the log was moved away, put it back");
+
+        Files.move(away, log.resolve("2.segment"));
+        cluster.restart(0);
+        assertThat(cluster.awaitLeader()).isZero();
+    }
+
+    @Test
+    void strayFile_withALeadingZero_isNoSegment() throws IOException {
+        stopOnceThereIs("1.segment");
+        Files.copy(log.resolve("1.segment"), log.resolve("007.segment"));
+
+        cluster.restart(0);
+        assertThat(cluster.awaitLeader()).isZero();
+    }
+
+    @Test
     void emptySegment_isAllThatTheAdviceMovesAway() throws IOException {
         stopOnceThereIs("1.segment");
         Path empty = Files.createFile(log.resolve("9.segment"));
 
-        assertRefusedForGood();
+        assertRefusedForGood(empty + " is empty");
         assertThat(report().getProblem()).endsWith("move the empty file " + empty + " away and try again");
         Files.delete(empty);
         assertThat(report().getRevision()).isEqualTo(revision);

@@ -32,7 +32,7 @@ final class Segment {
     static final int HEADER_BYTES = 36;
 
     private static final int FORMAT = 1;
-    private static final Pattern NAME = Pattern.compile("(\\d{1,18})\\.segment");
+    private static final Pattern NAME = Pattern.compile("([1-9]\\d{0,17})\\.segment");
     private static final int BUFFER_BYTES = 64 << 10;
 
     final Path file;
@@ -84,7 +84,7 @@ final class Segment {
         }
         ByteBuffer header = ByteBuffer.wrap(bytes);
         if (bytes.length < HEADER_BYTES || header.getInt(HEADER_BYTES - Integer.BYTES) != crcOfHeader(bytes)) {
-            throw new DamagedLogException(file + " is damaged in its header");
+            throw new DamagedLogException(file + (bytes.length == 0 ? " is empty" : " is damaged in its header"));
         }
         if (header.getInt(0) != FORMAT) {
             throw new DamagedLogException(

@@ -55,7 +55,8 @@ public final class StartChecks {
         }
         if (log.getFirstLogIndex() > facts.snapshotIndex() + 1) {
             throw refused("the log begins at entry " + log.getFirstLogIndex() + ", but the newest snapshot ends at "
-                    + facts.snapshotIndex() + ": the entries between them are lost");
+                    + facts.snapshotIndex() + ": the entries between them are missing. If a file of the log was moved"
+                    + " away, put it back. If not, they are lost");
         }
     }
 
