@@ -3,6 +3,11 @@ package io.lockstep.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
+import io.lockstep.api.ClusterGrpc;
+import io.lockstep.api.MemberListRequest;
+import io.lockstep.node.KvNode;
 import java.io.BufferedReader;
 import java.io.BufferedWriter;
 import java.io.IOException;
@@ -123,9 +128,21 @@ final class PageCommands {
         if (!action.equals("stop")) {
             on.start();
             if (!arguments.contains("--no-block")) {
-                await().atMost(Machines.PATIENCE).until(() -> on.node().leaderId() != 0);
+                await().atMost(Machines.PATIENCE).until(() -> serves(on.node()));
             }
         }
         return new KvRun.Result(0, "", "");
+    }
+
+    /** A new member knows its leader long before it has caught up. A refusal for lack of a user is an answer too. */
+    private static boolean serves(KvNode node) {
+        try {
+            var unused = ClusterGrpc.newBlockingStub(node.channel())
+                    .memberList(
+                            MemberListRequest.newBuilder().setLinearizable(true).build());
+            return true;
+        } catch (StatusRuntimeException e) {
+            return e.getStatus().getCode() == Status.Code.INVALID_ARGUMENT && node.leaderId() != 0;
+        }
     }
 }
