@@ -7,7 +7,7 @@ import io.lockstep.client.internal.call.Futures;
 import io.lockstep.client.internal.call.RepeatedTxn;
 import io.lockstep.client.internal.lock.Assembly;
 import io.lockstep.client.internal.lock.Contest;
-import io.lockstep.client.internal.lock.QueueKey;
+import io.lockstep.client.internal.lock.Entrants;
 import io.lockstep.client.internal.lock.QueuePlace;
 import io.lockstep.client.internal.lock.Rivals;
 import io.lockstep.client.internal.lock.TurnWait;
@@ -26,11 +26,10 @@ import org.jspecify.annotations.Nullable;
  * others enter without it.
  *
  * <p>Each party needs its own {@code Barrier} object, but parties may share a lease. All must specify the same number
- * of parties.
+ * of parties: a party that finds others waiting for another number is refused.
  */
 public final class Barrier {
     private final Caller caller;
-    private final ByteString name;
     private final Assembly assembly;
     private final LongConsumer saw;
 
@@ -49,8 +48,7 @@ public final class Barrier {
             throw new IllegalArgumentException("a barrier needs at least one party, not " + parties);
         }
         this.caller = caller;
-        this.name = name;
-        this.assembly = Assembly.forName(name, parties);
+        this.assembly = new Assembly(new Entrants(name), parties);
         this.saw = saw;
     }
 
@@ -107,8 +105,7 @@ public final class Barrier {
                     "this party is already waiting at the barrier or has entered it: leave first, or use a"
                             + " separate Barrier for each party");
         }
-        QueueKey key = QueueKey.unique(name, Assembly.KIND, lease.kept(), ByteString.EMPTY);
-        QueuePlace place = new QueuePlace(caller, new Contest(lease.kept(), key, assembly));
+        QueuePlace place = new QueuePlace(caller, Contest.party(assembly, lease.kept()));
         Party arrived = new Party(place, Futures.map(place.take(timeout), entered -> {
             saw.accept(entered.seen().revision());
             return this;
@@ -142,7 +139,7 @@ public final class Barrier {
         TurnWait<Barrier> others = new TurnWait<>(
                 caller,
                 new RepeatedTxn(caller),
-                new Rivals(assembly.parties(), "others were still inside"),
+                Rivals.of(assembly.entrants(), "others were still inside", Entrants.Kind.PARTY),
                 () -> true,
                 look -> {
                     saw.accept(look.revision());

@@ -156,13 +156,24 @@ final class LockTrapsTest extends WithRivals {
 
     @Test
     void data_belowTheName_neitherBlocksNorHidesTheHolder() {
-        putData("stock/", "stock/salt-", "stock/permit/", "stock/party/");
+        putData(
+                "stock/",
+                "stock/a",
+                "stock/b",
+                "stock/c",
+                "stock/d",
+                "stock/e",
+                "stock/f",
+                "stock/-",
+                "stock/salt-",
+                "stock/permit/",
+                "stock/party/");
         Lease other = keys.openLease(TTL);
 
         keys.barrier("stock", 1).enterAsync(lease, LONG).join().leave(LONG);
         keys.writeLock("stock", lease, LONG).close();
+        keys.permit("stock", 1, lease, LONG).close();
         keys.lock("stock", lease, LONG);
-        keys.permit("stock", 1, lease, LONG);
         putData("stock/newer-", "stock/permit/newer-");
 
         assertThatThrownBy(() -> keys.lock("stock", other, Duration.ZERO)).isInstanceOf(Busy.class);

@@ -20,6 +20,7 @@ import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -31,6 +32,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.EnumSource.Mode;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Programs that were compiled against a release run unchanged with today's client, and both clients work side by side. */
 @Tag("cluster")
@@ -163,6 +165,32 @@ final class ReleasedProgramsTest {
         }
         assertThat(programs.callWithItsClient("Locker.runLocked", endpoint, name, WAIT, nothing))
                 .isEqualTo(true);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"mutex", "campaign", "read", "write", "permit"})
+    void recipe_ofTheThirdRelease_andTodaysRecipes_excludeEachOtherWhereThatReleaseLooks(String old) {
+        ReleasedPrograms programs = PROGRAMS.get(Release.V0_3_0);
+        Set<String> oldWaitsFor = switch (old) {
+            case "read" -> Set.of("write");
+            case "write" -> Set.of("read", "write");
+            case "permit" -> Set.of("permit");
+            default -> Set.of("mutex", "campaign", "read", "write", "permit");
+        };
+        Runnable nothing = () -> {};
+        for (String today : List.of("mutex", "campaign", "read", "write", "permit")) {
+            String name = old + "-" + today;
+            List<Object> second = new ArrayList<>();
+            Runnable todays = () ->
+                    second.add(programs.callWithTodaysClient("Holder.runHolding", endpoint, today, name, nothing));
+            Runnable olds =
+                    () -> second.add(programs.callWithItsClient("Holder.runHolding", endpoint, old, name, nothing));
+
+            programs.callWithItsClient("Holder.runHolding", endpoint, old, name, todays);
+            programs.callWithTodaysClient("Holder.runHolding", endpoint, today, name, olds);
+
+            assertThat(second).as(name).containsExactly(name.equals("read-read"), !oldWaitsFor.contains(today));
+        }
     }
 
     /** 0.1.0 has no counters and no queues. */

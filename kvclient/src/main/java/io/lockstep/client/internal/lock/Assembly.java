@@ -11,6 +11,7 @@ import io.lockstep.client.KeyRange;
 import io.lockstep.client.Op;
 import io.lockstep.client.Txn;
 import io.lockstep.client.internal.call.Answers;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
 
@@ -22,27 +23,38 @@ import java.util.Set;
  * revision are inside. A party that sees enough waiting parties writes the door for the oldest of them. The newest
  * party always sees them all; the others watch only the door.
  *
- * @param parties the range of the parties' keys
  * @param size how many parties form a group
  */
-public record Assembly(KeyRange parties, ByteString door, int size) implements Turn {
-    public static Assembly forName(ByteString name, int size) {
-        return new Assembly(
-                KeyRange.prefix(name.concat(ByteString.copyFromUtf8("/" + KIND + "/"))),
-                name.concat(ByteString.copyFromUtf8("/door")),
-                size);
+public record Assembly(Entrants entrants, int size) implements Turn {
+    private KeyRange parties() {
+        return entrants.range(Entrants.Kind.PARTY);
     }
 
-    /** The key segment between the barrier's name and a party's id. */
-    public static final String KIND = "party";
+    private ByteString door() {
+        return entrants.below("door");
+    }
+
+    /** Returns the size, as the value of each party's key. Clients before 0.4.0 leave that value empty. */
+    ByteString number() {
+        return ByteString.copyFromUtf8(Integer.toString(size));
+    }
 
     @Override
-    public List<Op> question(long created, int depth) {
+    public List<Op> question(long created) {
         GetOptions oldest = GetOptions.DEFAULT
-                .range(parties.end())
+                .range(parties().end())
                 .sort(SortTarget.CREATE, SortOrder.ASCEND)
-                .limit(2L * size * depth);
-        return List.of(Op.get(door), Op.get(parties.key(), oldest));
+                .limit(2L * size);
+        return List.of(Op.get(door()), Op.get(parties().key(), oldest));
+    }
+
+    @Override
+    public boolean counts(KeyValue found) {
+        return entrants.is(found, Set.of(Entrants.Kind.PARTY));
+    }
+
+    private boolean agrees(KeyValue party) {
+        return party.getValue().isEmpty() || party.getValue().equals(number());
     }
 
     @Override
@@ -51,24 +63,33 @@ public record Assembly(KeyRange parties, ByteString door, int size) implements T
         if (created <= newestInside) {
             return new Come();
         }
-        List<KeyValue> all = Look.leased(look.reads().get(1));
-        if (all.size() < 2L * size && look.hasMore()) {
-            return new LookDeeper(parties);
-        }
-        List<KeyValue> waiting = all.stream()
-                .filter(each -> each.getCreateRevision() > newestInside)
+        List<KeyValue> found = look.reads().get(1).getKvsList().stream()
+                .filter(this::counts)
+                .sorted(Comparator.comparingLong(KeyValue::getCreateRevision))
                 .toList();
-        if (waiting.size() < size) {
-            return new AwaitChange(door);
+        List<KeyValue> inside = found.stream()
+                .filter(each -> each.getCreateRevision() <= newestInside)
+                .toList();
+        List<KeyValue> outside = found.subList(inside.size(), found.size());
+        if (!outside.isEmpty() && !agrees(outside.get(0))) {
+            return new Refuse("a party waits at this barrier for "
+                    + outside.get(0).getValue().toStringUtf8() + " parties, not " + size
+                    + ": give all parties the same number, or use another name");
         }
-        if (waiting.size() < all.size()) {
-            ByteString inside = all.get(all.size() - waiting.size() - 1).getKey();
-            return new AwaitDeletion(KeyRange.single(inside), Set.of(inside));
+        List<KeyValue> waiting = outside.stream().filter(this::agrees).toList();
+        if (waiting.size() < size && look.hasMore()) {
+            return new LookDeeper();
+        }
+        if (waiting.size() < size) {
+            return new AwaitChange(door());
+        }
+        if (!inside.isEmpty()) {
+            return AwaitDeletion.of(inside.get(inside.size() - 1));
         }
         long doorRevision = Answers.key(look.reads().get(0)).getModRevision();
         String opened = Long.toString(waiting.get(size - 1).getCreateRevision());
         return new Change(
-                Compare.modRevision(door).equalTo(doorRevision), Op.put(door, ByteString.copyFromUtf8(opened)));
+                Compare.modRevision(door()).equalTo(doorRevision), Op.put(door(), ByteString.copyFromUtf8(opened)));
     }
 
     /**
@@ -94,9 +115,9 @@ public record Assembly(KeyRange parties, ByteString door, int size) implements T
     public List<Op> farewell(ByteString key) {
         ByteString afterKey = key.concat(ByteString.copyFrom(new byte[1]));
         Txn removal = Txn.when(
-                        Compare.missing(parties.key()).forRange(key),
-                        Compare.missing(afterKey).forRange(parties.end()))
-                .then(Op.delete(door));
+                        Compare.missing(parties().key()).forRange(key),
+                        Compare.missing(afterKey).forRange(parties().end()))
+                .then(Op.delete(door()));
         return List.of(Op.txn(removal));
     }
 

@@ -1,8 +1,8 @@
 package io.lockstep.client.internal.lock;
 
 import com.google.protobuf.ByteString;
-import io.lockstep.client.KeyRange;
 import io.lockstep.client.internal.call.Caller;
+import io.lockstep.client.internal.lock.Entrants.Kind;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 
@@ -17,41 +17,32 @@ public record Contest(KeptLease lease, QueueKey key, Turn turn) {
      * @param owner callers with the same lease and owner share one turn, which makes the lock re-entrant
      */
     public static Contest exclusive(ByteString name, KeptLease lease, ByteString value, Object owner) {
-        return new Contest(lease, QueueKey.owned(name, lease, value, owner), Rivals.forName(name));
+        Entrants entrants = new Entrants(name);
+        return new Contest(lease, QueueKey.owned(entrants, lease, value, owner), Rivals.ofLock(entrants));
     }
 
     public static Contest read(ByteString name, KeptLease lease) {
-        return new Contest(lease, QueueKey.unique(name, "read", lease, ByteString.EMPTY), beforeReader(name));
+        Entrants entrants = new Entrants(name);
+        return new Contest(
+                lease, QueueKey.unique(entrants, Kind.READ, lease, ByteString.EMPTY), Rivals.ofReader(entrants));
     }
 
     public static Contest write(ByteString name, KeptLease lease) {
-        return new Contest(lease, QueueKey.unique(name, "write", lease, ByteString.EMPTY), beforeWriter(name));
+        Entrants entrants = new Entrants(name);
+        return new Contest(
+                lease, QueueKey.unique(entrants, Kind.WRITE, lease, ByteString.EMPTY), Rivals.ofWriter(entrants));
     }
 
     public static Contest permit(ByteString name, int permits, KeptLease lease) {
         if (permits < 1) {
             throw new IllegalArgumentException("a semaphore needs at least one permit, not " + permits);
         }
-        ByteString number = ByteString.copyFromUtf8(Integer.toString(permits));
-        return new Contest(
-                lease,
-                QueueKey.unique(name, "permit", lease, number),
-                new Permits(below(name, "/permit/"), permits, number));
+        Permits rule = new Permits(new Entrants(name), permits);
+        return new Contest(lease, QueueKey.unique(rule.entrants(), Kind.PERMIT, lease, rule.number()), rule);
     }
 
-    /** A reader waits for the writers that came before it. */
-    static Turn beforeReader(ByteString name) {
-        return new Rivals(below(name, "/write/"));
-    }
-
-    /** A writer waits for all readers and writers that came before it. */
-    static Turn beforeWriter(ByteString name) {
-        return new Rivals(KeyRange.between(
-                below(name, "/read/").key(), below(name, "/write/").end()));
-    }
-
-    private static KeyRange below(ByteString name, String kind) {
-        return KeyRange.prefix(name.concat(ByteString.copyFromUtf8(kind)));
+    public static Contest party(Assembly barrier, KeptLease lease) {
+        return new Contest(lease, QueueKey.unique(barrier.entrants(), Kind.PARTY, lease, barrier.number()), barrier);
     }
 
     /**

@@ -83,6 +83,8 @@ final class KeyChecks {
             if (found.getKvsCount() == 0
                     || found.getKvs(0).getCreateRevision() != some.get(i).created()) {
                 some.get(i).keyIsGone();
+            } else {
+                some.get(i).keyIsThere();
             }
         }
     }

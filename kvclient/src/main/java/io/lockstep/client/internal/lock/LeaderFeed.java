@@ -1,9 +1,9 @@
 package io.lockstep.client.internal.lock;
 
 import io.grpc.Status;
+import io.lockstep.api.RangeRequest;
 import io.lockstep.api.RangeRequest.SortOrder;
 import io.lockstep.api.RangeRequest.SortTarget;
-import io.lockstep.api.RangeResponse;
 import io.lockstep.api.WatchCreateRequest;
 import io.lockstep.api.mvcc.KeyValue;
 import io.lockstep.client.ClientException;
@@ -15,15 +15,18 @@ import io.lockstep.client.internal.call.RepeatedTxn;
 import io.lockstep.client.internal.call.Wait;
 import io.lockstep.client.internal.port.Port;
 import io.lockstep.client.internal.stream.WatchEvents;
+import java.util.Comparator;
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds and follows the leader of an election, which is the oldest key with a lease. The server's election service is
- * unsuitable: it mistakes keys without a lease for leaders, and never reports that there is no leader.
+ * Finds and follows the leader of an election, which is the oldest caller of its name. The server's election service is
+ * unsuitable: like etcd's, it mistakes other keys for leaders, and never reports that there is no leader.
  *
  * <p>The feed reads the leader, notifies the listener, waits for a change, and reads again. These actions never
  * overlap, so a slow listener skips states.
@@ -31,20 +34,25 @@ import org.jspecify.annotations.Nullable;
 public final class LeaderFeed {
     private final Caller caller;
     private final Port port;
-    private final KeyRange range;
+    private final Entrants entrants;
 
-    /** The leader's full key at a revision; {@code leader} is null if there is no leader. */
-    private record Seen(@Nullable KeyValue leader, long revision) {}
+    /**
+     * The election at a revision, with full keys.
+     *
+     * @param oldest the oldest caller, if there is one
+     * @param leader the same, unless it holds another kind of lock, for which all candidates wait
+     */
+    private record Seen(@Nullable KeyValue oldest, @Nullable KeyValue leader, long revision) {}
 
     public LeaderFeed(Caller caller, Port port, String name) {
         this.caller = caller;
         this.port = port;
-        this.range = Rivals.forName(port.prefix().name(name)).range();
+        this.entrants = new Entrants(port.prefix().name(name));
     }
 
     /** Reads the current leader. The future completes on the event loop. */
     public CompletableFuture<Optional<io.lockstep.client.KeyValue>> find() {
-        return Futures.map(read(1), this::show);
+        return Futures.map(read(), this::show);
     }
 
     private Optional<io.lockstep.client.KeyValue> show(Seen seen) {
@@ -52,24 +60,36 @@ public final class LeaderFeed {
         return Optional.ofNullable(seen.leader()).map(port.prefix()::removed).map(io.lockstep.client.KeyValue::of);
     }
 
-    private CompletableFuture<Seen> read(int depth) {
-        GetOptions oldest = GetOptions.DEFAULT
-                .range(range.end())
+    private CompletableFuture<Seen> read() {
+        RangeRequest oldest = GetOptions.DEFAULT
+                .range(entrants.all().end())
                 .sort(SortTarget.CREATE, SortOrder.ASCEND)
-                .limit(depth);
-        return caller.range(oldest.toRequest(range.key())).thenCompose(found -> judge(found, depth));
+                .limit(1)
+                .toRequest(entrants.all().key());
+        return caller.range(oldest).thenCompose(found -> {
+            long revision = found.getHeader().getRevision();
+            if (!found.getMore() || isCaller(found.getKvs(0))) {
+                return CompletableFuture.completedFuture(seen(found.getKvsList(), revision));
+            }
+            return Census.take(caller, oldest, revision, this::isCaller)
+                    .thenApply(callers -> seen(callers, revision))
+                    .exceptionallyCompose(failure -> Census.isOutdated(Futures.cause(failure))
+                            ? read()
+                            : CompletableFuture.failedFuture(failure));
+        });
     }
 
-    private CompletableFuture<Seen> judge(RangeResponse found, int depth) {
-        KeyValue leader = Turn.Look.leased(found).stream().findFirst().orElse(null);
-        if (leader != null || !found.getMore()) {
-            return CompletableFuture.completedFuture(
-                    new Seen(leader, found.getHeader().getRevision()));
-        }
-        return depth < Turn.MAX_DEPTH
-                ? read(depth * Turn.DEEPER)
-                : CompletableFuture.failedFuture(
-                        caller.refusal(Status.Code.FAILED_PRECONDITION, Turn.tooMuchData(range)));
+    private boolean isCaller(KeyValue found) {
+        return entrants.is(found, Rivals.HOLDERS);
+    }
+
+    private Seen seen(List<KeyValue> found, long revision) {
+        KeyValue oldest = found.stream()
+                .filter(this::isCaller)
+                .min(Comparator.comparingLong(KeyValue::getCreateRevision))
+                .orElse(null);
+        boolean leads = oldest != null && entrants.is(oldest, Set.of(Entrants.Kind.LOCK));
+        return new Seen(oldest, leads ? oldest : null, revision);
     }
 
     /** Notifies the listener until the returned task is run, the client is closed, or the cluster refuses a request. */
@@ -102,7 +122,7 @@ public final class LeaderFeed {
             if (wait.isDone()) {
                 return;
             }
-            read(1).whenComplete((seen, failure) -> {
+            read().whenComplete((seen, failure) -> {
                 if (seen != null) {
                     caller.listening().execute(() -> deliver(seen));
                 } else if (Futures.cause(failure) instanceof ClientException known && isRefusal(known)) {
@@ -138,9 +158,9 @@ public final class LeaderFeed {
         }
 
         private void await(Seen seen) {
-            KeyRange watched = seen.leader() == null
-                    ? range
-                    : KeyRange.single(seen.leader().getKey());
+            KeyRange watched = seen.oldest() == null
+                    ? entrants.all()
+                    : KeyRange.single(seen.oldest().getKey());
             WatchCreateRequest request = WatchCreateRequest.newBuilder()
                     .setKey(watched.key())
                     .setRangeEnd(watched.end())
@@ -148,7 +168,7 @@ public final class LeaderFeed {
                     .build();
             sleep.until(
                     request,
-                    event -> seen.leader() != null || event.getKv().getLease() != 0,
+                    event -> seen.oldest() != null || isCaller(event.getKv()),
                     this::look,
                     reason -> end(caller.refusal(Status.Code.FAILED_PRECONDITION, reason)));
         }

@@ -2,16 +2,17 @@ package io.lockstep.client.internal.lock;
 
 import com.google.protobuf.ByteString;
 import io.lockstep.api.mvcc.KeyValue;
-import io.lockstep.client.KeyRange;
 import io.lockstep.client.Op;
 import io.lockstep.client.PutOptions;
+import io.lockstep.client.internal.lock.Entrants.Kind;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
- * The rule of a semaphore: a participant gets its permit when fewer than {@code permits} older keys are left in the
- * range. It then keeps the permit, since the number of older keys can only shrink.
+ * The rule of a semaphore: a participant gets its permit when fewer than {@code permits} older callers are left, and all
+ * of them have asked for one of the same number of permits. It then keeps the permit, since older callers can only leave.
  *
  * <p><b>Near the front</b>, a participant waits for the deletion of any of the {@code permits} keys directly ahead of
  * its own. That is enough: when its turn comes, fewer than {@code permits} older keys are left, so at least one of
@@ -21,30 +22,42 @@ import java.util.stream.Collectors;
  * {@code permits} places ahead, whose owner is waiting too. When that owner gets its permit, it rewrites its key, which
  * wakes the participant. So about as many participants wait near the front as there are permits, and all permits can be
  * released at once.
- *
- * @param range the keys of all holders and waiters
- * @param number the number of permits, as the value of each key. If the key ahead has another number, its owner may
- *     already hold a permit and never rewrite the key, so the participant waits as if it were near the front
  */
-record Permits(KeyRange range, int permits, ByteString number) implements Turn {
+record Permits(Entrants entrants, int permits) implements Turn {
+    /** Returns the number of permits, as the value of each key. */
+    ByteString number() {
+        return ByteString.copyFromUtf8(Integer.toString(permits));
+    }
+
     @Override
-    public List<Op> question(long created, int depth) {
-        return List.of(Op.get(range.key(), Turn.before(created, range, 2L * permits * depth)));
+    public List<Op> question(long created) {
+        return Stream.of(Kind.PERMIT, Kind.LOCK, Kind.READ, Kind.WRITE)
+                .map(kind -> Turn.before(created, entrants.range(kind), kind == Kind.PERMIT ? 2L * permits : 1))
+                .toList();
+    }
+
+    @Override
+    public boolean counts(KeyValue found) {
+        return entrants.is(found, Rivals.HOLDERS);
     }
 
     @Override
     public Verdict judge(long created, Look look) {
-        List<KeyValue> before = look.before(created);
-        if (before.size() < permits) {
-            return look.hasMore() ? new LookDeeper(range) : new Come();
+        List<KeyValue> before = look.before(created, this);
+        for (KeyValue each : before) {
+            if (!entrants.is(each, Set.of(Kind.PERMIT)) || !each.getValue().equals(number())) {
+                return AwaitDeletion.of(each);
+            }
         }
-        KeyValue ahead = before.get(permits - 1);
-        if (before.size() >= 2L * permits && ahead.getValue().equals(number)) {
-            return new AwaitChange(ahead.getKey());
+        if (before.size() < permits) {
+            return look.hasMore() ? new LookDeeper() : new Come();
+        }
+        if (before.size() >= 2L * permits) {
+            return new AwaitChange(before.get(permits - 1).getKey());
         }
         Set<ByteString> next =
                 before.stream().limit(permits).map(KeyValue::getKey).collect(Collectors.toSet());
-        return new AwaitDeletion(range, next);
+        return new AwaitDeletion(entrants.range(Kind.PERMIT), next);
     }
 
     @Override
@@ -55,7 +68,14 @@ record Permits(KeyRange range, int permits, ByteString number) implements Turn {
 
     @Override
     public String holder(long created, Look look) {
-        return look.oldestBefore(created);
+        return look.oldestBefore(created, this)
+                + look.before(created, this).stream()
+                        .filter(each -> entrants.is(each, Set.of(Kind.PERMIT))
+                                && !each.getValue().equals(number()))
+                        .findAny()
+                        .map(other -> "; another caller says that the number of permits is "
+                                + other.getValue().toStringUtf8() + ", not " + permits)
+                        .orElse("");
     }
 
     @Override

@@ -22,18 +22,14 @@ public record QueueKey(
      * Returns the key that etcd's client libraries would use. The places of one owner share it; see
      * {@link LeasePlaces}.
      */
-    static QueueKey owned(ByteString name, KeptLease lease, ByteString value, Object owner) {
-        return new QueueKey(name.concat(ByteString.copyFromUtf8("/" + id(lease))), value, null, owner);
+    static QueueKey owned(Entrants entrants, KeptLease lease, ByteString value, Object owner) {
+        return new QueueKey(entrants.below(Entrants.id(lease.id())), value, null, owner);
     }
 
     /** Returns a unique queue key, so that several threads can queue separately under one lease. */
-    public static QueueKey unique(ByteString name, String kind, KeptLease lease, ByteString value) {
-        String id = id(lease) + "-" + lease.places().nextNumber();
-        return new QueueKey(
-                name.concat(ByteString.copyFromUtf8("/" + kind + "/" + id)),
-                value,
-                name.concat(ByteString.copyFromUtf8("/gone/" + id)),
-                null);
+    static QueueKey unique(Entrants entrants, Entrants.Kind kind, KeptLease lease, ByteString value) {
+        String id = Entrants.id(lease.id()) + "-" + lease.places().nextNumber();
+        return new QueueKey(entrants.below(kind.segment() + "/" + id), value, entrants.below("gone/" + id), null);
     }
 
     QueueKey withKey(ByteString other) {
@@ -44,10 +40,5 @@ public record QueueKey(
     Compare[] isFree() {
         Compare isMissing = Compare.missing(key);
         return tombstone == null ? new Compare[] {isMissing} : new Compare[] {isMissing, Compare.missing(tombstone)};
-    }
-
-    /** Formats the lease id as Go does, so that etcd's clients build the same key. */
-    private static String id(KeptLease lease) {
-        return lease.id() < 0 ? "-" + Long.toHexString(-lease.id()) : Long.toHexString(lease.id());
     }
 }

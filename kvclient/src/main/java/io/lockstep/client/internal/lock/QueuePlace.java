@@ -76,6 +76,9 @@ public final class QueuePlace {
      */
     private volatile boolean mayComeBack;
 
+    /** Set by the holder's thread, run on the event loop. */
+    private volatile Runnable whileHeld = () -> {};
+
     public QueuePlace(Caller caller, Contest contest) {
         this.caller = caller;
         this.lease = contest.lease();
@@ -138,6 +141,15 @@ public final class QueuePlace {
         return this;
     }
 
+    /** Runs the task with each periodic check, about once a second. */
+    public void whileHeld(Runnable task) {
+        whileHeld = task;
+    }
+
+    void keyIsThere() {
+        whileHeld.run();
+    }
+
     /** Whether this place still holds its turn, as far as this client knows. Call it only after the turn has come. */
     public boolean isHeld() {
         return !left && !loss.hasHappened() && lease.isAlive();
@@ -198,7 +210,7 @@ public final class QueuePlace {
         List<Op> arrival = new ArrayList<>();
         arrival.add(Op.put(key(), own.value(), PutOptions.DEFAULT.lease(lease.id())));
         arrival.add(Op.get(key()));
-        arrival.addAll(turn.question(0, 1));
+        arrival.addAll(turn.question(0));
         Txn enqueue = Txn.when(own.isFree()).then(arrival.toArray(Op[]::new)).otherwise(Op.get(key()));
         steps.run(enqueue, wait::isWanted).whenComplete((answer, failure) -> {
             if (answer == null) {

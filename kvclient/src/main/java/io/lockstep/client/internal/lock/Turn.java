@@ -9,6 +9,7 @@ import io.lockstep.client.Compare;
 import io.lockstep.client.GetOptions;
 import io.lockstep.client.KeyRange;
 import io.lockstep.client.Op;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
 
@@ -17,26 +18,16 @@ import java.util.Set;
  * that it needs, and decides from their results (a {@link Look}). It has no threads and no I/O.
  */
 public interface Turn {
-    /** The factor by which the read limit grows when a read has found too many keys without a lease. */
-    int DEEPER = 32;
-
-    /** The largest factor by which the read limit may be multiplied. It bounds the size of an answer. */
-    int MAX_DEPTH = DEEPER * DEEPER * DEEPER;
-
     /**
-     * Returns the reads that the decision needs. They include the values, because the decision depends on which keys
-     * have a lease, and etcd 3.7 omits the lease in a keys-only read.
+     * Returns the reads that the decision needs. They include the values, because the decision depends on the keys'
+     * leases, and etcd 3.7 omits the lease in a keys-only read.
      *
      * @param created the create revision of the participant's key, or 0 if the same transaction creates the key
-     * @param depth the factor on the read limit; 1 is enough if all keys have a lease
      */
-    List<Op> question(long created, int depth);
+    List<Op> question(long created);
 
-    /** Returns the error message for a range that has too many keys without a lease. */
-    static String tooMuchData(KeyRange range) {
-        return "at least " + MAX_DEPTH + " keys without a lease are in the way, from \""
-                + range.key().toStringUtf8() + "\" on: use a name that is not a prefix of your data";
-    }
+    /** Whether a key that one of the reads has found belongs to a participant that matters for this turn. */
+    boolean counts(KeyValue found);
 
     /** Decides what the participant does next, from the results of its reads. */
     Verdict judge(long created, Look look);
@@ -46,15 +37,17 @@ public interface Turn {
      *
      * @param created as in {@link #question}
      */
-    static GetOptions before(long created, KeyRange range, long count) {
+    static Op before(long created, KeyRange range, long count) {
         // Read one more key if this transaction creates the participant's own key, because that key may be in the range
         // too.
         int own = created == 0 ? 1 : 0;
-        return GetOptions.DEFAULT
-                .range(range.end())
-                .createRevisions(0, Math.max(0, created - 1))
-                .sort(SortTarget.CREATE, SortOrder.DESCEND)
-                .limit(count + own);
+        return Op.get(
+                range.key(),
+                GetOptions.DEFAULT
+                        .range(range.end())
+                        .createRevisions(0, Math.max(0, created - 1))
+                        .sort(SortTarget.CREATE, SortOrder.DESCEND)
+                        .limit(count + own));
     }
 
     /**
@@ -89,17 +82,13 @@ public interface Turn {
      * @param reads the results of the reads of {@link Turn#question}
      */
     record Look(long revision, List<RangeResponse> reads) {
-        /** Returns the keys with a lease, which are the participants. Other keys are data with the same prefix. */
-        static List<KeyValue> leased(RangeResponse found) {
-            return found.getKvsList().stream()
-                    .filter(each -> each.getLease() != 0)
-                    .toList();
-        }
-
-        /** Returns the participants in the first read that queued before this revision, in that read's order. */
-        List<KeyValue> before(long created) {
-            return leased(reads.get(0)).stream()
-                    .filter(each -> each.getCreateRevision() < created)
+        /** Returns the participants that queued before this revision, the newest first. */
+        List<KeyValue> before(long created, Turn turn) {
+            return reads.stream()
+                    .flatMap(read -> read.getKvsList().stream())
+                    .filter(each -> each.getCreateRevision() < created && turn.counts(each))
+                    .sorted(Comparator.comparingLong(KeyValue::getCreateRevision)
+                            .reversed())
                     .toList();
         }
 
@@ -111,11 +100,11 @@ public interface Turn {
         /**
          * Describes the oldest participant of {@link #before} for a message. Omits its value, which may be a secret.
          */
-        String oldestBefore(long created) {
-            List<KeyValue> before = before(created);
+        String oldestBefore(long created, Turn turn) {
+            List<KeyValue> before = before(created, turn);
             KeyValue oldest = before.get(before.size() - 1);
-            return (hasMore() ? "; one of them has" : "; the holder has") + " the key \""
-                    + oldest.getKey().toStringUtf8() + "\" and the lease " + Long.toHexString(oldest.getLease());
+            return "; the holder has the key \"" + oldest.getKey().toStringUtf8() + "\" and the lease "
+                    + Long.toHexString(oldest.getLease());
         }
     }
 
@@ -130,10 +119,17 @@ public interface Turn {
      *
      * @param watched a range that contains the keys
      */
-    record AwaitDeletion(KeyRange watched, Set<ByteString> keys) implements Verdict {}
+    record AwaitDeletion(KeyRange watched, Set<ByteString> keys) implements Verdict {
+        static AwaitDeletion of(KeyValue one) {
+            return new AwaitDeletion(KeyRange.single(one.getKey()), Set.of(one.getKey()));
+        }
+    }
 
-    /** Read again with a higher limit, since keys without a lease may hide participants in this range. */
-    record LookDeeper(KeyRange range) implements Verdict {}
+    /** Take a {@link Census}, since other keys may hide participants behind the limit of a read. */
+    record LookDeeper() implements Verdict {}
+
+    /** Give up: the participants disagree about the recipe. */
+    record Refuse(String why) implements Verdict {}
 
     /** Read again when this key is written or deleted. */
     record AwaitChange(ByteString key) implements Verdict {}

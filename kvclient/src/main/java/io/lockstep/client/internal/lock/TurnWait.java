@@ -1,13 +1,14 @@
 package io.lockstep.client.internal.lock;
 
 import io.grpc.Status;
+import io.lockstep.api.RangeRequest;
+import io.lockstep.api.RangeResponse;
 import io.lockstep.api.ResponseOp;
 import io.lockstep.api.TxnResponse;
 import io.lockstep.api.WatchCreateRequest;
 import io.lockstep.api.mvcc.Event;
 import io.lockstep.client.Busy;
 import io.lockstep.client.Compare;
-import io.lockstep.client.KeyRange;
 import io.lockstep.client.Op;
 import io.lockstep.client.Txn;
 import io.lockstep.client.internal.call.Caller;
@@ -16,6 +17,7 @@ import io.lockstep.client.internal.call.Failure;
 import io.lockstep.client.internal.call.RepeatedTxn;
 import io.lockstep.client.internal.call.Wait;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
@@ -38,9 +40,6 @@ import org.jspecify.annotations.Nullable;
 public final class TurnWait<R> {
     static final String GONE = "the place in the queue is gone: its lease has ended, or somebody deleted its key";
 
-    /** The factor by which the limit grows for the last read, which looks for the holder to name in the timeout. */
-    private static final int HOLDER_DEPTH = Turn.DEEPER * Turn.DEEPER;
-
     private final Caller caller;
     private final RepeatedTxn steps;
     private final Turn turn;
@@ -53,9 +52,6 @@ public final class TurnWait<R> {
     private volatile Duration timeout = Duration.ZERO;
 
     private volatile Supplier<CompletableFuture<Void>> withdraw = () -> CompletableFuture.completedFuture(null);
-
-    /** Volatile, since any of the client's I/O threads may use it. */
-    private volatile int depth = 1;
 
     /**
      * @param isPossible whether the turn can still come
@@ -125,7 +121,7 @@ public final class TurnWait<R> {
         if (wait.isDone()) {
             return;
         }
-        Txn question = Txn.when(conditions).then(turn.question(created, depth).toArray(Op[]::new));
+        Txn question = Txn.when(conditions).then(turn.question(created).toArray(Op[]::new));
         steps.run(question, this::isWanted).whenComplete((answer, failure) -> {
             if (answer == null) {
                 fail(failure);
@@ -141,17 +137,24 @@ public final class TurnWait<R> {
      * @param reads the part of the answer that holds the results of {@link Turn#question}
      */
     void judge(TxnResponse answer, List<ResponseOp> reads, long created, Compare... conditions) {
-        long revision = answer.getHeader().getRevision();
-        Turn.Look look = new Turn.Look(
-                revision, reads.stream().map(ResponseOp::getResponseRange).toList());
+        List<RangeResponse> found =
+                reads.stream().map(ResponseOp::getResponseRange).toList();
+        judge(new Turn.Look(answer.getHeader().getRevision(), found), created, conditions);
+    }
+
+    private void judge(Turn.Look look, long created, Compare... conditions) {
+        long revision = look.revision();
         Runnable again = () -> look(created, conditions);
         Turn.Verdict verdict = turn.judge(created, look);
+        boolean givesUp = sleep.hasEnded() && !(verdict instanceof Turn.Change);
         if (verdict instanceof Turn.Come) {
             wait.result().complete(won.apply(look));
-        } else if (verdict instanceof Turn.LookDeeper deeper) {
-            lookDeeper(deeper.range(), again);
-        } else if (sleep.hasEnded() && !(verdict instanceof Turn.Change)) {
-            giveUp(created, look, again);
+        } else if (verdict instanceof Turn.Refuse refusal) {
+            withdraw.get().thenRun(() -> wait.fail(Status.Code.FAILED_PRECONDITION, refusal.why()));
+        } else if (verdict instanceof Turn.LookDeeper || (givesUp && look.hasMore())) {
+            lookDeeper(look, created, conditions); // before giving up, to name the holder
+        } else if (givesUp) {
+            giveUp(created, look);
         } else if (verdict instanceof Turn.AwaitDeletion deletion) {
             WatchCreateRequest.Builder request = WatchCreateRequest.newBuilder()
                     .setKey(deletion.watched().key())
@@ -179,22 +182,27 @@ public final class TurnWait<R> {
         }
     }
 
-    private void lookDeeper(KeyRange range, Runnable again) {
-        int before = depth;
-        if (before < Turn.MAX_DEPTH) {
-            depth = before * Turn.DEEPER;
-            again.run();
-        } else {
-            wait.fail(Status.Code.FAILED_PRECONDITION, Turn.tooMuchData(range));
-        }
+    /** Completes the first read that its limit has truncated, and judges again. */
+    private void lookDeeper(Turn.Look look, long created, Compare... conditions) {
+        List<RangeResponse> reads = new ArrayList<>(look.reads());
+        int cut = reads.stream().map(RangeResponse::getMore).toList().indexOf(true);
+        RangeRequest first = Txn.of(turn.question(created).get(cut))
+                .toRequest()
+                .getSuccess(0)
+                .getRequestRange();
+        Census.take(caller, first, look.revision(), turn::counts).whenComplete((callers, failure) -> {
+            if (callers != null) {
+                reads.set(cut, RangeResponse.newBuilder().addAllKvs(callers).build());
+                judge(new Turn.Look(look.revision(), reads), created, conditions);
+            } else if (isWanted() && (steps.isTransient(failure) || Census.isOutdated(failure))) {
+                caller.channels().restart(() -> look(created, conditions));
+            } else {
+                fail(failure);
+            }
+        });
     }
 
-    private void giveUp(long created, Turn.Look look, Runnable again) {
-        if (look.hasMore() && depth < HOLDER_DEPTH) {
-            depth = HOLDER_DEPTH;
-            again.run();
-            return;
-        }
+    private void giveUp(long created, Turn.Look look) {
         Status.Code code = Status.Code.DEADLINE_EXCEEDED;
         String why = turn.obstacle() + " for " + timeout.toMillis() + " ms" + turn.holder(created, look);
         Busy busy =

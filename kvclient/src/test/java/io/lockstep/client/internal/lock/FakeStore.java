@@ -93,7 +93,7 @@ final class FakeStore {
 
     Turn.Look look(Turn turn, long created) {
         List<RangeResponse> reads = new ArrayList<>();
-        for (Op read : turn.question(created, 1)) {
+        for (Op read : turn.question(created)) {
             reads.add(range(Txn.of(read).toRequest().getSuccess(0).getRequestRange()));
         }
         return new Turn.Look(revision, reads);

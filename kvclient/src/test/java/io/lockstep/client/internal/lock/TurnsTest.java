@@ -8,10 +8,14 @@ import io.lockstep.client.Op;
 import io.lockstep.client.Txn;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
 import java.util.Set;
+import java.util.function.Function;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -21,7 +25,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  */
 class TurnsTest {
     private static final int STEPS = 400;
-    private static final ByteString NAME = bytes("name");
+    private static final Entrants NAME = new Entrants(bytes("name"));
 
     private final FakeStore store = new FakeStore();
     private final List<Participant> all = new ArrayList<>();
@@ -43,7 +47,8 @@ class TurnsTest {
         private boolean awake;
 
         Participant(String kind, ByteString value, Turn turn, boolean exclusive) {
-            this.key = bytes("name/" + kind + "/" + new Random(++arrivals).nextInt(1000) + "-" + arrivals);
+            String segment = kind.isEmpty() ? "" : kind + "/";
+            this.key = bytes("name/" + segment + "1-" + new Random(++arrivals).nextInt(1000) + "0" + arrivals);
             this.turn = turn;
             this.exclusive = exclusive;
             this.created = store.put(key, value);
@@ -153,7 +158,7 @@ class TurnsTest {
     }
 
     private static Permits permits(int number) {
-        return new Permits(KeyRange.prefix("name/permit/"), number, bytes("" + number));
+        return new Permits(NAME, number);
     }
 
     @ParameterizedTest
@@ -170,25 +175,50 @@ class TurnsTest {
         assertThat(events).isBetween(100, 100 * (permits + 1));
     }
 
-    @ParameterizedTest
-    @ValueSource(ints = {2, 4})
-    void permits_ofCallersWithDifferentNumbers_respectEachNumber(int larger) {
-        for (int seed = 0; seed < 50; seed++) {
+    /** @param share callers with the same one may hold together, up to {@code most} of them */
+    private record Recipe(String share, int most, Function<TurnsTest, Participant> arrive) {}
+
+    private static final List<Recipe> RECIPES = List.of(
+            new Recipe("lock", 1, test -> test.new Participant("", ByteString.EMPTY, Rivals.ofLock(NAME), true)),
+            new Recipe(
+                    "write", 1, test -> test.new Participant("write", ByteString.EMPTY, Rivals.ofWriter(NAME), true)),
+            new Recipe(
+                    "read",
+                    STEPS,
+                    test -> test.new Participant("read", ByteString.EMPTY, Rivals.ofReader(NAME), false)),
+            new Recipe("of 1", 1, test -> test.new Participant("permit", bytes("1"), permits(1), true)),
+            new Recipe("of 2", 2, test -> test.new Participant("permit", bytes("2"), permits(2), false)),
+            new Recipe("of 3", 3, test -> test.new Participant("permit", bytes("3"), permits(3), false)));
+
+    @Test
+    void recipes_onOneName_excludeEachOther_andNobodyIsForgotten() {
+        for (int seed = 0; seed < 100; seed++) {
             Random random = new Random(seed);
+            Map<Participant, Recipe> recipes = new HashMap<>();
             Runnable arrive = () -> {
-                int own = random.nextBoolean() ? 1 : larger;
-                new Participant("permit", bytes("" + own), permits(own), own == 1);
+                Recipe recipe = all.isEmpty() || random.nextBoolean()
+                        ? RECIPES.get(random.nextInt(RECIPES.size()))
+                        : recipes.get(all.get(all.size() - 1));
+                recipes.put(recipe.arrive().apply(this), recipe);
             };
             for (int i = 0; i < STEPS; i++) {
                 step(random, arrive);
-                assertThat(holders()).hasSizeLessThanOrEqualTo(larger);
+                assertThat(entitled(recipes)).containsAll(holders());
             }
-            settle(random);
-            for (int i = 0; i < all.size(); i++) {
-                assertThat(all.get(i).hasTurn()).isEqualTo(i < (all.get(i).exclusive ? 1 : larger));
+            while (!all.isEmpty()) {
+                settle(random);
+                assertThat(holders()).isEqualTo(entitled(recipes));
+                all.get(0).leave();
             }
-            List.copyOf(all).forEach(Participant::leave);
         }
+    }
+
+    private List<Participant> entitled(Map<Participant, Recipe> recipes) {
+        Recipe first = all.isEmpty() ? RECIPES.get(0) : recipes.get(all.get(0));
+        return all.stream()
+                .takeWhile(each -> recipes.get(each).equals(first))
+                .limit(first.most())
+                .toList();
     }
 
     @ParameterizedTest
@@ -198,7 +228,7 @@ class TurnsTest {
             Random random = new Random(seed);
             Runnable arrive = () -> {
                 boolean writes = random.nextInt(100) < percentOfWriters;
-                Turn turn = writes ? Contest.beforeWriter(NAME) : Contest.beforeReader(NAME);
+                Turn turn = writes ? Rivals.ofWriter(NAME) : Rivals.ofReader(NAME);
                 new Participant(writes ? "write" : "read", ByteString.EMPTY, turn, writes);
             };
             for (int i = 0; i < STEPS; i++) {
@@ -220,7 +250,7 @@ class TurnsTest {
     @ParameterizedTest
     @ValueSource(ints = {1, 2, 3, 5})
     void barrier_letsInOneFullGroupAfterTheOther(int size) {
-        Assembly barrier = Assembly.forName(NAME, size);
+        Assembly barrier = new Assembly(NAME, size);
         for (int seed = 0; seed < 50; seed++) {
             Random random = new Random(seed);
             Set<Participant> group = new HashSet<>();
