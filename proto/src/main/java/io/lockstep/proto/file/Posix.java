@@ -1,0 +1,88 @@
+package io.lockstep.proto.file;
+
+import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.file.FileSystemException;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.BasicFileAttributes;
+import java.nio.file.attribute.FileAttribute;
+import java.nio.file.attribute.PosixFileAttributeView;
+import java.nio.file.attribute.PosixFileAttributes;
+import java.nio.file.attribute.PosixFilePermissions;
+
+/**
+ * All that needs a POSIX file system, each with what is done on another one, such as that of Windows. There, a file has
+ * the permissions of its folder.
+ */
+public final class Posix {
+    private Posix() {}
+
+    public static boolean isAt(Path path) {
+        return path.getFileSystem().supportedFileAttributeViews().contains("posix");
+    }
+
+    /** Returns the attributes that create a file or a folder with permissions such as {@code rw-------}. */
+    public static FileAttribute<?>[] permissions(Path path, String permissions) {
+        return isAt(path)
+                ? new FileAttribute<?>[] {
+                    PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString(permissions))
+                }
+                : new FileAttribute<?>[0];
+    }
+
+    /** Creates a folder that only its owner may enter, and the missing ones above it. */
+    public static void createPrivateDirectories(Path folder) throws IOException {
+        Files.createDirectories(folder, permissions(folder, "rwx------"));
+    }
+
+    /** Returns the permission bits, including setgid and sticky; 0 if there are none. */
+    public static int mode(Path path) throws IOException {
+        return isAt(path) ? (int) Files.getAttribute(path, "unix:mode") & 07777 : 0;
+    }
+
+    public static void removePermissions(Path path, int bits) throws IOException {
+        if (isAt(path)) {
+            Files.setAttribute(path, "unix:mode", mode(path) & ~bits);
+        }
+    }
+
+    public static boolean isSocket(Path path) throws IOException {
+        return isAt(path)
+                ? ((int) Files.getAttribute(path, "unix:mode", LinkOption.NOFOLLOW_LINKS) & 0170000) == 0140000
+                : Files.readAttributes(path, BasicFileAttributes.class, LinkOption.NOFOLLOW_LINKS)
+                        .isOther();
+    }
+
+    /** Gives a file the owner and the group of another. A link is not followed. */
+    public static void copyOwner(Path from, Path to) throws IOException {
+        if (isAt(to)) {
+            PosixFileAttributes wanted = Files.readAttributes(from, PosixFileAttributes.class);
+            var view = Files.getFileAttributeView(to, PosixFileAttributeView.class, LinkOption.NOFOLLOW_LINKS);
+            view.setOwner(wanted.owner());
+            view.setGroup(wanted.group());
+        }
+    }
+
+    /** Synchronises a file or a folder to disk. Windows can't open a folder, and flushes only what is open for writing. */
+    public static void sync(Path path) throws IOException {
+        if (isAt(path) || !Files.isDirectory(path)) {
+            try (FileChannel channel =
+                    FileChannel.open(path, isAt(path) ? StandardOpenOption.READ : StandardOpenOption.WRITE)) {
+                channel.force(true);
+            }
+        }
+    }
+
+    /** Gives a file that never changes a second name, or copies it if the file system can't. */
+    public static void linkOrCopy(Path file, Path copy) throws IOException {
+        try {
+            Files.createLink(copy, file);
+        } catch (FileSystemException | UnsupportedOperationException noLinks) {
+            Files.copy(file, copy, StandardCopyOption.REPLACE_EXISTING);
+        }
+    }
+}

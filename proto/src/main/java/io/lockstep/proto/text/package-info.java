@@ -1,0 +1,5 @@
+/** Users' text in messages. It has no state, so any thread may call it. */
+@NullMarked
+package io.lockstep.proto.text;
+
+import org.jspecify.annotations.NullMarked;
