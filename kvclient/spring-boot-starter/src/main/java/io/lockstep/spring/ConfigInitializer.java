@@ -14,6 +14,7 @@ import org.springframework.boot.context.properties.source.InvalidConfigurationPr
 import org.springframework.boot.convert.ApplicationConversionService;
 import org.springframework.context.ApplicationContextInitializer;
 import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.context.aot.AbstractAotProcessor;
 import org.springframework.core.env.Environment;
 import org.springframework.core.env.MutablePropertySources;
 import org.springframework.core.env.StandardEnvironment;
@@ -30,6 +31,9 @@ final class ConfigInitializer implements ApplicationContextInitializer<Configura
 
     @Override
     public void initialize(ConfigurableApplicationContext application) {
+        if (Boolean.getBoolean(AbstractAotProcessor.AOT_PROCESSING)) {
+            return; // This is the build, which needs no cluster. The keys are loaded when the application starts.
+        }
         application.addBeanFactoryPostProcessor((BeanDefinitionRegistryPostProcessor) definitions -> {
             Binder binder = binder(application.getEnvironment());
             binder.bind(PREFIX, String.class)

@@ -7,35 +7,62 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.springframework.beans.factory.ListableBeanFactory;
+import org.springframework.boot.ApplicationRunner;
+import org.springframework.boot.CommandLineRunner;
 import org.springframework.context.SmartLifecycle;
 
 /**
  * Starts and stops the application's beans of type {@link LeaderLatch} and {@link QueueWorker}. It runs in the last
  * lifecycle phase, so they start after everything that their work may need, and stop before it.
+ *
+ * <p>The client's threads are daemons. So an application without a web server would end as soon as it has started, and
+ * this class keeps it alive.
  */
 final class LatchesAndWorkers implements SmartLifecycle {
     private final ListableBeanFactory beans;
 
-    /** Written by the threads that start and stop the application, read by other threads of Spring. */
-    private volatile boolean running;
+    private final boolean mayKeepAlive;
 
-    LatchesAndWorkers(ListableBeanFactory beans) {
+    /**
+     * Completes when the application stops. Written by the threads that start and stop the application, read by other
+     * threads of Spring.
+     */
+    private volatile CompletableFuture<Void> stopped = CompletableFuture.completedFuture(null);
+
+    LatchesAndWorkers(ListableBeanFactory beans, boolean mayKeepAlive) {
         this.beans = beans;
+        this.mayKeepAlive = mayKeepAlive;
     }
 
     @Override
     public void start() {
-        running = true;
+        stopped = new CompletableFuture<>();
         singletons(LeaderLatch.class).forEach(LeaderLatch::start);
         singletons(QueueWorker.class).forEach(QueueWorker::start);
+        if (mayKeepAlive && hasLastingWork()) {
+            Thread keeper = new Thread(stopped::join, "lockstep-keep-alive");
+            keeper.setDaemon(false);
+            keeper.start();
+        }
+    }
+
+    /** A runner with a latch is a job that one instance does, after which the application is meant to end. */
+    private boolean hasLastingWork() {
+        boolean isJob = !singletons(ApplicationRunner.class).isEmpty()
+                || !singletons(CommandLineRunner.class).isEmpty();
+        return !singletons(QueueWorker.class).isEmpty()
+                || (!singletons(LeaderLatch.class).isEmpty() && !isJob);
     }
 
     /** Workers stop first, since their handlers may still rely on a latch. */
     @Override
     public void stop() {
-        stopTogether(QueueWorker.class, QueueWorker::stop);
-        stopTogether(LeaderLatch.class, LeaderLatch::stop);
-        running = false;
+        try {
+            stopTogether(QueueWorker.class, QueueWorker::stop);
+            stopTogether(LeaderLatch.class, LeaderLatch::stop);
+        } finally {
+            stopped.complete(null);
+        }
     }
 
     /** Stops the beans in parallel, since each may block for several seconds. */
@@ -49,7 +76,7 @@ final class LatchesAndWorkers implements SmartLifecycle {
 
     @Override
     public boolean isRunning() {
-        return running;
+        return !stopped.isDone();
     }
 
     private <T> Collection<T> singletons(Class<T> type) {

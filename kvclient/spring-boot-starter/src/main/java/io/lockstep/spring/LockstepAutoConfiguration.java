@@ -14,6 +14,7 @@ import org.springframework.boot.context.properties.ConfigurationPropertiesBindin
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Conditional;
+import org.springframework.core.env.Environment;
 
 /**
  * Creates a {@link KvClient} and its {@link Keyspace} from {@link LockstepProperties}, unless the application has its
@@ -49,8 +50,8 @@ public final class LockstepAutoConfiguration {
     }
 
     @Bean
-    LatchesAndWorkers lockstepLatchesAndWorkers(ListableBeanFactory beans) {
-        return new LatchesAndWorkers(beans);
+    LatchesAndWorkers lockstepLatchesAndWorkers(ListableBeanFactory beans, Environment environment) {
+        return new LatchesAndWorkers(beans, environment.getProperty("spring.main.keep-alive", Boolean.class, true));
     }
 
     /** This bean is for applications that were written for release 0.2.0. */

@@ -15,7 +15,7 @@ final class MutexRegistry implements LockRegistry {
         this.keys = keys;
     }
 
-    /** Slashes are escaped, because a holder of the mutex {@code a/b} would also block {@code a}. */
+    /** Slashes are escaped, so that the keys are those of 0.3.0, where a holder of {@code a/b} blocked {@code a}. */
     @Override
     public Mutex obtain(Object key) {
         return keys.mutex("locks/" + key.toString().replace("%", "%25").replace("/", "%2F"));

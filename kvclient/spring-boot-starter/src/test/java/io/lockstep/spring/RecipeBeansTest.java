@@ -25,6 +25,7 @@ import org.springframework.boot.test.context.FilteredClassLoader;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
+import org.springframework.context.aot.AbstractAotProcessor;
 import org.springframework.integration.support.locks.LockRegistry;
 import org.springframework.integration.support.locks.PassThruLockRegistry;
 
@@ -97,6 +98,38 @@ final class RecipeBeansTest {
             assertThat(context.getBean(Recipes.class).handled.poll(60, TimeUnit.SECONDS))
                     .isEqualTo("sweep");
         });
+    }
+
+    @Test
+    void worker_withoutAWebServer_keepsTheJvmAliveUntilTheApplicationStops() {
+        long before = keepers();
+        ApplicationContextRunner worker = application.withUserConfiguration(Recipes.class);
+
+        worker.withPropertyValues("spring.main.keep-alive=false")
+                .run(context -> assertThat(keepers()).isEqualTo(before));
+        application.run(context -> assertThat(keepers()).isEqualTo(before));
+        worker.run(context -> assertThat(keepers()).isEqualTo(before + 1));
+
+        await().atMost(LONG).until(() -> keepers() == before);
+    }
+
+    private static long keepers() {
+        return Thread.getAllStackTraces().keySet().stream()
+                .filter(thread -> thread.getName().equals("lockstep-keep-alive") && !thread.isDaemon())
+                .count();
+    }
+
+    @Test
+    void properties_inABuildAheadOfTime_needNoCluster() {
+        System.setProperty(AbstractAotProcessor.AOT_PROCESSING, "true");
+        try {
+            new ApplicationContextRunner()
+                    .withInitializer(new ConfigInitializer())
+                    .withPropertyValues("lockstep.config.prefix=config/")
+                    .run(context -> assertThat(context).hasNotFailed());
+        } finally {
+            System.clearProperty(AbstractAotProcessor.AOT_PROCESSING);
+        }
     }
 
     @Test

@@ -107,7 +107,7 @@ class TheatreTest {
                         .then(
                                 Op.put(key, String.valueOf(free.value(NUMBER) - 1)),
                                 keys.queue("tickets").adding(guest));
-                if (keys.commitOnce(booking).succeeded()) {
+                if (keys.commit(booking).succeeded()) {
                     return true;
                 }
             }
@@ -119,7 +119,7 @@ class TheatreTest {
         @Scheduled(fixedDelay = 1000)
         void write() {
             if (latch.isLeader()) {
-                keys.commitOnce(Txn.when(latch.leads())
+                keys.commit(Txn.when(latch.leads())
                         .then(Op.put("report", Instant.now().toString())));
             }
         }
