@@ -2,6 +2,7 @@ package io.lockstep.cli.command;
 
 import io.lockstep.cli.output.Text;
 import io.lockstep.cli.usage.CommandFailed;
+import io.lockstep.proto.file.Posix;
 import java.io.BufferedOutputStream;
 import java.io.FilterOutputStream;
 import java.io.IOException;
@@ -129,9 +130,7 @@ public final class OutputFile {
                 channel.force(true);
             }
             Files.move(part, target, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
-            try (FileChannel folder = FileChannel.open(target.resolveSibling("."), StandardOpenOption.READ)) {
-                folder.force(true);
-            }
+            Posix.sync(target.resolveSibling("."));
         } finally {
             Files.deleteIfExists(part);
         }

@@ -1,10 +1,10 @@
 package io.lockstep.cli.input;
 
+import io.lockstep.proto.file.Posix;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Instant;
 import java.util.function.Predicate;
 import org.jline.reader.impl.history.DefaultHistory;
@@ -21,14 +21,11 @@ final class ShellHistory extends DefaultHistory {
     /** Creates the file with owner-only permissions, or restricts an existing file to its owner. */
     static void makeFile(Path file) {
         try {
-            Files.createDirectories(
-                    file.getParent(),
-                    PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
-            var own = PosixFilePermissions.fromString("rw-------");
+            Posix.createPrivateDirectories(file.toAbsolutePath().resolveSibling(""));
             if (Files.exists(file)) {
-                Files.setPosixFilePermissions(file, own);
+                Posix.removePermissions(file, 0177);
             } else {
-                Files.createFile(file, PosixFilePermissions.asFileAttribute(own));
+                Files.createFile(file, Posix.permissions(file, "rw-------"));
             }
         } catch (IOException unusable) {
             throw new UncheckedIOException("cannot keep the shell's history in " + file, unusable);

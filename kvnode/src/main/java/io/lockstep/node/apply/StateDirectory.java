@@ -1,17 +1,15 @@
 package io.lockstep.node.apply;
 
 import io.lockstep.proto.failure.Reason;
+import io.lockstep.proto.file.Posix;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.AtomicMoveNotSupportedException;
-import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -96,7 +94,7 @@ final class StateDirectory {
     void clear() throws IOException {
         for (String file : List.of(FORMAT_FILE, CURRENT_FILE)) {
             Files.deleteIfExists(directory.resolve(file));
-            sync(directory);
+            Posix.sync(directory);
         }
         sweepAllBut(Optional.empty());
     }
@@ -121,7 +119,7 @@ final class StateDirectory {
     Path newDatabase() throws IOException {
         Path database = nextDatabase();
         Files.createDirectory(database);
-        sync(directory);
+        Posix.sync(directory);
         return database;
     }
 
@@ -154,11 +152,11 @@ final class StateDirectory {
                 for (Path file : files.sorted().toList()) {
                     Path copy = target.resolve(file.getFileName());
                     linkOrCopy(file, copy);
-                    sync(copy);
+                    Posix.sync(copy);
                 }
             }
-            sync(target);
-            sync(directory);
+            Posix.sync(target);
+            Posix.sync(directory);
             return target;
         } catch (IOException e) {
             throw new UncheckedIOException("cannot bring the checkpoint " + checkpoint + " into " + directory, e);
@@ -167,14 +165,10 @@ final class StateDirectory {
 
     private static void linkOrCopy(Path file, Path copy) throws IOException {
         if (file.getFileName().toString().endsWith(".sst")) {
-            try {
-                Files.createLink(copy, file);
-                return;
-            } catch (FileSystemException | UnsupportedOperationException anotherFileSystem) {
-                Files.deleteIfExists(copy);
-            }
+            Posix.linkOrCopy(file, copy);
+        } else {
+            Files.copy(file, copy);
         }
-        Files.copy(file, copy);
     }
 
     /** Durably records this database as the live one, in the CURRENT file. */
@@ -198,9 +192,9 @@ final class StateDirectory {
         Path temporary = directory.resolve(name + ".tmp");
         try {
             Files.writeString(temporary, content, StandardCharsets.UTF_8);
-            sync(temporary);
+            Posix.sync(temporary);
             move(temporary, directory.resolve(name));
-            sync(directory);
+            Posix.sync(directory);
         } catch (IOException e) {
             throw new UncheckedIOException("cannot write " + directory.resolve(name), e);
         }
@@ -211,13 +205,6 @@ final class StateDirectory {
             Files.move(from, to, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
         } catch (AtomicMoveNotSupportedException e) {
             throw new IOException("the file system cannot replace a file in one step", e);
-        }
-    }
-
-    /** Fsyncs a file. On Linux this works for directories as well. */
-    private static void sync(Path path) throws IOException {
-        try (FileChannel channel = FileChannel.open(path, StandardOpenOption.READ)) {
-            channel.force(true);
         }
     }
 

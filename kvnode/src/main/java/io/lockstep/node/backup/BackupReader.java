@@ -3,12 +3,13 @@ package io.lockstep.node.backup;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.lockstep.proto.backup.BackupFile;
 import io.lockstep.proto.backup.BackupManifest;
+import io.lockstep.proto.file.Posix;
+import io.lockstep.proto.text.ShellWord;
 import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
-import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -66,19 +67,13 @@ public final class BackupReader {
      */
     public static Backup unpack(Path file, Path directory, boolean digestMayBeWrong, ReadListener listener)
             throws IOException {
-        return read(file, new Target(directory, BackupReader::sync), digestMayBeWrong, listener);
+        return read(file, new Target(directory, Posix::sync), digestMayBeWrong, listener);
     }
 
     /** Verifies the backup, and passes its files on as they are unpacked. */
     public static Backup unpackEach(Path file, Path directory, Unpacked then, ReadListener listener)
             throws IOException {
         return read(file, new Target(directory, then), false, listener);
-    }
-
-    private static void sync(Path file) throws IOException {
-        try (FileChannel channel = FileChannel.open(file, StandardOpenOption.READ)) {
-            channel.force(true);
-        }
     }
 
     private static Backup read(Path file, @Nullable Target target, boolean digestMayBeWrong, ReadListener listener)
@@ -90,9 +85,9 @@ public final class BackupReader {
             throw new BackupException(file + " does not exist");
         }
         if (Files.isDirectory(file)) {
-            throw new BackupException(
-                    file + " is a directory without data of etcd: if it belongs to a Lockstep member, make"
-                            + " a backup of it with \"kv snapshot save backup.db --data-dir " + file + "\"");
+            throw new BackupException(file
+                    + " is a directory without data of etcd: if it belongs to a Lockstep member, make"
+                    + " a backup of it with \"kv snapshot save backup.db --data-dir " + ShellWord.of(file) + "\"");
         }
         if (!Files.isRegularFile(file)) {
             throw new BackupException(file + " is not a regular file: a backup is read twice, so save it to one first");

@@ -1,12 +1,12 @@
 package io.lockstep.node.config;
 
 import io.lockstep.proto.failure.Reason;
+import io.lockstep.proto.file.Posix;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.LinkedHashMap;
@@ -184,9 +184,7 @@ public final class EmbeddedConfig {
         Path file = dataDirectory.resolve(IDENTITY_FILE);
         try {
             if (!Files.exists(file)) {
-                Files.createDirectories(
-                        dataDirectory,
-                        PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
+                Posix.createPrivateDirectories(dataDirectory);
                 Path fresh = dataDirectory.resolve(IDENTITY_FILE + ".new");
                 Files.writeString(fresh, Long.toHexString(new SecureRandom().nextLong() | Long.MIN_VALUE));
                 Files.move(fresh, file, StandardCopyOption.ATOMIC_MOVE);

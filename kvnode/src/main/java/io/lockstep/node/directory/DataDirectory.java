@@ -2,6 +2,7 @@ package io.lockstep.node.directory;
 
 import io.lockstep.node.config.ConfigException;
 import io.lockstep.proto.failure.Reason;
+import io.lockstep.proto.file.Posix;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -13,7 +14,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.BasicFileAttributes;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
@@ -86,11 +86,10 @@ public final class DataDirectory implements AutoCloseable {
     /** Creates a data directory that other users can't read, or removes their access to an existing one. */
     public static void create(Path path) throws IOException {
         if (!Files.isDirectory(path)) {
-            Files.createDirectories(
-                    path, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
+            Posix.createPrivateDirectories(path);
             return;
         }
-        int mode = modeOf(path);
+        int mode = Posix.mode(path);
         if ((mode & OF_OTHERS) == 0 || closeToOthers(path, mode)) {
             return;
         }
@@ -121,14 +120,10 @@ public final class DataDirectory implements AutoCloseable {
         return OWN_NAME.matcher(name).matches();
     }
 
-    private static int modeOf(Path path) throws IOException {
-        return (int) Files.getAttribute(path, "unix:mode") & 07777;
-    }
-
     /** Returns false if this user may not change the permissions. */
     private static boolean removePermissions(Path path, int bits) throws IOException {
         try {
-            Files.setAttribute(path, "unix:mode", modeOf(path) & ~bits);
+            Posix.removePermissions(path, bits);
             return true;
         } catch (FileSystemException notTheOwner) {
             return false;

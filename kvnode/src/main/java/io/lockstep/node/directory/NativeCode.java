@@ -2,10 +2,10 @@ package io.lockstep.node.directory;
 
 import io.lockstep.node.raft.DurableFiles;
 import io.lockstep.node.storage.Database;
+import io.lockstep.proto.file.Posix;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermissions;
 
 /**
  * Loads the native code of RocksDB and netty, which both unpack it into the temporary folder. In containers that folder
@@ -55,13 +55,9 @@ public final class NativeCode {
     private static boolean mayExecute(Path folder) {
         try {
             Files.createDirectories(folder);
-            Path probe = Files.createTempFile(
-                    folder,
-                    "lockstep",
-                    null,
-                    PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
+            Path probe = Files.createTempFile(folder, "lockstep", null, Posix.permissions(folder, "rwx------"));
             try {
-                return Files.isExecutable(probe);
+                return !Posix.isAt(probe) || Files.isExecutable(probe);
             } finally {
                 Files.delete(probe);
             }

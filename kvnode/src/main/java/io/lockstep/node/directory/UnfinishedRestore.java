@@ -2,6 +2,7 @@ package io.lockstep.node.directory;
 
 import io.lockstep.node.config.ConfigException;
 import io.lockstep.node.raft.DurableFiles;
+import io.lockstep.proto.file.Posix;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -37,7 +38,7 @@ public final class UnfinishedRestore implements Closeable {
         UnfinishedRestore restore = new UnfinishedRestore(directory);
         try {
             Files.write(directory.resolve(MARK), new byte[0]);
-            DurableFiles.sync(directory);
+            Posix.sync(directory);
             restore.deleteWritten();
             return restore;
         } catch (IOException e) {
@@ -98,7 +99,7 @@ public final class UnfinishedRestore implements Closeable {
             }
             Files.deleteIfExists(directory.resolve(LOCK));
             Files.deleteIfExists(directory.resolve(MARK));
-            DurableFiles.sync(directory);
+            Posix.sync(directory);
             if (isNew && !isFinished) {
                 Files.delete(directory);
             }

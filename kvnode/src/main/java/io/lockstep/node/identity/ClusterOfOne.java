@@ -13,6 +13,7 @@ import io.lockstep.node.raft.Identity;
 import io.lockstep.node.raft.PeerAddress;
 import io.lockstep.node.raft.RaftStartException;
 import io.lockstep.node.version.Version;
+import io.lockstep.proto.file.Posix;
 import io.lockstep.proto.log.MemberRecord;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -230,7 +231,7 @@ final class ClusterOfOne {
                     .others().stream().map(peer -> peer.hostPort() + "\n").collect(Collectors.joining());
             DurableFiles.write(next.resolve(FORCED), formerPeers.getBytes(StandardCharsets.UTF_8));
         }
-        DurableFiles.sync(next);
+        Posix.sync(next);
         rename(next, directory.resolve(NEXT));
     }
 
@@ -243,6 +244,6 @@ final class ClusterOfOne {
 
     private void rename(Path from, Path to) throws IOException {
         Files.move(from, to, StandardCopyOption.ATOMIC_MOVE);
-        DurableFiles.sync(directory);
+        Posix.sync(directory);
     }
 }

@@ -2,6 +2,7 @@ package io.lockstep.node.ports;
 
 import io.lockstep.node.config.NodeConfig;
 import io.lockstep.node.ports.Listeners.Listener;
+import io.lockstep.proto.file.Posix;
 import java.io.Closeable;
 import java.io.IOException;
 import java.net.ConnectException;
@@ -25,11 +26,6 @@ import java.util.List;
  */
 public final class FreePorts {
     private static final int LOWEST_FOR_EVERYBODY = 1024;
-
-    /** The bits of a file's mode that tell its type, and their value for a socket. */
-    private static final int FILE_TYPE = 0170000;
-
-    private static final int SOCKET = 0140000;
 
     private FreePorts() {}
 
@@ -101,8 +97,7 @@ public final class FreePorts {
     }
 
     private static void requireAbandoned(UnixDomainSocketAddress address) throws IOException {
-        int mode = (int) Files.getAttribute(address.getPath(), "unix:mode", LinkOption.NOFOLLOW_LINKS);
-        if ((mode & FILE_TYPE) != SOCKET) {
+        if (!Posix.isSocket(address.getPath())) {
             throw new IOException("it is a file and not a socket; remove it, or choose another path");
         }
         try (SocketChannel probe = SocketChannel.open(StandardProtocolFamily.UNIX)) {

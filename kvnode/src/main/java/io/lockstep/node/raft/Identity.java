@@ -2,6 +2,7 @@ package io.lockstep.node.raft;
 
 import io.lockstep.node.raft.log.StartChecks;
 import io.lockstep.proto.failure.Reason;
+import io.lockstep.proto.file.Posix;
 import io.lockstep.proto.peer.FoundingRecord;
 import java.io.IOException;
 import java.io.StringReader;
@@ -91,7 +92,7 @@ public final class Identity {
     /** Frees a directory for another owner. Its member must not have {@linkplain #hasTakenPart taken part}. */
     public static void release(Path directory) throws IOException {
         Files.deleteIfExists(directory.resolve(FILE));
-        DurableFiles.sync(directory);
+        Posix.sync(directory);
         Bootstrap.forget(directory.resolve(RAFT));
     }
 

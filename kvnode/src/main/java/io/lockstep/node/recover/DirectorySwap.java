@@ -8,14 +8,12 @@ import io.lockstep.node.identity.RestoreMark;
 import io.lockstep.node.raft.DurableFiles;
 import io.lockstep.node.raft.Identity;
 import io.lockstep.node.raft.RaftStartException;
+import io.lockstep.proto.file.Posix;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
-import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
-import java.nio.file.attribute.PosixFileAttributeView;
-import java.nio.file.attribute.PosixFileAttributes;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -167,7 +165,6 @@ record DirectorySwap(Path directory) {
 
     /** Gives the new files to the directory's owner, since root often recovers for the node's user. */
     private void keepOwner() throws IOException {
-        PosixFileAttributes wanted = Files.readAttributes(directory, PosixFileAttributes.class);
         if (!System.getProperty("user.name").equals("root")) {
             return;
         }
@@ -176,10 +173,7 @@ record DirectorySwap(Path directory) {
             if (DataDirectory.isOwn(name) && !name.equals(DataDirectory.LOST_AND_FOUND) && !name.equals(RAFT)) {
                 try (Stream<Path> tree = Files.walk(entry)) {
                     for (Path file : tree.toList()) {
-                        var view = Files.getFileAttributeView(
-                                file, PosixFileAttributeView.class, LinkOption.NOFOLLOW_LINKS);
-                        view.setOwner(wanted.owner());
-                        view.setGroup(wanted.group());
+                        Posix.copyOwner(directory, file);
                     }
                 }
             }
@@ -209,7 +203,7 @@ record DirectorySwap(Path directory) {
 
     private static void rename(Path from, Path to) throws IOException {
         Files.move(from, to, StandardCopyOption.ATOMIC_MOVE);
-        DurableFiles.sync(to.resolveSibling("."));
-        DurableFiles.sync(from.resolveSibling("."));
+        Posix.sync(to.resolveSibling("."));
+        Posix.sync(from.resolveSibling("."));
     }
 }

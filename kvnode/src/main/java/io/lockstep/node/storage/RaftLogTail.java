@@ -1,5 +1,6 @@
 package io.lockstep.node.storage;
 
+import io.lockstep.proto.file.Posix;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -126,7 +127,7 @@ public final class RaftLogTail {
                 if (file.getFileName().equals(damaged.getFileName())) {
                     copyStart(file, wholeBytes, copy);
                 } else if (DATA.matcher(file.getFileName().toString()).matches()) {
-                    Files.createLink(copy, file);
+                    Posix.linkOrCopy(file, copy);
                 }
             }
             return lastEntry(log);

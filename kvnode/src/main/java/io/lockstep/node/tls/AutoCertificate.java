@@ -1,11 +1,11 @@
 package io.lockstep.node.tls;
 
+import io.lockstep.proto.file.Posix;
 import io.lockstep.proto.pem.CertifiedKey;
 import io.lockstep.proto.pem.Pem;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.security.GeneralSecurityException;
 import java.security.KeyPair;
 import java.security.KeyPairGenerator;
@@ -68,7 +68,7 @@ public record AutoCertificate(Path directory) {
 
     private static void write(Path file, String text, String permissions) throws IOException {
         Files.deleteIfExists(file);
-        Files.createFile(file, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString(permissions)));
+        Files.createFile(file, Posix.permissions(file, permissions));
         Files.writeString(file, text);
     }
 }

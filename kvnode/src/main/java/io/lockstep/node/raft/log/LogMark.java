@@ -1,11 +1,15 @@
 package io.lockstep.node.raft.log;
 
+import io.lockstep.proto.file.Posix;
 import java.io.IOException;
 import java.io.RandomAccessFile;
+import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
 import java.nio.MappedByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Path;
 import java.util.zip.CRC32C;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Remembers the last index that is durable in the log, in a file of its own.
@@ -22,10 +26,14 @@ import java.util.zip.CRC32C;
 final class LogMark implements AutoCloseable {
     private static final int SIZE = 8;
 
-    private final MappedByteBuffer memory;
+    private final ByteBuffer memory;
 
-    private LogMark(MappedByteBuffer memory) {
+    /** Null if the memory is the mapped file. Windows can't delete a mapped file, and Java can't end a mapping. */
+    private final @Nullable RandomAccessFile unmapped;
+
+    private LogMark(ByteBuffer memory, @Nullable RandomAccessFile unmapped) {
         this.memory = memory;
+        this.unmapped = unmapped;
     }
 
     static LogMark open(Path file) throws IOException {
@@ -34,7 +42,11 @@ final class LogMark implements AutoCloseable {
                 access.setLength(SIZE);
                 access.getFD().sync();
             }
-            return new LogMark(access.getChannel().map(FileChannel.MapMode.READ_WRITE, 0, SIZE));
+            return Posix.isAt(file)
+                    ? new LogMark(access.getChannel().map(FileChannel.MapMode.READ_WRITE, 0, SIZE), null)
+                    : new LogMark(
+                            ByteBuffer.allocate(SIZE).putLong(0, access.readLong()),
+                            new RandomAccessFile(file.toFile(), "rw"));
         }
     }
 
@@ -48,19 +60,48 @@ final class LogMark implements AutoCloseable {
     /** Raises the mark. Call it only after the log is durable up to the index. */
     void raise(long index) {
         memory.putLong(0, wordOf(index));
+        if (unmapped != null) {
+            onFile(() -> {
+                unmapped.seek(0);
+                unmapped.write(memory.array());
+            });
+        }
     }
 
     /** Lowers the mark durably. Call it before removing the entries after the index. */
     void lower(long index) {
         if (index < index()) {
-            memory.putLong(0, wordOf(index));
-            memory.force();
+            raise(index);
+            sync();
+        }
+    }
+
+    private void sync() {
+        if (unmapped == null) {
+            ((MappedByteBuffer) memory).force();
+        } else {
+            onFile(() -> unmapped.getFD().sync());
         }
     }
 
     @Override
     public void close() {
-        memory.force();
+        sync();
+        if (unmapped != null) {
+            onFile(unmapped::close);
+        }
+    }
+
+    private interface FileStep {
+        void run() throws IOException;
+    }
+
+    private static void onFile(FileStep step) {
+        try {
+            step.run();
+        } catch (IOException e) {
+            throw new UncheckedIOException("the mark of the log can't be written", e);
+        }
     }
 
     private static long wordOf(long index) {

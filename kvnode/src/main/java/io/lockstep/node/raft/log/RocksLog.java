@@ -7,8 +7,8 @@ import com.alipay.sofa.jraft.entity.codec.v2.LogEntryV2CodecFactory;
 import com.alipay.sofa.jraft.option.LogStorageOptions;
 import com.alipay.sofa.jraft.option.RaftOptions;
 import com.alipay.sofa.jraft.storage.impl.RocksDBLogStorage;
-import io.lockstep.node.raft.DurableFiles;
 import io.lockstep.node.storage.RaftLogTail;
+import io.lockstep.proto.file.Posix;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -71,7 +71,7 @@ final class RocksLog implements StoredLog {
     /** Deletes a closed log. Its first step makes {@link #isIn} false for good; call it again after a crash. */
     static void delete(Path directory) throws IOException {
         Files.deleteIfExists(directory.resolve(CURRENT));
-        DurableFiles.sync(directory);
+        Posix.sync(directory);
         try (Stream<Path> files = Files.list(directory)) {
             for (Path file : files.toList()) {
                 if (FILES.matcher(file.getFileName().toString()).matches()) {

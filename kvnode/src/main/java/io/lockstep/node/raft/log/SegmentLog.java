@@ -3,8 +3,8 @@ package io.lockstep.node.raft.log;
 import com.alipay.sofa.jraft.entity.EnumOutter.EntryType;
 import com.alipay.sofa.jraft.entity.LogEntry;
 import io.lockstep.node.loops.DaemonThreads;
-import io.lockstep.node.raft.DurableFiles;
 import io.lockstep.proto.failure.Reason;
+import io.lockstep.proto.file.Posix;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
@@ -67,7 +67,7 @@ final class SegmentLog implements StoredLog {
 
     static void delete(Path directory) throws IOException {
         deleteBefore(directory, Long.MAX_VALUE);
-        DurableFiles.sync(directory);
+        Posix.sync(directory);
     }
 
     /**

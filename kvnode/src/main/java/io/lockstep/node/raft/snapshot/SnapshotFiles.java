@@ -3,7 +3,7 @@ package io.lockstep.node.raft.snapshot;
 import com.alipay.sofa.jraft.entity.LocalFileMetaOutter.FileSource;
 import com.alipay.sofa.jraft.entity.LocalFileMetaOutter.LocalFileMeta;
 import com.alipay.sofa.jraft.storage.snapshot.SnapshotWriter;
-import io.lockstep.node.raft.DurableFiles;
+import io.lockstep.proto.file.Posix;
 import io.lockstep.proto.peer.SnapshotFile;
 import io.lockstep.proto.peer.SnapshotManifest;
 import java.io.IOException;
@@ -51,7 +51,7 @@ public final class SnapshotFiles {
                 .setMemberId(memberId);
         long bytes = 0;
         for (Path file : filesBelow(checkpointIn(snapshot))) {
-            DurableFiles.sync(file);
+            Posix.sync(file);
             SnapshotFile entry = SnapshotFile.newBuilder()
                     .setName(nameIn(snapshot, file))
                     .setSizeBytes(Files.size(file))
@@ -63,10 +63,10 @@ public final class SnapshotFiles {
         }
         Path manifestFile = snapshot.resolve(MANIFEST);
         Files.write(manifestFile, manifest.build().toByteArray());
-        DurableFiles.sync(manifestFile);
+        Posix.sync(manifestFile);
         add(writer, MANIFEST, Checksums.of(manifestFile));
         for (Path directory : directoriesBelow(snapshot)) {
-            DurableFiles.sync(directory);
+            Posix.sync(directory);
         }
         return bytes;
     }
