@@ -282,9 +282,10 @@ public final class LocalCluster implements AutoCloseable {
     /** Under sudo, gives the files to the invoking user, so that the next command works without sudo. */
     private void giveToCallerOfSudo() throws IOException {
         String user = console.environment().getOrDefault("SUDO_UID", "");
-        boolean root = Files.getAttribute(Path.of("/proc/self"), "unix:uid").equals(0);
+        boolean root = "root".equals(System.getProperty("user.name"));
         if (root && user.matches("[1-9]\\d*") && Files.exists(directory)) {
-            String owner = user + ":" + console.environment().getOrDefault("SUDO_GID", "");
+            String owner = user
+                    + console.environment("SUDO_GID").map(group -> ":" + group).orElse("");
             new ProcessBuilder("chown", "-hR", owner, directory.toString())
                     .redirectErrorStream(true)
                     .redirectOutput(ProcessBuilder.Redirect.DISCARD)

@@ -94,16 +94,16 @@ public final class LocalNode {
     Optional<String> portTaken() {
         for (int port : List.of(clientPort(), cluster.peerPort(number))) {
             if (!FreePorts.isFree(port)) {
-                String owner = ProcFs.listener(port)
+                String owner = Processes.listener(port)
                         .map(process -> "by pid " + process.pid() + " (" + process.command() + ")")
-                        .orElse("by a process that this user cannot see");
+                        .orElse("by another process (\"sudo lsof -i :" + port + "\" shows which)");
                 return Optional.of("port " + port + ", which " + name() + " needs, is taken " + owner);
             }
         }
         return Optional.empty();
     }
 
-    /** Starts the node in its own session, so that it outlives the terminal, and returns its pid. */
+    /** Starts the node so that it outlives the terminal, and returns its pid. */
     long start() throws IOException {
         Files.createDirectories(log().getParent());
         ProcessBuilder builder = new ProcessBuilder(command())
@@ -121,8 +121,7 @@ public final class LocalNode {
     }
 
     private List<String> command() throws IOException {
-        List<String> command = new ArrayList<>();
-        command.add("setsid");
+        List<String> command = new ArrayList<>(Processes.detached());
         command.add(program());
         command.add("node");
         String client = "http://" + endpoint();

@@ -13,7 +13,7 @@ import java.util.Optional;
 record PidFile(long pid, long startTicks, String bootId) {
     /** Describes a newly started process. If it has already exited, the start time is 0, which matches no process. */
     static PidFile of(long pid) {
-        return new PidFile(pid, ProcFs.startTicks(pid).orElse(0), ProcFs.bootId());
+        return new PidFile(pid, Processes.startTicks(pid).orElse(0), Processes.bootId());
     }
 
     static Optional<PidFile> read(Path file) {
@@ -33,8 +33,8 @@ record PidFile(long pid, long startTicks, String bootId) {
 
     /** Whether this exact process is still running. */
     boolean isAlive() {
-        return bootId.equals(ProcFs.bootId())
+        return bootId.equals(Processes.bootId())
                 && startTicks != 0
-                && ProcFs.startTicks(pid).orElse(-1) == startTicks;
+                && Processes.startTicks(pid).orElse(-1) == startTicks;
     }
 }

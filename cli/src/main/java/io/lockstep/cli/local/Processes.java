@@ -5,6 +5,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
@@ -12,19 +13,42 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 
-/** Reads information about processes and ports from /proc. If a process exits meanwhile, the result is empty. */
-final class ProcFs {
+/**
+ * All that {@code kv up} needs of Linux, each with what it does on other systems, such as macOS. If a process exits
+ * meanwhile, the result is empty.
+ */
+final class Processes {
     private static final Path PROC = Path.of("/proc");
     private static final String LISTENING = "0A";
     private static final int MAX_COMMAND_CHARS = 120;
 
-    private ProcFs() {}
+    private Processes() {}
 
     /** A process that holds a port. */
     record Owner(long pid, String command) {}
 
-    /** Returns the process's start time in clock ticks since boot. With the pid, it identifies the process. */
+    /**
+     * Returns the start of a command whose process outlives the terminal. Without a session of its own, it ignores the
+     * terminal's signals instead, and Java keeps it so.
+     */
+    static List<String> detached() {
+        return List.of(
+                "/bin/sh",
+                "-c",
+                "command -v setsid > /dev/null && exec setsid \"$@\"; trap '' HUP INT TSTP; exec \"$@\"",
+                "sh");
+    }
+
+    /**
+     * Returns the process's start time. With the pid, it identifies the process. On Linux these are the clock ticks since
+     * boot, because the time that Java reports there changes when the clock is set.
+     */
     static OptionalLong startTicks(long pid) {
+        if (!Files.isDirectory(PROC.resolve("self"))) {
+            return ProcessHandle.of(pid).flatMap(process -> process.info().startInstant()).stream()
+                    .mapToLong(Instant::toEpochMilli)
+                    .findAny();
+        }
         try {
             String stat = Files.readString(PROC.resolve(pid + "/stat"), StandardCharsets.ISO_8859_1);
             // The second field is a name in parentheses that may contain spaces. The start time is field 22.
@@ -41,11 +65,11 @@ final class ProcFs {
         try {
             return Files.readString(PROC.resolve("sys/kernel/random/boot_id")).strip();
         } catch (IOException absent) {
-            return "";
+            return "unknown";
         }
     }
 
-    static String commandLine(long pid) {
+    private static String commandLine(long pid) {
         try {
             byte[] raw = Files.readAllBytes(PROC.resolve(pid + "/cmdline"));
             return new String(raw, StandardCharsets.UTF_8).replace('\0', ' ').strip();
