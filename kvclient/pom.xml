@@ -34,6 +34,19 @@
       <groupId>io.netty</groupId>
       <artifactId>netty-handler</artifactId>
     </dependency>
+    <!-- grpc-netty brings these too, but in its own version. Named here, all of Netty has one, even without lockstep-bom. -->
+    <dependency>
+      <groupId>io.netty</groupId>
+      <artifactId>netty-codec-http2</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.netty</groupId>
+      <artifactId>netty-handler-proxy</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.netty</groupId>
+      <artifactId>netty-transport-native-unix-common</artifactId>
+    </dependency>
     <!-- Used where the native part is on the class path too. -->
     <dependency>
       <groupId>io.netty</groupId>
@@ -51,6 +64,11 @@
     <dependency>
       <groupId>com.google.protobuf</groupId>
       <artifactId>protobuf-java</artifactId>
+    </dependency>
+    <!-- Makes IDEs and linters flag a dropped copy, as in txn.then(step); gRPC brings it anyway. -->
+    <dependency>
+      <groupId>com.google.errorprone</groupId>
+      <artifactId>error_prone_annotations</artifactId>
     </dependency>
     <!-- Each for the package of the same name, for applications that have it anyway. -->
     <dependency>
