@@ -108,6 +108,7 @@ final class Applier {
     private void execute(Command command, long term) {
         boolean own = command.getOrigin().getMemberId() == setup.config().memberId()
                 && command.getOrigin().getBootId() == setup.config().bootId();
+        long begunNanos = own ? setup.nanoTime().getAsLong() : 0;
         CommandExecutor.Outcome outcome = state.execute(command, term, own);
         commandsInBatch += Math.max(1, command.getBatch().getWritesCount());
         hasUnpublished = true;
@@ -120,6 +121,7 @@ final class Applier {
                     outcome.response(),
                     outcome.rejection(),
                     outcome.detail(),
+                    setup.nanoTime().getAsLong() - begunNanos,
                     outcome.delivered()));
         }
     }

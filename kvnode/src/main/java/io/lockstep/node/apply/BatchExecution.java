@@ -114,8 +114,11 @@ final class BatchExecution {
         WriteResult.Builder result = Batches.result(executor.atomically(write)).setRevision(executor.revision());
         leftBytes -= executor.changedBytes();
         outcomes.add(Outcomes.of(result));
-        if (executor.isAnswerLost(write)) {
-            result.setUnanswered(Outcomes.error(new KvException.Unknown(KvError.ANSWER_LOST)));
+        KvError unanswered = executor.whyUnanswered(write); // of this member only, so it is not among the outcomes
+        if (unanswered == KvError.ANSWER_LOST) {
+            result.setUnanswered(Outcomes.error(new KvException.Unknown(unanswered)));
+        } else if (unanswered != null) {
+            result.setRejected(Outcomes.error(new KvException.Failed(unanswered)));
         }
         response.addResults(result);
     }

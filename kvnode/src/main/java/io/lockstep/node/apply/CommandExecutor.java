@@ -101,9 +101,8 @@ final class CommandExecutor {
         }
         try {
             Message response = atomically(command);
-            return isAnswerLost(command)
-                    ? new Outcome(null, KvError.ANSWER_LOST, "", takeReads())
-                    : new Outcome(response, null, "", takeReads());
+            KvError unanswered = whyUnanswered(command);
+            return new Outcome(unanswered == null ? response : null, unanswered, "", takeReads());
         } catch (KvException.Rejected e) {
             String detail = e.error().detailIn(String.valueOf(e.getMessage()));
             return new Outcome(null, e.error(), detail, takeReads());
@@ -152,9 +151,14 @@ final class CommandExecutor {
         }
     }
 
-    /** Whether the command that was just executed has read more than a response can hold. */
-    boolean isAnswerLost(Command command) {
-        return command.hasTxn() && reads.get(reads.size() - 1).areTooMuch();
+    /**
+     * Returns an error if the command that was just executed has read more than its response can hold. That is
+     * ANSWER_LOST only if it has changed something; otherwise the caller may be told that nothing happened.
+     */
+    @Nullable
+    KvError whyUnanswered(Command command) {
+        KvError shortage = command.hasTxn() ? reads.get(reads.size() - 1).shortage() : null;
+        return shortage != null && changedBytes > 0 ? KvError.ANSWER_LOST : shortage;
     }
 
     /** How much the command that was just executed has changed. All members count the same. */
@@ -181,7 +185,14 @@ final class CommandExecutor {
     }
 
     Message add(Command command) {
-        Message response = keys.add(command.getAdd());
+        if (command.hasTtlLease() && keys.creates(command.getAdd())) {
+            return leases.withLease(command.getTtlLease(), id -> add(command, id));
+        }
+        return add(command, 0);
+    }
+
+    private Message add(Command command, long lease) {
+        Message response = keys.add(command.getAdd(), lease);
         shares.recordWrites(command);
         return response;
     }

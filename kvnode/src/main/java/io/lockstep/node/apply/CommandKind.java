@@ -174,7 +174,7 @@ public record CommandKind(
             case ADD ->
                 row(KEYS, (user, c) -> user.keys().add(c.getAdd()), CommandExecutor::add)
                         .withCost(c -> WriteCost.of(c.getAdd()))
-                        .withLevel(c -> 3);
+                        .withLevel(c -> c.getAdd().getTtl() == 0 ? 3 : 4);
 
             case COMMAND_NOT_SET ->
                 row(OTHER, MEMBERS_ONLY, (on, c) -> {

@@ -12,9 +12,10 @@ import org.jspecify.annotations.Nullable;
  * @param revision the store's revision right after this command, not after its batch
  * @param term the term of the log entry that held the command
  * @param response the API's response without its top header (nested headers carry the revision only)
- * @param rejection why every member rejected the command; or ANSWER_LOST, if the command was executed but its response
- *     is too large
+ * @param rejection why every member rejected the command; or why this member can't build the response of a
+ *     transaction, which is ANSWER_LOST if that has changed something
  * @param detail what exactly was wrong; empty if there is nothing to add to the rejection's text
+ * @param applyNanos how long this member took to execute the command
  * @param delivered must be run once, after the response is delivered or dropped: until then its memory counts as used
  */
 public record CommandResult(
@@ -24,6 +25,7 @@ public record CommandResult(
         @Nullable Message response,
         @Nullable KvError rejection,
         String detail,
+        long applyNanos,
         Runnable delivered) {
     public CommandResult(
             long counter,
@@ -32,7 +34,7 @@ public record CommandResult(
             @Nullable Message response,
             @Nullable KvError rejection,
             Runnable delivered) {
-        this(counter, revision, term, response, rejection, "", delivered);
+        this(counter, revision, term, response, rejection, "", 0, delivered);
     }
 
     /** Returns the rejection as an exception for the caller, or null if there is no rejection. */
@@ -40,13 +42,13 @@ public record CommandResult(
         if (rejection == null) {
             return null;
         }
-        boolean mayAnotherSiteAccept = rejection == KvError.SITE_FOLLOWS || rejection == KvError.SITE_SUPERSEDED;
+        boolean mayRetryWork = rejection == KvError.SITE_FOLLOWS
+                || rejection == KvError.SITE_SUPERSEDED
+                || rejection == KvError.TOO_MANY_REQUESTS;
         if (detail.isEmpty()) {
-            return mayAnotherSiteAccept ? new KvException.Failed(rejection) : new KvException.Rejected(rejection);
+            return mayRetryWork ? new KvException.Failed(rejection) : new KvException.Rejected(rejection);
         }
-        return mayAnotherSiteAccept
-                ? new KvException.Failed(rejection, detail)
-                : new KvException.Rejected(rejection, detail);
+        return mayRetryWork ? new KvException.Failed(rejection, detail) : new KvException.Rejected(rejection, detail);
     }
 
     /** @throws KvException the command was rejected */

@@ -72,8 +72,18 @@ final class KeyCommands {
         return response;
     }
 
-    /** Adds to the key's number. The change is an ordinary put that keeps the key's lease. */
-    AddResponse add(AddRequest add) {
+    /** Whether the addition would create its key. */
+    boolean creates(AddRequest add) {
+        requireKey(add.getKey());
+        return writer.newest(add.getKey()) == null && Sums.add(0, add).getAdded();
+    }
+
+    /**
+     * Adds to the key's number. The change is an ordinary put that keeps the key's lease.
+     *
+     * @param lease the lease of a new key, or 0
+     */
+    AddResponse add(AddRequest add, long lease) {
         requireKey(add.getKey());
         StoredKeyValue old = writer.newest(add.getKey());
         AddResponse sum;
@@ -88,7 +98,7 @@ final class KeyCommands {
                     PutRequest.newBuilder()
                             .setKey(add.getKey())
                             .setValue(text)
-                            .setIgnoreLease(true)
+                            .setLease(old == null ? lease : old.lease())
                             .build(),
                     old,
                     false);

@@ -1,11 +1,11 @@
 package io.lockstep.node.apply;
 
 import com.google.protobuf.ByteString;
+import com.google.protobuf.Message;
 import io.lockstep.api.LeaseGrantRequest;
 import io.lockstep.api.LeaseGrantResponse;
 import io.lockstep.api.LeaseRevokeRequest;
 import io.lockstep.api.LeaseRevokeResponse;
-import io.lockstep.api.PutResponse;
 import io.lockstep.node.error.KvError;
 import io.lockstep.node.error.KvException;
 import io.lockstep.node.lease.Lease;
@@ -48,7 +48,7 @@ final class LeaseCommands {
      * Runs a put under a lease whose TTL starts now, so that the key never expires early. The lease is renewed if it
      * exists with this TTL. If its id was granted with another TTL, the next id is used.
      */
-    PutResponse withLease(LeaseGrantRequest wanted, LongFunction<PutResponse> put) {
+    Message withLease(LeaseGrantRequest wanted, LongFunction<Message> put) {
         long id = wanted.getID();
         while (table.reader()
                 .find(id)
@@ -58,7 +58,7 @@ final class LeaseCommands {
         }
         Lease renewed = table.renew(id);
         Lease lease = renewed == null ? table.grant(id, wanted.getTTL()) : renewed;
-        PutResponse response = put.apply(id);
+        Message response = put.apply(id);
         events.begins(lease); // only now, because the put may be rejected
         return response;
     }

@@ -31,7 +31,7 @@ final class TxnExecution {
         this.answer = answer;
     }
 
-    /** The response lacks some ranges if the transaction has read too much: see {@link TxnReads#areTooMuch}. */
+    /** The response lacks some ranges if the transaction has read too much: see {@link TxnReads#shortage}. */
     TxnResponse execute(TxnRequest txn) {
         TxnPlan plan = writer.plan(txn);
         checkPuts(plan);

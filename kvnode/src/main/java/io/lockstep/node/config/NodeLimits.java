@@ -13,6 +13,8 @@ import java.time.Duration;
  * @param logMarginEntries the number of log entries kept from before a snapshot, for slightly lagging members
  * @param watchProgressInterval how often an idle watch gets a progress notification, if it asked for them
  * @param maxLearners the maximum number of learners in the cluster, checked when a member is added through this node
+ * @param slowWork a call is logged if reading or applying it takes this long
+ * @param slowCall a call is logged if it takes this long in all. Zero, which {@link #DEFAULT} has, logs no call
  */
 public record NodeLimits(
         int maxRequestBytes,
@@ -22,7 +24,9 @@ public record NodeLimits(
         long snapshotBytes,
         int logMarginEntries,
         Duration watchProgressInterval,
-        int maxLearners) {
+        int maxLearners,
+        Duration slowWork,
+        Duration slowCall) {
     public static final NodeLimits DEFAULT = new NodeLimits(
             Settings.MAX_REQUEST_BYTES.standard().intValue(),
             Settings.MAX_TXN_OPS.standard().intValue(),
@@ -44,6 +48,43 @@ public record NodeLimits(
         Settings.MAX_LEARNERS.check((long) maxLearners);
     }
 
+    /** The constructor of release 0.3.0. */
+    public NodeLimits(
+            int maxRequestBytes,
+            int maxTxnOps,
+            int maxConcurrentStreams,
+            int snapshotEntries,
+            long snapshotBytes,
+            int logMarginEntries,
+            Duration watchProgressInterval,
+            int maxLearners) {
+        this(
+                maxRequestBytes,
+                maxTxnOps,
+                maxConcurrentStreams,
+                snapshotEntries,
+                snapshotBytes,
+                logMarginEntries,
+                watchProgressInterval,
+                maxLearners,
+                Duration.ZERO,
+                Duration.ZERO);
+    }
+
+    public NodeLimits withSlowCallLog(Duration work, Duration call) {
+        return new NodeLimits(
+                maxRequestBytes,
+                maxTxnOps,
+                maxConcurrentStreams,
+                snapshotEntries,
+                snapshotBytes,
+                logMarginEntries,
+                watchProgressInterval,
+                maxLearners,
+                work,
+                call);
+    }
+
     public NodeLimits withWatchProgressInterval(Duration interval) {
         return new NodeLimits(
                 maxRequestBytes,
@@ -53,7 +94,9 @@ public record NodeLimits(
                 snapshotBytes,
                 logMarginEntries,
                 interval,
-                maxLearners);
+                maxLearners,
+                slowWork,
+                slowCall);
     }
 
     public NodeLimits withMaxLearners(int learners) {
@@ -65,6 +108,8 @@ public record NodeLimits(
                 snapshotBytes,
                 logMarginEntries,
                 watchProgressInterval,
-                learners);
+                learners,
+                slowWork,
+                slowCall);
     }
 }

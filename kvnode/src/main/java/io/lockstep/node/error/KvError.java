@@ -33,6 +33,9 @@ public enum KvError {
             Code.UNKNOWN,
             "lockstep: the transaction was carried out, but its answer takes more memory or time than there is: read"
                     + " fewer keys in it"),
+    TXN_READS_TOO_LONG(
+            Code.INVALID_ARGUMENT,
+            "lockstep: the transaction changed nothing, and its reads take more than a second: read fewer keys in it"),
     ANSWER_TOO_LARGE(
             Code.INVALID_ARGUMENT,
             "lockstep: the answer would take more than a quarter of this member's memory: read fewer keys at a time,"
@@ -158,6 +161,9 @@ public enum KvError {
     CANNOT_ADD(Code.FAILED_PRECONDITION, "lockstep: cannot add to the key"),
     BOUNDS_CROSSED(Code.INVALID_ARGUMENT, "lockstep: min must not be above max"),
     TTL_INVALID(Code.INVALID_ARGUMENT, "lockstep: ttl must be positive, and excludes lease and ignore_lease"),
+    ADD_TTL_UNFINISHED(
+            Code.FAILED_PRECONDITION,
+            "lockstep: add with a ttl needs feature level 4: once all members run the new version, run kv upgrade finish"),
     TTL_IN_TXN(
             Code.INVALID_ARGUMENT,
             "lockstep: a put in a transaction can't have a ttl: grant a lease, and attach the key to it"),

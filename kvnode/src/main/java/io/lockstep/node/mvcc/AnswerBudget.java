@@ -48,6 +48,14 @@ public final class AnswerBudget implements AutoCloseable {
         return upTo(MOST_OF_MEMORY);
     }
 
+    /**
+     * Returns the budget of a transaction that may write. It can't be repeated, so it still gets memory when reads are
+     * refused.
+     */
+    static AnswerBudget ofWrite() {
+        return new AnswerBudget(MOST_OF_MEMORY, MOST_OF_MEMORY * 3 / 2, TAKEN);
+    }
+
     /** Returns a smaller budget, for a response that can be built another way if it exceeds this size. */
     static AnswerBudget upTo(long bytes) {
         return new AnswerBudget(Math.min(bytes, MOST_OF_MEMORY), MOST_OF_MEMORY, TAKEN);
@@ -77,7 +85,8 @@ public final class AnswerBudget implements AutoCloseable {
         if (counted + wanted > most) {
             throw new KvException.Rejected(KvError.ANSWER_TOO_LARGE);
         }
-        long step = Math.min(Math.max(wanted, STEP_BYTES), most - counted);
+        // Reserve ahead, but at most double: many answers of 200 KiB must not count as a megabyte each.
+        long step = Math.min(Math.max(wanted, Math.min(counted, STEP_BYTES)), most - counted);
         if (taken.addAndGet(step) > mostOfAll || UNREAD.get() > mostOfAll) {
             taken.addAndGet(-step);
             throw new KvException.Failed(KvError.TOO_MANY_REQUESTS);

@@ -2,6 +2,7 @@ package io.lockstep.node.mvcc;
 
 import io.lockstep.api.RangeRequest;
 import io.lockstep.api.RangeResponse;
+import io.lockstep.node.error.KvError;
 import io.lockstep.node.error.KvException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
@@ -24,7 +25,7 @@ public final class TxnReads implements AutoCloseable {
     private @Nullable AnswerBudget budget;
 
     private long begunNanos;
-    private boolean tooMuch;
+    private @Nullable KvError shortage;
 
     public TxnReads(MvccWriter writer, LongSupplier nanoTime) {
         this.writer = writer;
@@ -36,22 +37,25 @@ public final class TxnReads implements AutoCloseable {
         AnswerBudget all = budget;
         if (all == null) {
             begunNanos = nanoTime.getAsLong();
-            all = AnswerBudget.ofMemory();
+            all = AnswerBudget.ofWrite();
             budget = all;
         }
-        if (!tooMuch) {
+        if (shortage == null) {
             try {
                 requireTime();
                 return ReadOnlyTxn.withHeader(writer.ranges(this::requireTime).execute(request, all));
-            } catch (OutOfTimeException | KvException e) {
-                tooMuch = true;
+            } catch (OutOfTimeException e) {
+                shortage = KvError.TXN_READS_TOO_LONG;
+            } catch (KvException e) {
+                shortage = e.error();
             }
         }
         return null;
     }
 
-    public boolean areTooMuch() {
-        return tooMuch;
+    /** Returns why the response lacks ranges, or null if it has all. */
+    public @Nullable KvError shortage() {
+        return shortage;
     }
 
     private void requireTime() {

@@ -6,6 +6,7 @@ import io.lockstep.node.error.KvError;
 import io.lockstep.node.error.KvException;
 import io.lockstep.proto.site.SiteRecord;
 import io.lockstep.proto.time.GoDuration;
+import java.util.List;
 import java.util.OptionalLong;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -26,6 +27,10 @@ public record CallDial(OptionalLong maxStalenessMillis, long minRevision, Ack ac
     private static final Metadata.Key<String> MAX_STALENESS = key("lockstep-max-staleness");
     private static final Metadata.Key<String> MIN_REVISION = key("lockstep-min-revision");
     private static final Metadata.Key<String> ACK = key("lockstep-ack");
+
+    /** All request headers of Lockstep's own. */
+    public static final List<String> HEADERS =
+            List.of(MAX_STALENESS.name(), MIN_REVISION.name(), ACK.name(), "lockstep-request-id");
 
     private static final Pattern NUMBER = Pattern.compile("\\d+");
     private static final Pattern REVISION = Pattern.compile("(?:([0-9a-fA-F]{1,16}):)?(\\d{1,19})");

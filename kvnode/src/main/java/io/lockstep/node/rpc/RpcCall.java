@@ -6,6 +6,7 @@ import io.lockstep.node.error.KvError;
 import io.lockstep.node.mvcc.LongAnswer;
 import io.lockstep.node.read.Staleness;
 import io.lockstep.node.rpc.auth.Credentials;
+import java.net.SocketAddress;
 import java.time.Duration;
 import java.util.Locale;
 import java.util.Map;
@@ -21,15 +22,17 @@ public final class RpcCall {
     private static final long STREAM_NANOS = Long.MAX_VALUE / 2;
 
     private final long beginNanos = System.nanoTime();
+    private final CallPhases phases = new CallPhases(beginNanos);
     private final long latestNanos;
 
     /** The deadline may be extended, but only before the call is passed to the thread that checks it. */
     private long deadlineNanos;
 
-    /** This field and the next five are set before the call is passed to its service. */
+    /** This field and the next six are set before the call is passed to its service. */
     private CallDial dial = CallDial.NONE;
 
     private Credentials credentials = Credentials.NONE;
+    private @Nullable SocketAddress client;
     private @Nullable String requestId;
 
     private AccessRule rule = AccessRule.ROOT;
@@ -80,6 +83,19 @@ public final class RpcCall {
 
     public CallDial dial() {
         return dial;
+    }
+
+    public void setClient(@Nullable SocketAddress address) {
+        client = address;
+    }
+
+    /** Returns the caller's address, or null if the call comes from this process. */
+    public @Nullable SocketAddress client() {
+        return client;
+    }
+
+    public CallPhases phases() {
+        return phases;
     }
 
     public void setRequestId(@Nullable String given) {

@@ -3,7 +3,19 @@ package io.lockstep.node.rpc;
 import java.time.Duration;
 
 /** The limits of the client port. A call that exceeds one is rejected, unless its description says otherwise. */
-public record RpcLimits(Requests requests, Reads reads, Calls calls, Streams streams) {
+public record RpcLimits(Requests requests, Reads reads, Calls calls, Streams streams, Slow slow) {
+    public RpcLimits(Requests requests, Reads reads, Calls calls, Streams streams) {
+        this(requests, reads, calls, streams, new Slow(Duration.ZERO, Duration.ZERO));
+    }
+
+    /**
+     * From when on a call is logged as slow.
+     *
+     * @param work the time in which this member reads or applies for it
+     * @param call its whole time; zero turns the log off
+     */
+    public record Slow(Duration work, Duration call) {}
+
     /**
      * Limits of a single request.
      *
@@ -57,11 +69,15 @@ public record RpcLimits(Requests requests, Reads reads, Calls calls, Streams str
     }
 
     public RpcLimits with(Reads other) {
-        return new RpcLimits(requests, other, calls, streams);
+        return new RpcLimits(requests, other, calls, streams, slow);
     }
 
     public RpcLimits with(Streams other) {
-        return new RpcLimits(requests, reads, calls, other);
+        return new RpcLimits(requests, reads, calls, other, slow);
+    }
+
+    public RpcLimits with(Slow other) {
+        return new RpcLimits(requests, reads, calls, streams, other);
     }
 
     /** Returns these limits with {@code leaderlessPatience} set to three election timeouts, as in etcd. */

@@ -114,6 +114,7 @@ final class PartConfigs {
     private static RpcLimits clientLimits(NodeConfig config) {
         NodeLimits given = config.limits();
         return RpcLimits.of(given.maxRequestBytes(), given.maxTxnOps(), given.maxConcurrentStreams())
+                .with(new RpcLimits.Slow(given.slowWork(), given.slowCall()))
                 .withElectionTimeout(config.electionTimeout());
     }
 

@@ -112,6 +112,20 @@ class TxnLimitTest {
     }
 
     @Test
+    void ranges_thatTakeTooLong_afterNoChange_failDefinitely() {
+        try (StateHarness node = withKeys()) {
+            node.nanosALook = Duration.ofMillis(90).toNanos();
+            TxnRequest.Builder failing = reading(3);
+            failing.addAllFailure(failing.getSuccessList().subList(1, 4))
+                    .addCompareBuilder()
+                    .setKey(bytes("done"))
+                    .setVersion(7);
+
+            assertThat(node.run(StateHarness.txn(failing)).rejection()).isEqualTo(KvError.TXN_READS_TOO_LONG);
+        }
+    }
+
+    @Test
     void ranges_thatTakeTooMuchMemory_areNotAnsweredAndLaterOnesAre() {
         try (StateHarness node = new StateHarness(temp.resolve("state"))) {
             int valueBytes = 8 << 20;

@@ -104,6 +104,15 @@ class AnswerBudgetTest {
     }
 
     @Test
+    void answer_justAboveTheShortOnes_reservesAtMostTwiceItsSize() {
+        AtomicLong taken = new AtomicLong();
+
+        ranges.execute(all().setLimit(14).build(), budget(1 << 30, taken));
+
+        assertThat(taken.get()).isBetween(1L, 2L * 15 * VALUE_BYTES);
+    }
+
+    @Test
     void pointsOfOneAnswer_areCounted() {
         RangeRequest one =
                 RangeRequest.newBuilder().setKey(ByteString.copyFromUtf8("k00")).build();

@@ -38,7 +38,7 @@ public final class Batches {
         } else if (request instanceof TxnRequest txn) {
             write.setTxn(txn);
         } else if (request instanceof AddRequest add) {
-            write.setAdd(add);
+            return (add.getTtl() == 0 ? write.setAdd(add) : write.setAddWithTtl(add)).build();
         } else if (request instanceof LeaseGrantRequest grant) {
             write.setLeaseGrant(grant);
         } else if (request instanceof LeaseRevokeRequest revoke) {
@@ -56,6 +56,7 @@ public final class Batches {
             case DELETE_RANGE -> write.getDeleteRange().getAck();
             case TXN -> write.getTxn().getAck();
             case ADD -> write.getAdd().getAck();
+            case ADD_WITH_TTL -> write.getAddWithTtl().getAck();
             case LEASE_GRANT, LEASE_REVOKE, REQUEST_NOT_SET -> Ack.ACK_UNSET;
         };
     }

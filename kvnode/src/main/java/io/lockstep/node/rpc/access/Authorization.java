@@ -200,6 +200,11 @@ public final class Authorization {
         }
     }
 
+    /** Whether the failure says that the caller is unknown, or lacks a permission. */
+    public static boolean isRefusal(Throwable failure) {
+        return failure instanceof KvException known && REJECTIONS.contains(known.error());
+    }
+
     /** Runs the check on the newest view, unless auth is disabled in that view. */
     private void inView(Consumer<ReadView> check) {
         try (ReadView view = views.acquire()) {

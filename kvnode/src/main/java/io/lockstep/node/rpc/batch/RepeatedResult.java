@@ -75,7 +75,8 @@ public final class RepeatedResult {
             case PUT -> put(write.getPut(), result.getPutBuilder().setLease(fact()));
             case DELETE_RANGE -> delete(write.getDeleteRange(), result.getDeleteRangeBuilder());
             case TXN -> txn(write.getTxn(), result.getTxnBuilder());
-            case ADD -> result.getAddBuilder().setAdded(fact() != 0).setValue(fact());
+            case ADD, ADD_WITH_TTL ->
+                result.getAddBuilder().setAdded(fact() != 0).setValue(fact());
             case LEASE_GRANT -> result.getLeaseGrantBuilder().setID(fact()).setTTL(fact());
             case LEASE_REVOKE, REQUEST_NOT_SET -> result.setLeaseRevoke(LeaseRevokeResponse.getDefaultInstance());
         }

@@ -56,6 +56,7 @@ final class BrowserGuard extends ChannelDuplexHandler {
         } else {
             headers.remove(HttpHeaderNames.ACCESS_CONTROL_ALLOW_ORIGIN)
                     .remove(HttpHeaderNames.ACCESS_CONTROL_ALLOW_METHODS)
+                    .remove(HttpHeaderNames.ACCESS_CONTROL_EXPOSE_HEADERS)
                     .remove(HttpHeaderNames.ACCESS_CONTROL_ALLOW_HEADERS);
         }
     }

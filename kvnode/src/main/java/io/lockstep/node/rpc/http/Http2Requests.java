@@ -1,5 +1,6 @@
 package io.lockstep.node.rpc.http;
 
+import io.lockstep.node.rpc.CallDial;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
@@ -26,6 +27,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.Semaphore;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -37,14 +39,17 @@ final class Http2Requests extends Http2FrameListenerDecorator {
     private static final String GRPC = "application/grpc";
 
     /** The headers to copy if they can't be iterated, as with an older gRPC that an embedding application may bring. */
-    private static final List<String> ESSENTIAL_HEADERS = List.of(
-            "accept",
-            "accept-encoding",
-            "authorization",
-            "origin",
-            "grpc-timeout",
-            "grpc-metadata-token",
-            "grpc-metadata-hasleader");
+    private static final List<String> ESSENTIAL_HEADERS = Stream.concat(
+                    CallDial.HEADERS.stream(),
+                    Stream.of(
+                            "accept",
+                            "accept-encoding",
+                            "authorization",
+                            "origin",
+                            "grpc-timeout",
+                            "grpc-metadata-token",
+                            "grpc-metadata-hasleader"))
+            .toList();
 
     private final Channel connection;
     private final Http2ConnectionHandler handler;

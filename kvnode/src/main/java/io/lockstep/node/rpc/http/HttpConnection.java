@@ -2,6 +2,7 @@ package io.lockstep.node.rpc.http;
 
 import com.google.protobuf.ByteString;
 import io.lockstep.node.error.KvError;
+import io.lockstep.node.rpc.CallDial;
 import io.lockstep.node.rpc.ErrorMapping;
 import io.lockstep.node.rpc.RpcCall;
 import io.lockstep.node.rpc.http.json.GrpcTimeout;
@@ -38,6 +39,9 @@ import org.slf4j.LoggerFactory;
 
 /** Answers the complete requests of one HTTP/1 connection, one at a time. Runs on the connection's event loop. */
 final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> {
+    private static final String ALLOWED_HEADERS =
+            "accept, content-type, authorization, " + String.join(", ", CallDial.HEADERS);
+
     private static final Logger LOG = LoggerFactory.getLogger(HttpConnection.class);
 
     /** A request up to this size is served even when memory is short, because such requests can't add up to much. */
@@ -90,6 +94,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
 
     private void answer(ChannelHandlerContext ctx, HttpRequestIn request) {
         RpcCall call = RpcCall.begin(GrpcTimeout.nanos(request.headers()), limitNanos);
+        call.setClient(ctx.channel().remoteAddress());
         current = call;
         int bytes = request.body().size();
         timer.share().isServed(true);
@@ -165,9 +170,10 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
         return response;
     }
 
-    /** Sets the CORS headers that every answer has, as in etcd. */
+    /** Sets the CORS headers that every answer has, as in etcd. A page may also use our own headers. */
     static void allowOrigins(HttpHeaders headers) {
-        headers.set("access-control-allow-headers", "accept, content-type, authorization");
+        headers.set("access-control-allow-headers", ALLOWED_HEADERS);
+        headers.set("access-control-expose-headers", "lockstep-served, lockstep-staleness-millis");
         headers.set("access-control-allow-methods", "POST, GET, OPTIONS, PUT, DELETE");
         headers.set("access-control-allow-origin", "*");
     }

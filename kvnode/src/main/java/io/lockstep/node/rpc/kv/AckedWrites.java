@@ -8,6 +8,7 @@ import io.lockstep.node.apply.CommandResult;
 import io.lockstep.node.error.KvError;
 import io.lockstep.node.error.KvException;
 import io.lockstep.node.error.SiteRefusal;
+import io.lockstep.node.rpc.CallPhases.Phase;
 import io.lockstep.node.rpc.NodeServices;
 import io.lockstep.node.rpc.RpcCall;
 import io.lockstep.node.rpc.Writes;
@@ -112,16 +113,26 @@ public final class AckedWrites {
                     .thenApply(taken -> new Done(headers.ofAccepted(services.views()), null));
         }
         if (ack == Ack.ACK_SITES) {
-            return siteAcks.submit(command, call, () -> propose(command, call));
+            return siteAcks.submit(
+                    command,
+                    call,
+                    () -> propose(command, call).thenApply(here -> {
+                        call.phases().enter(Phase.OTHERS);
+                        return here;
+                    }));
         }
         CompletableFuture<Done> done = propose(command, call);
         return ack == Ack.ACK_ALL ? done.thenCompose(here -> everywhere(here, call)) : done;
     }
 
     private CompletableFuture<Done> propose(Command.Builder command, RpcCall call) {
+        call.phases().enter(Phase.LOG);
         CompletableFuture<CommandResult> result = writes.propose(command, call.deadlineNanos());
         call.follow(result);
-        return result.thenApply(this::done);
+        return result.thenApply(applied -> {
+            call.phases().applied(applied.applyNanos());
+            return done(applied);
+        });
     }
 
     private <R> CompletableFuture<R> noSpace(RpcCall call) {
@@ -143,6 +154,7 @@ public final class AckedWrites {
 
     /** Waits until all members have applied a write. The write is committed, so this never fails (invariant I16). */
     private CompletableFuture<Done> everywhere(Done here, RpcCall call) {
+        call.phases().enter(Phase.OTHERS);
         CompletableFuture<List<Long>> missing = writes.appliedEverywhere(here.responseBytes(), call.deadlineNanos());
         return missing.thenApply(
                 ids -> new Done(here.header().toBuilder().addAllAckMissing(ids).build(), here.response()));

@@ -126,7 +126,7 @@ public final class KvService {
     }
 
     private CompletableFuture<AddResponse> add(AddRequest request, RpcCall call) {
-        return submitAfterUpgrade(commands.add(request), checks.ack(request.getAck(), true, call.dial()), call)
+        return submitAfterUpgrade(commands.add(request, call), checks.ack(request.getAck(), true, call.dial()), call)
                 .thenApply(done -> done.responseOr(AddResponse.getDefaultInstance()).toBuilder()
                         .setHeader(done.header())
                         .build());

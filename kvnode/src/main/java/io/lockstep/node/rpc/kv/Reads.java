@@ -10,6 +10,7 @@ import io.lockstep.node.mvcc.AnswerFile;
 import io.lockstep.node.mvcc.LongAnswer;
 import io.lockstep.node.mvcc.ReadView;
 import io.lockstep.node.read.Staleness;
+import io.lockstep.node.rpc.CallPhases.Phase;
 import io.lockstep.node.rpc.LongAnswers;
 import io.lockstep.node.rpc.NodeServices;
 import io.lockstep.node.rpc.RpcCall;
@@ -161,6 +162,7 @@ public final class Reads {
             return on(call, cost, extent -> here(call, dial, cost, body, extent));
         }
         CompletableFuture<?> reached = services.readGate().awaitRevision(dial.minRevision(), call.deadlineNanos());
+        call.phases().enter(Phase.CONFIRMATION);
         call.follow(reached);
         return reached.thenCompose(there -> on(call, cost, extent -> here(call, dial, cost, body, extent)));
     }
@@ -203,6 +205,7 @@ public final class Reads {
     }
 
     private <R> CompletableFuture<R> behind(CompletableFuture<?> gate, RpcCall call, Cost cost, Body<R> body) {
+        call.phases().enter(Phase.CONFIRMATION);
         call.follow(gate);
         return gate.thenCompose(open -> on(
                 call,
@@ -295,6 +298,7 @@ public final class Reads {
 
     private <R> CompletableFuture<R> answer(
             RpcCall call, ReadView view, ReadPath path, long ageMillis, Body<R> body, Extent extent) {
+        call.phases().enter(Phase.READING);
         authorization.judge(call, view);
         ResponseHeader header = headers.of(view, path, ageMillis);
         R answer = switch (extent) {
@@ -325,6 +329,7 @@ public final class Reads {
                 // The range is not short, so it restarts on the read pool.
             }
         }
+        call.phases().enter(Phase.READ_QUEUE);
         long queuedNanos = System.nanoTime();
         long patienceNanos = call.patienceNanos(maxQueueWait);
         try {
@@ -346,6 +351,7 @@ public final class Reads {
         try {
             return caught(() -> attempt.read(Extent.IN_SOME_MEMORY));
         } catch (TooLong e) {
+            call.phases().enter(Phase.READ_QUEUE);
             return longAnswers.inTurn(call, () -> caught(() -> attempt.read(Extent.ON_DISK)));
         }
     }

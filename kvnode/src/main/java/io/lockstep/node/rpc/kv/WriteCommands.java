@@ -3,9 +3,10 @@ package io.lockstep.node.rpc.kv;
 import io.lockstep.api.Ack;
 import io.lockstep.api.LeaseGrantRequest;
 import io.lockstep.api.PutRequest;
+import io.lockstep.node.apply.FeatureLevel;
 import io.lockstep.node.error.KvError;
 import io.lockstep.node.error.KvException;
-import io.lockstep.node.rpc.Leases;
+import io.lockstep.node.rpc.NodeServices;
 import io.lockstep.node.rpc.RpcCall;
 import io.lockstep.node.rpc.access.Authorization;
 import io.lockstep.proto.batch.Batches;
@@ -16,13 +17,13 @@ import io.lockstep.proto.write.Write;
 /** Checks the request of a write, and returns its command. Plain calls and batches both use it. */
 public final class WriteCommands {
     private final RequestChecks checks;
-    private final Leases leases;
+    private final NodeServices node;
     private final Authorization authorization;
     private final TtlLeases ttlLeases = new TtlLeases(LeaseService::anyId);
 
-    public WriteCommands(RequestChecks checks, Leases leases, Authorization authorization) {
+    public WriteCommands(RequestChecks checks, NodeServices node, Authorization authorization) {
         this.checks = checks;
-        this.leases = leases;
+        this.node = node;
         this.authorization = authorization;
     }
 
@@ -40,9 +41,10 @@ public final class WriteCommands {
                 checks.size(write.getTxn());
                 yield Command.newBuilder().setTxn(write.getTxn());
             }
-            case ADD -> add(write.getAdd());
+            case ADD -> add(write.getAdd(), call);
+            case ADD_WITH_TTL -> add(write.getAddWithTtl(), call);
             case LEASE_GRANT ->
-                Command.newBuilder().setLeaseGrant(LeaseService.completed(write.getLeaseGrant(), leases));
+                Command.newBuilder().setLeaseGrant(LeaseService.completed(write.getLeaseGrant(), node.leases()));
             case LEASE_REVOKE -> Command.newBuilder().setLeaseRevoke(write.getLeaseRevoke());
             case REQUEST_NOT_SET ->
                 throw new KvException.Rejected(
@@ -68,23 +70,35 @@ public final class WriteCommands {
         checks.put(put);
         checks.size(put);
         Command.Builder command = Command.newBuilder().setPut(put);
-        if (put.getTtl() == 0) {
-            return command;
-        }
-        long ttl = Math.max(put.getTtl(), leases.minTtlSeconds());
-        long id = authorization
-                .user(call)
-                .map(user -> ttlLeases.idFor(user, ttl, put.getSerializedSize(), System.nanoTime()))
-                .orElseGet(LeaseService::anyId);
-        return command.setTtlLease(LeaseGrantRequest.newBuilder().setID(id).setTTL(ttl));
+        return put.getTtl() == 0 ? command : command.setTtlLease(lease(put.getTtl(), put.getSerializedSize(), call));
     }
 
-    Command.Builder add(AddRequest add) {
+    private LeaseGrantRequest.Builder lease(long wantedSeconds, int bytes, RpcCall call) {
+        long ttl = Math.max(wantedSeconds, node.leases().minTtlSeconds());
+        long id = authorization
+                .user(call)
+                .map(user -> ttlLeases.idFor(user, ttl, bytes, System.nanoTime()))
+                .orElseGet(LeaseService::anyId);
+        return LeaseGrantRequest.newBuilder().setID(id).setTTL(ttl);
+    }
+
+    Command.Builder add(AddRequest add, RpcCall call) {
         RequestChecks.keyGiven(add.getKey());
         if (add.hasMin() && add.hasMax() && add.getMin() > add.getMax()) {
             throw new KvException.Rejected(KvError.BOUNDS_CROSSED, add.getMin() + " is above " + add.getMax());
         }
         checks.size(add);
-        return Command.newBuilder().setAdd(add);
+        Command.Builder command = Command.newBuilder().setAdd(add);
+        if (add.getTtl() == 0) {
+            return command;
+        }
+        if (add.getTtl() < 0) {
+            throw new KvException.Rejected(KvError.TTL_INVALID);
+        }
+        // A client's write must never raise the level, because that closes the way back.
+        if (node.status().level().inUse() < FeatureLevel.neededBy(command)) {
+            throw new KvException.Rejected(KvError.ADD_TTL_UNFINISHED);
+        }
+        return command.setTtlLease(lease(add.getTtl(), add.getSerializedSize(), call));
     }
 }

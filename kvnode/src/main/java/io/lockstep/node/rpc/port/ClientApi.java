@@ -21,6 +21,7 @@ import io.lockstep.node.rpc.kv.RangeStreamService;
 import io.lockstep.node.rpc.kv.ReadMetrics;
 import io.lockstep.node.rpc.kv.Reads;
 import io.lockstep.node.rpc.kv.RequestChecks;
+import io.lockstep.node.rpc.kv.SlowCalls;
 import io.lockstep.node.rpc.kv.WatchService;
 import io.lockstep.node.rpc.kv.WriteCommands;
 import io.lockstep.node.rpc.lock.ElectionService;
@@ -54,7 +55,7 @@ public final class ClientApi {
                 readPool,
                 limits.reads().maxQueueWait());
         AckedWrites writes = new AckedWrites(node, headers, authorization);
-        WriteCommands commands = new WriteCommands(checks, node.leases(), authorization);
+        WriteCommands commands = new WriteCommands(checks, node, authorization);
         BatchService batches = new BatchService(node, reads, writes, commands);
         LeaseService leases = new LeaseService(writes, reads, headers, authorization, node);
         Queueing queues = new Queueing(
@@ -83,6 +84,7 @@ public final class ClientApi {
                 .flatMap(List::stream)
                 .map(batches::numbering)
                 .map(authorization::guard)
+                .map(new SlowCalls(authorization, limits.slow())::timed)
                 .toList();
         return new ServiceTable(rpcs).requireComplete();
     }

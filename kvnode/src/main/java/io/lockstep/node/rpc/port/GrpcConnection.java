@@ -12,6 +12,7 @@ import io.netty.handler.codec.http2.Http2ConnectionHandler;
 import io.netty.handler.codec.http2.Http2Error;
 import io.netty.handler.codec.http2.Http2Headers;
 import io.netty.handler.codec.http2.Http2Stream;
+import java.net.SocketAddress;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
@@ -47,6 +48,11 @@ final class GrpcConnection {
     /** Returns the call's connection; null if the call comes from this process. */
     static @Nullable GrpcConnection of(ServerCall<?, ?> call) {
         return call.getAttributes().get(KEY);
+    }
+
+    @Nullable
+    SocketAddress client() {
+        return channel.remoteAddress();
     }
 
     Http2ConnectionHandler handler() {

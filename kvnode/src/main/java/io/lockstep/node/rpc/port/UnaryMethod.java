@@ -34,7 +34,9 @@ record UnaryMethod<Q extends Message, R>(UnaryRpc<Q, R> rpc, CallIntake intake, 
         }
         RpcCall call = RpcCall.begin(clientNanos, intake.limitNanos());
         call.setCredentials(credentials);
-        if (reply.connection() != null && rpc.mayAnswerInPieces()) {
+        GrpcConnection connection = reply.connection();
+        call.setClient(connection == null ? null : connection.client());
+        if (connection != null && rpc.mayAnswerInPieces()) {
             call.takesPieces();
         }
         return new UnaryCall<>(this, call, reply);

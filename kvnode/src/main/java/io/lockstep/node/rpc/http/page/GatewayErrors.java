@@ -2,6 +2,7 @@ package io.lockstep.node.rpc.http.page;
 
 import com.google.gson.JsonObject;
 import io.grpc.Status;
+import io.lockstep.node.error.KvError;
 import io.netty.handler.codec.http.HttpResponseStatus;
 
 /**
@@ -15,7 +16,11 @@ public final class GatewayErrors {
         JsonObject error = new JsonObject();
         error.addProperty("error", text(status));
         addStatus(error, status);
-        return HttpAnswer.json(httpStatus(status.getCode()), error.toString());
+        // Clients and proxies repeat a request after a status of 500, and would carry this one out again.
+        boolean happened = status.getCode() == Status.Code.UNKNOWN
+                && (text(status).startsWith(KvError.ANSWER_LOST.text())
+                        || text(status).startsWith(KvError.ANSWER_GONE.text()));
+        return HttpAnswer.json(happened ? HttpResponseStatus.GONE : httpStatus(status.getCode()), error.toString());
     }
 
     /** Returns the last line of a stream that has failed. */

@@ -5,12 +5,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.lockstep.api.AlarmMember;
 import io.lockstep.api.AlarmType;
 import io.lockstep.node.error.KvError;
+import io.lockstep.node.rpc.ErrorMapping;
 import io.lockstep.node.rpc.port.TestPort;
 import java.io.IOException;
 import java.net.Socket;
 import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -35,6 +37,26 @@ class HttpPagesTest {
         assertThat(port.node.gates).hasValue(1);
         answers("/health?serializable=true", 200, "{\"health\":\"true\",\"reason\":\"\"}");
         assertThat(port.node.gates).hasValue(1);
+    }
+
+    @Test
+    void preflight_allowsLockstepsOwnHeaders() throws Exception {
+        var headers = port.send("OPTIONS", "/v3/writes/add", "", "Origin", "http://shop.example")
+                .headers();
+
+        assertThat(headers.firstValue("access-control-allow-headers").orElseThrow())
+                .contains("authorization", "lockstep-request-id", "lockstep-max-staleness");
+        assertThat(headers.firstValue("access-control-expose-headers").orElseThrow())
+                .contains("lockstep-served");
+    }
+
+    @Test
+    void write_thatWasCarriedOut_hasAStatusThatNobodyRepeats() {
+        assertThat(Stream.of(KvError.ANSWER_LOST, KvError.ANSWER_GONE, KvError.SESSION_EXPIRED)
+                        .map(error -> GatewayErrors.answer(ErrorMapping.of(error))
+                                .status()
+                                .code()))
+                .containsExactly(410, 410, 500);
     }
 
     @Test

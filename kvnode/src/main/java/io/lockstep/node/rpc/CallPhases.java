@@ -1,0 +1,71 @@
+package io.lockstep.node.rpc;
+
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** Where the time of one call goes. The threads that work on the call use it one after the other. */
+public final class CallPhases {
+    private static final Phase[] ALL = Phase.values();
+
+    public enum Phase {
+        CHECKS("arriving and being checked"),
+        CONFIRMATION("waiting until this member is up to date"),
+        READ_QUEUE("waiting for a read thread"),
+        READING("reading"),
+        LOG("in the log: queue, network, disks and earlier writes"),
+        APPLYING("being applied"),
+        OTHERS("waiting for all members or sites");
+
+        private final String words;
+
+        Phase(String words) {
+            this.words = words;
+        }
+    }
+
+    private final long[] nanos = new long[ALL.length];
+    private Phase current = Phase.CHECKS;
+    private long sinceNanos;
+
+    CallPhases(long beginNanos) {
+        sinceNanos = beginNanos;
+    }
+
+    /** Ends the current phase. */
+    public void enter(Phase next) {
+        long now = System.nanoTime();
+        nanos[current.ordinal()] += now - sinceNanos;
+        current = next;
+        sinceNanos = now;
+    }
+
+    /** Notes that the apply thread has spent this part of the time in the log on the call's own command. */
+    public void applied(long applyNanos) {
+        nanos[Phase.LOG.ordinal()] -= applyNanos;
+        nanos[Phase.APPLYING.ordinal()] += applyNanos;
+    }
+
+    /** Ends the last phase, and returns the time of all. */
+    public long end() {
+        enter(current);
+        long sum = 0;
+        for (long each : nanos) {
+            sum += each;
+        }
+        return sum;
+    }
+
+    /** Returns the time in which this member has worked for the call, and not waited. */
+    public long workNanos() {
+        return nanos[Phase.READING.ordinal()] + nanos[Phase.APPLYING.ordinal()];
+    }
+
+    /** Lists the phases that took a millisecond or more. */
+    @Override
+    public String toString() {
+        return Stream.of(ALL)
+                .filter(phase -> nanos[phase.ordinal()] >= 1_000_000)
+                .map(phase -> nanos[phase.ordinal()] / 1_000_000 + " ms " + phase.words)
+                .collect(Collectors.joining("; "));
+    }
+}

@@ -1,0 +1,120 @@
+package io.lockstep.node.rpc.kv;
+
+import com.google.common.net.HostAndPort;
+import com.google.protobuf.Message;
+import io.lockstep.api.KVGrpc;
+import io.lockstep.api.LeaseGrpc;
+import io.lockstep.node.error.KvException;
+import io.lockstep.node.rpc.Rpc;
+import io.lockstep.node.rpc.RpcCall;
+import io.lockstep.node.rpc.RpcLimits;
+import io.lockstep.node.rpc.UnaryRpc;
+import io.lockstep.node.rpc.access.Authorization;
+import io.lockstep.proto.text.ShellWord;
+import io.lockstep.proto.write.WritesGrpc;
+import java.net.InetSocketAddress;
+import java.net.SocketAddress;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Logs the slow calls on keys and leases: who called, for which keys, and where the time went. The line has no value and
+ * no token, and no key of a call that was refused for its permissions. Any thread may call.
+ *
+ * <p>One expensive call delays many others. So expensive calls and calls that only waited have a line a second each, and
+ * the victims can't hide the cause.
+ */
+public final class SlowCalls {
+    private static final Logger LOG = LoggerFactory.getLogger(SlowCalls.class);
+    private static final Set<String> SERVICES =
+            Set.of(KVGrpc.SERVICE_NAME, LeaseGrpc.SERVICE_NAME, WritesGrpc.SERVICE_NAME);
+
+    private final Authorization authorization;
+    private final long workNanos;
+    private final long callNanos;
+    private final Lines expensive = new Lines();
+    private final Lines waiting = new Lines();
+
+    public SlowCalls(Authorization authorization, RpcLimits.Slow limits) {
+        this.authorization = authorization;
+        this.workNanos = limits.work().toNanos();
+        this.callNanos = limits.call().toNanos();
+    }
+
+    /** Admits one line a second. */
+    static final class Lines {
+        private long nextNanos = System.nanoTime();
+        private long skipped;
+
+        /** Returns how many lines were skipped before this one, or -1 if it is skipped too. */
+        synchronized long admit(long nowNanos) {
+            if (nowNanos - nextNanos < 0) {
+                skipped++;
+                return -1;
+            }
+            nextNanos = nowNanos + TimeUnit.SECONDS.toNanos(1);
+            long before = skipped;
+            skipped = 0;
+            return before;
+        }
+    }
+
+    /** Returns a copy of the method's definition that logs its slow calls. Other methods may wait by design. */
+    public Rpc timed(Rpc rpc) {
+        return callNanos > 0
+                        && rpc instanceof UnaryRpc<?, ?> unary
+                        && SERVICES.contains(rpc.method().getServiceName())
+                ? timedUnary(unary)
+                : rpc;
+    }
+
+    private <Q extends Message, R> Rpc timedUnary(UnaryRpc<Q, R> rpc) {
+        UnaryRpc.Handler<Q, R> handler = (request, call) -> {
+            CompletableFuture<R> answer = rpc.handle(request, call);
+            var unused = answer.whenComplete((response, failure) -> judge(rpc, request, call, failure));
+            return answer;
+        };
+        return new UnaryRpc<>(rpc.method(), rpc.access(), rpc.json(), handler, rpc.mayAnswerInPieces());
+    }
+
+    private void judge(Rpc rpc, Message request, RpcCall call, @Nullable Throwable failure) {
+        long nanos = call.phases().end();
+        boolean isExpensive = call.phases().workNanos() >= workNanos;
+        if (!isExpensive && nanos < callNanos) {
+            return;
+        }
+        long skipped = (isExpensive ? expensive : waiting).admit(System.nanoTime());
+        if (skipped < 0) {
+            return;
+        }
+        Optional<String> user = authorization.user(call);
+        Throwable cause = failure == null ? null : KvException.causeOf(failure);
+        boolean isRefused = user.isEmpty() || (cause != null && Authorization.isRefusal(cause));
+        LOG.warn(
+                "slow call: {}{} from {}{} {} after {} ms ({}){}",
+                rpc.method().getBareMethodName(),
+                isRefused ? "" : AskedKeys.of(request),
+                address(call.client()),
+                user.filter(name -> !name.isEmpty())
+                        .map(name -> " as " + ShellWord.of(name))
+                        .orElse(""),
+                cause == null ? "ended" : cause instanceof CancellationException ? "was given up" : "failed",
+                nanos / 1_000_000,
+                call.phases(),
+                skipped == 0 ? "" : ", and " + skipped + " more since the last such line");
+    }
+
+    private static String address(@Nullable SocketAddress client) {
+        if (client instanceof InetSocketAddress remote) {
+            return HostAndPort.fromParts(remote.getHostString(), remote.getPort())
+                    .toString();
+        }
+        return "this machine";
+    }
+}
