@@ -250,3 +250,10 @@
 
 # The format of the log: console for lines of text, or json for one object per line.
 #log-format: console
+
+# A call is logged as slow if this member takes this long to read or to apply it. 0 means the
+# default.
+#warning-apply-duration: 100ms
+
+# A call on keys or leases is logged as slow if it takes this long in all. 0 means the default.
+#warning-unary-request-duration: 300ms

@@ -26,7 +26,7 @@ public sealed interface CompactionRule {
      */
     static CompactionRule of(String mode, String text) {
         String setting = Settings.AUTO_COMPACTION_RETENTION.name();
-        String retention = text.strip();
+        String retention = text.isBlank() ? "0" : text.strip();
         if (mode.equals("revision")) {
             long count = ValueKind.whole(setting, retention);
             if (count < 0) {
@@ -34,8 +34,8 @@ public sealed interface CompactionRule {
             }
             return count == 0 ? new Off() : new KeepRevisions(count);
         }
-        Duration time = retention.matches("\\d{1,6}")
-                ? Duration.ofHours(Long.parseLong(retention))
+        Duration time = retention.matches("\\d{1,18}")
+                ? Duration.ofHours(Math.min(Long.parseLong(retention), 999_999))
                 : ValueKind.duration(setting, retention);
         return time.isZero() ? new Off() : new Periodic(time);
     }

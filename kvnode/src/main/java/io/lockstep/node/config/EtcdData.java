@@ -1,5 +1,6 @@
 package io.lockstep.node.config;
 
+import io.lockstep.proto.text.ShellWord;
 import java.io.File;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -12,8 +12,11 @@ final class FileValues {
             Set.of(Settings.NAME.name(), Settings.DATA_DIR.name(), Settings.INITIAL_CLUSTER_TOKEN.name());
 
     /** The durations that Go programs write into the file as a number of nanoseconds. */
-    private static final Set<String> TIMES =
-            Set.of(Settings.CORRUPT_CHECK_TIME.name(), Settings.WATCH_PROGRESS_INTERVAL.name());
+    private static final Set<String> TIMES = Set.of(
+            Settings.CORRUPT_CHECK_TIME.name(),
+            Settings.WATCH_PROGRESS_INTERVAL.name(),
+            Settings.WARNING_APPLY_DURATION.name(),
+            Settings.WARNING_UNARY_REQUEST_DURATION.name());
 
     private FileValues() {}
 

@@ -38,14 +38,11 @@ public record HostPort(String host, int port, boolean tls) {
         return unixSocket(url).orElseGet(() -> parse(setting, url, 0));
     }
 
-    /** Parses a comma-separated list of client URLs, which may include Unix sockets. */
+    /** Parses a comma-separated list of client URLs, which may include Unix sockets, and port 0 for any free port. */
     static List<HostPort> parseForClients(String setting, String urls) {
         List<String> parts = ValueKind.parts(urls);
         return (parts.isEmpty() ? List.of(urls) : parts)
-                .stream()
-                        .map(url -> unixSocket(url).orElseGet(() -> parse(setting, url)))
-                        .distinct()
-                        .toList();
+                .stream().map(url -> parseListening(setting, url)).distinct().toList();
     }
 
     private static Optional<HostPort> unixSocket(String url) {

@@ -1,5 +1,6 @@
 package io.lockstep.node.config;
 
+import io.lockstep.proto.text.ShellWord;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -129,7 +130,13 @@ public final class NodeFlags {
                 flags.value(Settings.SNAPSHOT_LOG_BYTES),
                 number(Settings.LOG_MARGIN),
                 flags.value(Settings.WATCH_PROGRESS_INTERVAL),
-                number(Settings.MAX_LEARNERS));
+                number(Settings.MAX_LEARNERS),
+                orStandard(Settings.WARNING_APPLY_DURATION),
+                orStandard(Settings.WARNING_UNARY_REQUEST_DURATION));
+    }
+
+    private Duration orStandard(Setting<Duration> setting) {
+        return flags.given(setting).filter(time -> !time.isZero()).orElseGet(setting::standard);
     }
 
     private int number(Setting<Long> setting) {
@@ -196,7 +203,8 @@ public final class NodeFlags {
         Path own = Settings.standardDataDirectory(name);
         if (!Files.exists(directory) && Founding.isOver(own)) {
             throw new ConfigException("--data-dir: the default, \"" + directory + "\", does not exist, but \"" + own
-                    + "\" holds data: give --data-dir " + own + ", or for an empty member --data-dir " + directory);
+                    + "\" holds data: give --data-dir " + ShellWord.of(own) + ", or for an empty member --data-dir "
+                    + ShellWord.of(directory));
         }
         return directory;
     }

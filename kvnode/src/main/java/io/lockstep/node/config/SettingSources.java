@@ -13,6 +13,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
@@ -47,6 +48,7 @@ public final class SettingSources implements IDefaultValueProvider {
             Pattern.compile("(.*_)?(SERVICE_HOST|SERVICE_PORT(_.*)?|PORT(_\\d+_(TCP|UDP|SCTP)(_(PROTO|PORT|ADDR))?)?)");
 
     private final Set<String> known;
+    private final boolean inPlaceOfEtcd;
 
     /** The values of Lockstep's and etcd's settings, each from the source with the highest precedence. */
     private final Map<String, Given> given = new LinkedHashMap<>();
@@ -56,13 +58,14 @@ public final class SettingSources implements IDefaultValueProvider {
     private final PassedOver passedOver = new PassedOver();
     private final List<String> warnings = new ArrayList<>();
 
-    private SettingSources(Set<String> known) {
+    private SettingSources(Set<String> known, boolean inPlaceOfEtcd) {
         this.known = known;
+        this.inPlaceOfEtcd = inPlaceOfEtcd;
     }
 
     /** Returns an instance without variables and file, so that only flags and defaults apply. */
     public static SettingSources none() {
-        return new SettingSources(Set.of());
+        return new SettingSources(Set.of(), false);
     }
 
     /**
@@ -70,7 +73,7 @@ public final class SettingSources implements IDefaultValueProvider {
      * @throws ConfigException if the file can't be read or has a line that is not a setting
      */
     public static SettingSources of(List<String> arguments, Map<String, String> environment, Set<String> known) {
-        SettingSources sources = new SettingSources(known);
+        SettingSources sources = new SettingSources(known, isInPlaceOfEtcd(environment));
         Map<String, String> variables = new TreeMap<>(environment);
         variables.values().removeIf(String::isEmpty); // As in etcd, an empty variable is not set.
         GoFlags flags = GoFlags.of(arguments, sources::isSetting);
@@ -83,8 +86,28 @@ public final class SettingSources implements IDefaultValueProvider {
                 .ifPresent(path -> sources.takeFile(Settings.CONFIG_FILE.parse(path)));
         sources.takeEtcds(variables);
         sources.applyFates();
+        sources.adaptValues();
         sources.handOver(flags);
         return sources;
+    }
+
+    /** Whether the launcher {@code bin/etcd} has started this process. */
+    public static boolean isInPlaceOfEtcd(Map<String, String> environment) {
+        return "etcd".equals(environment.get("KV_ENTRY_POINT"));
+    }
+
+    /** What was written for etcd, and starts it, starts a node too. */
+    private void adaptValues() {
+        given.replaceAll((name, value) -> {
+            boolean isForEtcd = inPlaceOfEtcd || value.written().startsWith(ETCD);
+            Optional<String> nearest = Settings.named(name)
+                    .filter(setting -> isForEtcd)
+                    .flatMap(setting -> EtcdValues.nearest(setting, value.value()));
+            nearest.ifPresent(used -> warnings.add(value.place() + ": " + name + " is " + used + ", because Lockstep"
+                    + " does not accept \"" + value.value() + "\""));
+            return nearest.map(used -> new Given(used, value.written(), value.place()))
+                    .orElse(value);
+        });
     }
 
     private boolean isSetting(String name) {
@@ -108,9 +131,9 @@ public final class SettingSources implements IDefaultValueProvider {
     /** Passes the flags on to picocli. Values that variables or the file gave for the same settings are dropped. */
     private void handOver(GoFlags flags) {
         flags.values().forEach((setting, flag) -> {
-            given.remove(setting);
-            if (known.contains(setting) && !(flag.text().isEmpty() && isUnsetIfEmpty(setting))) {
-                arguments.add("--" + setting + "=" + flag.text());
+            String text = Objects.requireNonNull(given.remove(setting)).value();
+            if (known.contains(setting) && !(text.isEmpty() && isUnsetIfEmpty(setting))) {
+                arguments.add("--" + setting + "=" + text);
             }
         });
         arguments.addAll(flags.others());
@@ -194,7 +217,7 @@ public final class SettingSources implements IDefaultValueProvider {
 
     private void takeLine(Path path, SettingsFile.Line line, Map<String, Given> lines) {
         String place = (line.number() == 0 ? "" : "line " + line.number() + " of ") + path;
-        String setting = Settings.ETCD.flag(line.name());
+        String setting = Settings.ETCD.flag(line.name().toLowerCase(Locale.ROOT)); // etcd ignores the case too
         String value = FileValues.asFlag(setting, line.value());
         if (value.isEmpty()) {
             return; // etcd's sample file lists every setting, many without a value.
@@ -204,16 +227,17 @@ public final class SettingSources implements IDefaultValueProvider {
             if (before != null && known.contains(setting)) {
                 warnings.add(setting + " is set in " + before.place() + " and in " + place + ": the last one counts");
             }
-        } else {
-            throw ConfigException.of(
-                    FILE,
-                    path,
-                    "has a line \"" + line.name() + "\", which is not a setting"
-                            + nearest(setting)
-                                    .map(name -> "; did you mean \"" + name + "\"?")
-                                    .orElse("")
-                            + (line.number() == 0 ? "" : " (line " + line.number() + ")"));
+            return;
         }
+        String problem = "has a line \"" + line.name() + "\", which is not a setting"
+                + nearest(setting)
+                        .map(name -> "; did you mean \"" + name + "\"?")
+                        .orElse("")
+                + (line.number() == 0 ? "" : " (line " + line.number() + ")");
+        if (!inPlaceOfEtcd) {
+            throw ConfigException.of(FILE, path, problem);
+        }
+        warnings.add("NOT IN EFFECT, as in etcd: " + path + " " + problem);
     }
 
     private String suggestion(String setting, String prefix) {

@@ -428,6 +428,18 @@ public final class Settings {
             "console",
             "The format of the log: console for lines of text, or json for one object per line.");
 
+    static final Setting<Duration> WARNING_APPLY_DURATION = add(
+            "warning-apply-duration",
+            ValueKind.time(),
+            "100ms",
+            "A call is logged as slow if this member takes this long to read or to apply it. 0 means the default.");
+
+    static final Setting<Duration> WARNING_UNARY_REQUEST_DURATION = add(
+            "warning-unary-request-duration",
+            ValueKind.time(),
+            "300ms",
+            "A call on keys or leases is logged as slow if it takes this long in all. 0 means the default.");
+
     public static final Setting<Path> CONFIG_FILE = addWithout(
             "config-file",
             ValueKind.file("FILE"),

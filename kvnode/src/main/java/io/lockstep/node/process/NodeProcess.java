@@ -55,9 +55,6 @@ public class NodeProcess implements Callable<Integer> {
     /** The flags that work even if a setting is wrong. */
     private static final Set<String> HELP = Set.of("-h", "-help", "--help", "-V", "-version", "--version");
 
-    /** The launcher {@code bin/etcd} sets this variable to "etcd". */
-    private static final String ENTRY_POINT = "KV_ENTRY_POINT";
-
     /** Subcommands of {@code etcd} that start a proxy instead of a server. Lockstep refuses them. */
     private static final Set<String> PROXIES = Set.of("gateway", "grpc-proxy");
 
@@ -76,7 +73,7 @@ public class NodeProcess implements Callable<Integer> {
 
     NodeProcess(Map<String, String> environment) {
         this.environment = environment;
-        this.inPlaceOfEtcd = "etcd".equals(environment.get(ENTRY_POINT));
+        this.inPlaceOfEtcd = SettingSources.isInPlaceOfEtcd(environment);
         this.flags = new NodeFlags(inPlaceOfEtcd);
     }
 

@@ -1,12 +1,12 @@
 package io.lockstep.node.recover;
 
 import io.lockstep.node.config.HostPort;
-import io.lockstep.node.config.ShellWord;
 import io.lockstep.node.raft.Runs;
 import io.lockstep.proto.backup.CopyReport;
 import io.lockstep.proto.backup.CopyReport.Kind;
 import io.lockstep.proto.backup.FormerMember;
 import io.lockstep.proto.peer.Progress;
+import io.lockstep.proto.text.ShellWord;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;

@@ -1,10 +1,10 @@
 package io.lockstep.node.recover;
 
-import io.lockstep.node.config.ShellWord;
 import io.lockstep.node.directory.StoppedMember;
 import io.lockstep.proto.backup.RecoveryPlan;
 import io.lockstep.proto.site.Site;
 import io.lockstep.proto.site.SiteRecord;
+import io.lockstep.proto.text.ShellWord;
 import java.util.ArrayList;
 import java.util.List;
 

@@ -265,6 +265,59 @@ class EtcdSettingsTest {
                 .hasMessageContaining("discovery-endpoints (\"a:1\") is not supported");
     }
 
+    private NodeConfig asEtcd(String... arguments) {
+        inPlaceOfEtcd = true;
+        return parse(Map.of("KV_ENTRY_POINT", "etcd"), arguments);
+    }
+
+    @Test
+    void file_withLinesOfOldSamples_startsWithAWarning() throws IOException {
+        NodeConfig config = file(
+                "Max-Txn-Ops: 7",
+                "peer-transport-security: {peer-client-cert-auth: false}",
+                "client-transport-security: {ca-file: ca.pem}",
+                "---",
+                "# nothing more");
+
+        assertThat(config.limits().maxTxnOps()).isEqualTo(7);
+        assertThat(sources.warnings()).singleElement().asString().contains("peer-client-cert-auth", "ca-file");
+    }
+
+    @Test
+    void unknownLine_isAWarningInPlaceOfEtcdOnly() throws IOException {
+        String[] lines = {"hearbeat-interval: 200", "labels: [{a: [1]}]", "a: {b: {c: 1}}", "max-txn-ops: 7"};
+        assertThatThrownBy(() -> file(lines)).hasMessageContaining("did you mean \"heartbeat-interval\"");
+
+        assertThat(asEtcd("--config-file", directory.resolve("etcd.yml").toString())
+                        .limits()
+                        .maxTxnOps())
+                .isEqualTo(7);
+        assertThat(sources.warnings()).hasSize(3).allMatch(line -> line.startsWith("NOT IN EFFECT"));
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "snapshot-count, 0, 500000",
+        "snapshot-count, 1, 10",
+        "max-request-bytes, 18446744073709551615, 67108864",
+        "bcrypt-cost, 99, 10",
+        "experimental-watch-progress-notify-interval, 5ms, 100ms",
+        "corrupt-check-time, -1s, 1h",
+        "log-level, INFO, info",
+        "tls-max-version, '', TLS1.3",
+        "initial-advertise-peer-urls, http://0.0.0.0:2380, http://127.0.0.1:2380"
+    })
+    void value_thatOnlyEtcdAccepts_isReplacedInItsPlace(String name, String given, String used) {
+        assertThat(SettingSources.of(List.of("--" + name + "=" + given), Map.of(), Settings.names())
+                        .warnings())
+                .isEmpty();
+
+        asEtcd("--" + name + "=" + given);
+
+        assertThat(sources.arguments()).containsExactly("--" + name + "=" + used);
+        assertThat(sources.warnings()).singleElement().asString().contains(name + " is " + used + ",");
+    }
+
     @Test
     void emptyLineOfTheFile_leavesTheSettingToEtcdsVariable() throws IOException {
         Path file = Files.writeString(directory.resolve("etcd.yml"), "max-txn-ops:\n");

@@ -107,7 +107,7 @@ class NodeFlagsTest {
             value = {
                 "--listen-client-urls=localhost:2379 | must begin with http:// or https://",
                 "--listen-client-urls=http://localhost | needs a host and a port",
-                "--listen-client-urls=http://localhost:99999 | from 1 to 65535",
+                "--listen-client-urls=http://localhost:99999 | from 0 to 65535",
                 "--initial-advertise-peer-urls=http://a:1,http://b:2 | a member has one peer address",
                 "--initial-cluster=a | is not NAME=URL",
                 "--initial-cluster=a=http://127.0.0.1:1 | does not name this member",

@@ -183,8 +183,8 @@ class SettingSourcesTest {
                 "name: \"n1 | line 3 is not valid YAML: found unexpected end of stream, while scanning a quoted scalar from"
                         + " line 2",
                 "data-dir: C:\\data | line 2 has a backslash in a value without quotes: put the value in single quotes",
-                "a: {b: {c: d}} | line 2 is nested too deeply",
-                "--- | line 2 begins a second document",
+                "max-txn-ops: [[1]] | line 2 is nested too deeply",
+                "--- {a: b} | line 2 begins a second document",
                 "config-file: other.yml | which is not a setting",
             })
     void line_thatCantBeRead_isNamedWithWhatToDo(String line, String message) {

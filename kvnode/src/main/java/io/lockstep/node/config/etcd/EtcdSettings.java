@@ -19,6 +19,9 @@ public final class EtcdSettings {
     private static final String EXPERIMENTAL = "experimental-";
     private static final String DISCOVERY_SECTION = "discovery-config";
 
+    /** A line of etcd's old sample file that no etcd reads. */
+    private static final String MISNAMED = "peer-transport-security.peer-client-cert-auth";
+
     private static final Set<String> NEVER = Set.of();
     private static final Set<String> OFF = Set.of("0", "f", "F", "false", "FALSE", "False", "no", "off");
 
@@ -58,6 +61,9 @@ public final class EtcdSettings {
             Map.entry("peer-transport-security.allowed-cn", "peer-cert-allowed-cn"),
             Map.entry("peer-transport-security.allowed-hostname", "peer-cert-allowed-hostname"),
             Map.entry("peer-transport-security.skip-client-san-verification", "peer-skip-client-san-verification"),
+            Map.entry("client-transport-security.ca-file", "ca-file"),
+            Map.entry("peer-transport-security.ca-file", "peer-ca-file"),
+            Map.entry("peer-transport-security.peer-client-cert-auth", MISNAMED),
             Map.entry("socket-options.reuse-address", "socket-reuse-address"),
             Map.entry("socket-options.reuse-port", "socket-reuse-port"),
             Map.entry(DISCOVERY_SECTION + ".client.endpoints", "discovery-endpoints"));
@@ -95,8 +101,11 @@ public final class EtcdSettings {
                 "skip-client-san-verification peer-skip-client-san-verification",
                 "a caller's address is never compared with its certificate");
         ignore("""
-                logger log-outputs log-output log-package-levels debug enable-log-rotation log-rotation-config-json
-                warning-apply-duration warning-unary-request-duration""", "the log goes to standard error; log-level and log-format apply");
+                logger log-outputs log-output log-package-levels debug enable-log-rotation log-rotation-config-json""", "the log goes to standard error; log-level and log-format apply");
+        ignore(
+                "ca-file peer-ca-file",
+                "etcd has ignored these lines since 3.4; to check certificates, use trusted-ca-file");
+        ignore(MISNAMED, "etcd ignores it too; the line is named client-cert-auth");
         ignore("metrics", "all metrics are always served");
         ignore("""
                 enable-pprof enable-distributed-tracing distributed-tracing-address distributed-tracing-instance-id

@@ -50,7 +50,7 @@ public final class SettingsFile {
 
     private static List<Line> parse(String text, Set<String> known) throws UnreadableException {
         try {
-            return new YamlLines(text).read();
+            return new YamlLines(text, known).read();
         } catch (YamlLines.NoMapping e) {
             List<Line> lines = properties(text);
             for (Line line : lines) {

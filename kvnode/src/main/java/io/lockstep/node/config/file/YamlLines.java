@@ -18,6 +18,7 @@ import org.snakeyaml.engine.v2.api.LoadSettings;
 import org.snakeyaml.engine.v2.api.lowlevel.Parse;
 import org.snakeyaml.engine.v2.common.Anchor;
 import org.snakeyaml.engine.v2.events.AliasEvent;
+import org.snakeyaml.engine.v2.events.CollectionEndEvent;
 import org.snakeyaml.engine.v2.events.CollectionStartEvent;
 import org.snakeyaml.engine.v2.events.Event;
 import org.snakeyaml.engine.v2.events.MappingStartEvent;
@@ -64,13 +65,16 @@ final class YamlLines {
     private record Anchored(String name, List<SettingsFile.Line> lines) {}
 
     private final String text;
+    private final Set<String> known;
     private final Map<String, Anchored> anchored = new HashMap<>();
     private final Iterator<Event> events;
     private final Set<String> anchors = new HashSet<>();
     private final List<SettingsFile.Line> lines = new ArrayList<>();
 
-    YamlLines(String text) {
+    /** @param known the names of Lockstep's settings; the value of another name may have any shape */
+    YamlLines(String text, Set<String> known) {
         this.text = text;
+        this.known = known;
         LoadSettings settings = LoadSettings.builder().setUseMarks(true).build();
         this.events = new Parse(settings).parseString(text).iterator();
     }
@@ -90,16 +94,25 @@ final class YamlLines {
             }
             mapping("");
             next(); // the document ends
-            Event end = next();
-            if (end.getEventId() != Event.ID.StreamEnd) {
-                throw wrong(end, "begins a second document: a settings file must have only one");
-            }
+            requireEmptyRest();
             return lines;
         } catch (MarkedYamlEngineException e) {
             throw new UnreadableException(
                     "line " + line(e.getProblemMark()) + " is not valid YAML: " + e.getProblem() + began(e), false);
         } catch (YamlEngineException e) {
             throw new UnreadableException("it is not valid YAML: " + e.getMessage(), false);
+        }
+    }
+
+    /** Templates leave a "---" at the end. etcd would ignore a second document, but its settings are meant to count. */
+    private void requireEmptyRest() throws UnreadableException {
+        for (Event start = next(); start.getEventId() != Event.ID.StreamEnd; start = next()) {
+            if (!(next() instanceof ScalarEvent scalar) || !scalar.getValue().isEmpty()) {
+                throw wrong(
+                        start,
+                        "begins a second document, which etcd would ignore: remove the \"---\", or all after it");
+            }
+            next(); // the document ends
         }
     }
 
@@ -173,6 +186,8 @@ final class YamlLines {
             mapping(name);
         } else if (value.getEventId() == Event.ID.SequenceStart) {
             add(name, key, list(name));
+        } else if (!known.contains(name)) {
+            add(name, key, skipped());
         } else {
             throw wrong(value, "is nested too deeply: \"" + name + "\" takes a value, or a list of them");
         }
@@ -196,12 +211,21 @@ final class YamlLines {
         List<String> parts = new ArrayList<>();
         for (Event event = next(); event.getEventId() != Event.ID.SequenceEnd; event = next()) {
             requirePlainNode(event);
-            if (!(event instanceof ScalarEvent part)) {
+            if (!(event instanceof ScalarEvent) && known.contains(name)) {
                 throw wrong(event, "is nested too deeply: \"" + name + "\" takes a list of values");
             }
-            parts.add(text(part));
+            parts.add(event instanceof ScalarEvent part ? text(part) : skipped());
         }
         return String.join(",", parts);
+    }
+
+    /** Skips the list or mapping that has just begun, and returns a text that stands for it. */
+    private String skipped() {
+        for (int depth = 1; depth > 0; ) {
+            Event event = next();
+            depth += event instanceof CollectionStartEvent ? 1 : event instanceof CollectionEndEvent ? -1 : 0;
+        }
+        return "{...}";
     }
 
     private void requirePlainNode(Event event) throws UnreadableException {
