@@ -1,5 +1,6 @@
 package io.lockstep.client;
 
+import com.google.errorprone.annotations.CheckReturnValue;
 import com.google.protobuf.ByteString;
 import io.lockstep.api.DeleteRangeResponse;
 import io.lockstep.api.RangeRequest;
@@ -66,11 +67,13 @@ public final class AsyncKeyspace {
     }
 
     /** See {@link Keyspace#withPrefix(String)}. */
+    @CheckReturnValue
     public AsyncKeyspace withPrefix(String prefix) {
         return new AsyncKeyspace(parts, PrefixedPort.of(port, Prefix.NONE.then(prefix)), delivery);
     }
 
     /** See {@link Keyspace#withTimeout(Duration)}. */
+    @CheckReturnValue
     public AsyncKeyspace withTimeout(Duration timeout) {
         Parts changed = parts.withTimeout(KvClientBuilder.checkTimeout(timeout));
         return new AsyncKeyspace(changed, port.with(changed.caller()), delivery);
@@ -173,15 +176,27 @@ public final class AsyncKeyspace {
         return add(key, AddRequest.newBuilder().setDelta(delta), AddResponse::getValue);
     }
 
+    /** See {@link Keyspace#add(String, long, Duration)}. */
+    public CompletableFuture<Long> add(String key, long delta, Duration ttl) {
+        return add(
+                key, AddRequest.newBuilder().setDelta(delta).setTtl(PutOptions.ttlSeconds(ttl)), AddResponse::getValue);
+    }
+
     /** See {@link Keyspace#add(String, long, long, long)}. */
     public CompletableFuture<Sum> add(String key, long delta, long min, long max) {
+        return addWithin(key, AddRequest.newBuilder().setDelta(delta), min, max);
+    }
+
+    /** See {@link Keyspace#add(String, long, long, long, Duration)}. */
+    public CompletableFuture<Sum> add(String key, long delta, long min, long max, Duration ttl) {
+        return addWithin(key, AddRequest.newBuilder().setDelta(delta).setTtl(PutOptions.ttlSeconds(ttl)), min, max);
+    }
+
+    private CompletableFuture<Sum> addWithin(String key, AddRequest.Builder addition, long min, long max) {
         if (min > max) {
             throw new IllegalArgumentException("min is " + min + "; it must not be above max, which is " + max);
         }
-        return add(
-                key,
-                AddRequest.newBuilder().setDelta(delta).setMin(min).setMax(max),
-                sum -> new Sum(sum.getAdded(), sum.getValue()));
+        return add(key, addition.setMin(min).setMax(max), sum -> new Sum(sum.getAdded(), sum.getValue()));
     }
 
     private <A> CompletableFuture<A> add(String key, AddRequest.Builder addition, Function<AddResponse, A> form) {
@@ -280,7 +295,7 @@ public final class AsyncKeyspace {
 
     private ReplicaFeed feed(String prefix) {
         Port linearizable = PrefixedPort.of(new DirectPort(caller), port.prefix());
-        return new ReplicaFeed(caller, linearizable, KeyRange.prefix(prefix));
+        return new ReplicaFeed(caller, linearizable, prefix);
     }
 
     /** See {@link Keyspace#openLease(Duration)}. */
@@ -289,16 +304,19 @@ public final class AsyncKeyspace {
     }
 
     /** See {@link Keyspace#mutex(String)}. The methods of the mutex block. */
+    @CheckReturnValue
     public Mutex mutex(String name) {
         return new Mutex(parts, port, name);
     }
 
     /** See {@link Keyspace#latch(String)}. */
+    @CheckReturnValue
     public LeaderLatch latch(String name) {
         return latch(name, "");
     }
 
     /** See {@link Keyspace#latch(String, String)}. */
+    @CheckReturnValue
     public LeaderLatch latch(String name, String value) {
         return new LeaderLatch(parts, port, name, value);
     }
@@ -371,6 +389,7 @@ public final class AsyncKeyspace {
     }
 
     /** See {@link Keyspace#barrier(String, int)}. */
+    @CheckReturnValue
     public Barrier barrier(String name, int parties) {
         return new Barrier(caller, port.prefix().name(name), parties, port::saw);
     }

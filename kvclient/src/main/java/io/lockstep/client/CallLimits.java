@@ -1,5 +1,7 @@
 package io.lockstep.client;
 
+import com.google.errorprone.annotations.CheckReturnValue;
+
 /**
  * Limits what one client has in flight, so that a caller that outpaces the cluster waits instead of filling memory.
  * Calls beyond the limits wait in order, until their deadlines. If too many are waiting already, a call fails at once
@@ -10,6 +12,7 @@ package io.lockstep.client;
  * @param maxBytes the most bytes of requests in flight, and also of waiting requests. A larger request is sent alone
  * @param maxWaiting the most calls that may wait; with 0, a call beyond the limits fails at once
  */
+@CheckReturnValue
 public record CallLimits(int maxCalls, long maxBytes, int maxWaiting) {
     /** 1,000 calls and 64 MiB in flight, 10,000 calls waiting. */
     public static final CallLimits DEFAULT = new CallLimits(1_000, 64L << 20, 10_000);

@@ -1,5 +1,7 @@
 package io.lockstep.client;
 
+import com.google.protobuf.UnsafeByteOperations;
+import io.lockstep.client.internal.call.Misuse;
 import java.nio.charset.StandardCharsets;
 import java.util.function.Function;
 
@@ -32,7 +34,7 @@ public interface Codec<V> {
 
             @Override
             public V decode(byte[] bytes) {
-                return read.apply(new String(bytes, StandardCharsets.UTF_8));
+                return read.apply(Misuse.text(UnsafeByteOperations.unsafeWrap(bytes)));
             }
         };
     }

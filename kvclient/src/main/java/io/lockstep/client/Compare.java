@@ -1,5 +1,6 @@
 package io.lockstep.client;
 
+import com.google.errorprone.annotations.CheckReturnValue;
 import com.google.protobuf.ByteString;
 import io.lockstep.api.Compare.CompareResult;
 import io.lockstep.api.Compare.CompareTarget;
@@ -9,6 +10,7 @@ import io.lockstep.client.internal.port.Prefix;
  * A condition of a transaction: {@code Compare.value(key).equalTo(v)}, {@code Compare.version(key).greaterThan(0)}.
  * A missing key has versions and revisions of 0, and every comparison of its value is false.
  */
+@CheckReturnValue
 public final class Compare {
     private final io.lockstep.api.Compare message;
 

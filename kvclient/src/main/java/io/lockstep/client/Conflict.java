@@ -1,6 +1,7 @@
 package io.lockstep.client;
 
 import com.google.protobuf.ByteString;
+import io.lockstep.client.internal.call.Misuse;
 import java.time.Instant;
 import java.util.List;
 import java.util.stream.Stream;
@@ -29,7 +30,7 @@ public record Conflict(ByteString keyBytes, List<Version> versions) {
     public record Version(String site, Instant time, boolean deleted, ByteString valueBytes, long origin, long number) {
         /** Returns the value as text. */
         public String value() {
-            return valueBytes.toStringUtf8();
+            return Misuse.text(valueBytes);
         }
 
         /** Returns the value as one of your own types. Check {@link #deleted} first. */
@@ -46,12 +47,12 @@ public record Conflict(ByteString keyBytes, List<Version> versions) {
 
     /** Returns the key as text. */
     public String key() {
-        return keyBytes.toStringUtf8();
+        return Misuse.text(keyBytes);
     }
 
     /** Returns the distinct values as text, newest first. Deletions are left out. */
     public List<String> values() {
-        return distinct().map(ByteString::toStringUtf8).toList();
+        return distinct().map(Misuse::text).toList();
     }
 
     /** Like {@link #values()}, for values of one of your own types. */

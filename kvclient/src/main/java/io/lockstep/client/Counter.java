@@ -9,7 +9,7 @@ import io.lockstep.proto.write.AddRequest;
 import io.lockstep.proto.write.AddResponse;
 
 /**
- * A number that many clients add to. It is stored as decimal text under its own name, so every client can read it. With etcd, an older Lockstep or a site that has standbys, a client also writes
+ * An older twin of {@link Keyspace#add(String, long)}: a number that many clients add to. It is stored as decimal text under its own name, so every client can read it. With etcd, an older Lockstep or a site that has standbys, a client also writes
  * short-lived keys with the prefix {@code NAME.counter/}. Thread safe.
  */
 public final class Counter {

@@ -1,5 +1,6 @@
 package io.lockstep.client;
 
+import com.google.errorprone.annotations.CheckReturnValue;
 import com.google.protobuf.ByteString;
 import io.lockstep.api.RangeRequest;
 
@@ -10,6 +11,7 @@ import io.lockstep.api.RangeRequest;
  * keys.read("user/", GetOptions.DEFAULT.withPrefix().limit(100).keysOnly());
  * }</pre>
  */
+@CheckReturnValue
 public final class GetOptions {
     /** Reads one key, linearizably. */
     public static final GetOptions DEFAULT = new GetOptions(

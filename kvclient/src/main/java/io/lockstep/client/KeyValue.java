@@ -1,9 +1,11 @@
 package io.lockstep.client;
 
 import com.google.protobuf.ByteString;
+import io.lockstep.client.internal.call.Misuse;
 
 /**
- * A key with its value, as of one revision. {@link #key} and {@link #value} decode them as UTF-8.
+ * A key with its value, as of one revision. {@link #key} and {@link #value} decode them as UTF-8. Other
+ * bytes become U+FFFD, and the client logs a warning.
  *
  * @param keyBytes the key, without the prefix of the {@link Keyspace} that returned it
  * @param valueBytes the value; empty for a deleted key
@@ -29,12 +31,12 @@ public record KeyValue(
 
     /** Returns the key as text. */
     public String key() {
-        return keyBytes.toStringUtf8();
+        return Misuse.text(keyBytes);
     }
 
     /** Returns the value as text. */
     public String value() {
-        return valueBytes.toStringUtf8();
+        return Misuse.text(valueBytes);
     }
 
     /** Returns the value as one of your own types. */
@@ -46,8 +48,8 @@ public record KeyValue(
     @Override
     public String toString() {
         String shown = valueBytes.size() <= SHOWN_BYTES
-                ? value()
+                ? valueBytes.toStringUtf8()
                 : valueBytes.substring(0, SHOWN_BYTES).toStringUtf8() + "...";
-        return key() + " = " + shown + " (revision " + modRevision + ")";
+        return keyBytes.toStringUtf8() + " = " + shown + " (revision " + modRevision + ")";
     }
 }

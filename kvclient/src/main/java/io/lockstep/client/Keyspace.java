@@ -1,5 +1,6 @@
 package io.lockstep.client;
 
+import com.google.errorprone.annotations.CheckReturnValue;
 import com.google.protobuf.ByteString;
 import io.lockstep.client.internal.call.Blocking;
 import io.lockstep.client.internal.port.Port;
@@ -50,11 +51,13 @@ public final class Keyspace {
      * results mention the prefix: in {@code keys.withPrefix("team-a/")}, the key {@code jobs} is stored as
      * {@code team-a/jobs}.
      */
+    @CheckReturnValue
     public Keyspace withPrefix(String prefix) {
         return async().withPrefix(prefix).blocking();
     }
 
     /** Returns a view of the same keys with another timeout for each call. */
+    @CheckReturnValue
     public Keyspace withTimeout(Duration timeout) {
         return async().withTimeout(timeout).blocking();
     }
@@ -162,6 +165,19 @@ public final class Keyspace {
         return await(keys -> keys.add(key, delta, min, max));
     }
 
+    /**
+     * Adds as {@link #add(String, long)} does. If that creates the key, the key is deleted after this time, which later
+     * additions don't extend.
+     */
+    public long add(String key, long delta, Duration ttl) {
+        return await(keys -> keys.add(key, delta, ttl));
+    }
+
+    /** Adds within bounds, and with a TTL for a new key: a rate limit with a fixed window. */
+    public Sum add(String key, long delta, long min, long max, Duration ttl) {
+        return await(keys -> keys.add(key, delta, min, max, ttl));
+    }
+
     /** Deletes the key, and returns whether it existed. */
     public boolean delete(String key) {
         return await(keys -> keys.delete(key));
@@ -172,21 +188,9 @@ public final class Keyspace {
         return await(keys -> keys.delete(range));
     }
 
-    /** Runs the transaction. The result says whether its conditions held. */
+    /** Runs the transaction, once even if a member dies meanwhile. The result says whether its conditions held. */
     public TxnResult commit(Txn txn) {
         return await(keys -> keys.commit(txn));
-    }
-
-    /**
-     * Runs the transaction exactly once, even if a member dies or an answer is lost. The result, including its reads,
-     * comes from that one run.
-     *
-     * @throws IllegalArgumentException if a read stands between two writes, or in a nested transaction. The client
-     *     could not reproduce such a read after a lost answer
-     * @throws UnknownOutcome if the cluster was unreachable for minutes, or the reads could not be reproduced
-     */
-    public TxnResult commitOnce(Txn txn) {
-        return await(keys -> keys.commitOnce(txn));
     }
 
     /**
@@ -276,11 +280,13 @@ public final class Keyspace {
     }
 
     /** Returns a re-entrant lock whose lease the client manages. This sends no request. */
+    @CheckReturnValue
     public Mutex mutex(String name) {
         return async().mutex(name);
     }
 
     /** Returns an election candidate that, once started, campaigns again after each loss. This sends no request. */
+    @CheckReturnValue
     public LeaderLatch latch(String name) {
         return async().latch(name);
     }
@@ -288,6 +294,7 @@ public final class Keyspace {
     /**
      * Like {@link #latch(String)}, with a value that {@link #leader} shows while this latch leads, such as an address.
      */
+    @CheckReturnValue
     public LeaderLatch latch(String name, String value) {
         return async().latch(name, value);
     }
@@ -330,8 +337,7 @@ public final class Keyspace {
      * Waits for a permit of a semaphore. Callers get permits in the order of their calls. Each call counts separately,
      * so one lease may hold several permits.
      *
-     * @param permits the total number of permits. If callers disagree, each waits until fewer than its own number of
-     *     holders and waiters are ahead of it
+     * @param permits the total number of permits. Callers that name different numbers exclude each other
      * @param lease the permit ends with this lease at the latest
      * @param timeout how long to wait for other holders
      * @throws Busy if no permit is free after the timeout
@@ -376,13 +382,9 @@ public final class Keyspace {
     }
 
     /** Returns one party's handle to a barrier. This sends no request. */
+    @CheckReturnValue
     public Barrier barrier(String name, int parties) {
         return async().barrier(name, parties);
-    }
-
-    /** Returns a number that many clients may add to. This sends no request. */
-    public Counter counter(String name) {
-        return async().counter(name);
     }
 
     /** Returns a work queue, in which each item is finished by exactly one consumer. This sends no request. */
@@ -470,6 +472,23 @@ public final class Keyspace {
     /** Like {@link #mergeConflicts(String, Function)}, for a result of one of your own types. */
     public <V> Registration mergeConflicts(String prefix, Codec<V> codec, Function<Conflict, Optional<V>> merge) {
         return async().mergeConflicts(prefix, codec, merge);
+    }
+
+    /**
+     * An older twin of {@link #commit}, which new code should use. This one waits for minutes to learn its outcome, also
+     * from etcd or from a standby that takes over.
+     *
+     * @throws IllegalArgumentException if a read stands between two writes, or in a nested transaction. The client
+     *     could not reproduce such a read after a lost answer
+     * @throws UnknownOutcome if the cluster was unreachable for minutes, or the reads could not be reproduced
+     */
+    public TxnResult commitOnce(Txn txn) {
+        return await(keys -> keys.commitOnce(txn));
+    }
+
+    /** Returns an older twin of {@link #add(String, long)}, which new code should use. This sends no request. */
+    public Counter counter(String name) {
+        return async().counter(name);
     }
 
     /** @deprecated use {@link #get(String)} */

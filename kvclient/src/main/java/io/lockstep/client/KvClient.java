@@ -1,5 +1,6 @@
 package io.lockstep.client;
 
+import com.google.errorprone.annotations.CheckReturnValue;
 import com.google.protobuf.ByteString;
 import io.lockstep.api.CompactionResponse;
 import io.lockstep.api.DeleteRangeRequest;
@@ -151,6 +152,7 @@ public final class KvClient implements AutoCloseable {
     }
 
     /** Returns a view of this client with another timeout for each call. Closing either closes both. */
+    @CheckReturnValue
     public KvClient withTimeout(Duration timeout) {
         return new KvClient(parts.withTimeout(KvClientBuilder.checkTimeout(timeout)), endpoints, connection, siblings);
     }

@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import io.lockstep.client.internal.call.Blocking;
 import io.lockstep.client.internal.call.Durations;
 import io.lockstep.client.internal.call.Futures;
+import io.lockstep.client.internal.call.Misuse;
 import io.lockstep.client.internal.lock.Claim;
 import io.lockstep.client.internal.lock.Gates;
 import io.lockstep.client.internal.lock.QueuePlace;
@@ -122,6 +123,7 @@ public final class Mutex implements java.util.concurrent.locks.Lock {
             QueuePlace place = claim(Duration.ofNanos(endNanos - System.nanoTime()), interruptible);
             port.saw(place.seen().revision());
             gate.hold(place);
+            warnIfAbandoned(place, Thread.currentThread());
             return true;
         } catch (Busy others) {
             return false;
@@ -130,6 +132,18 @@ public final class Mutex implements java.util.concurrent.locks.Lock {
                 gate.exit();
             }
         }
+    }
+
+    /** The mutex stays held: a main thread may lock it for the whole process, and then end. */
+    private void warnIfAbandoned(QueuePlace place, Thread holder) {
+        place.whileHeld(() -> {
+            if (!holder.isAlive() && place.isHeld()) {
+                place.whileHeld(() -> {});
+                Misuse.HOLDER_ENDED.report(() ->
+                        "the thread \"" + holder.getName() + "\" has ended without unlocking" + " the mutex \"" + name
+                                + "\", which stays held until the client is closed: unlock it in a finally block");
+            }
+        });
     }
 
     /**

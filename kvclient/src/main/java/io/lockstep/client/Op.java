@@ -1,5 +1,6 @@
 package io.lockstep.client;
 
+import com.google.errorprone.annotations.CheckReturnValue;
 import com.google.protobuf.ByteString;
 import io.lockstep.api.DeleteRangeRequest;
 import io.lockstep.api.PutRequest;
@@ -9,6 +10,7 @@ import io.lockstep.client.internal.port.Prefix;
 import java.util.function.Function;
 
 /** One operation of a transaction, also called a step. */
+@CheckReturnValue
 public final class Op {
     /** Builds the operation for a keyspace with the given prefix. */
     private final Function<Prefix, RequestOp> message;

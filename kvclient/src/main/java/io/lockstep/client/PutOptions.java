@@ -1,10 +1,12 @@
 package io.lockstep.client;
 
+import com.google.errorprone.annotations.CheckReturnValue;
 import com.google.protobuf.ByteString;
 import io.lockstep.api.PutRequest;
 import java.time.Duration;
 
 /** The options of a put. Immutable: each method returns a changed copy. */
+@CheckReturnValue
 public final class PutOptions {
     /** Writes the value without a lease, and waits for a majority. */
     public static final PutOptions DEFAULT = new PutOptions(PutRequest.getDefaultInstance());
@@ -35,11 +37,14 @@ public final class PutOptions {
      * share, so do not revoke or renew that lease. Not for the steps of a transaction.
      */
     public PutOptions ttl(Duration ttl) {
+        return new PutOptions(template.toBuilder().setTtl(ttlSeconds(ttl)).build());
+    }
+
+    static long ttlSeconds(Duration ttl) {
         if (ttl.isZero() || ttl.isNegative()) {
             throw new IllegalArgumentException("the TTL is " + ttl + "; it must be above 0");
         }
-        return new PutOptions(
-                template.toBuilder().setTtl(ttl.minusNanos(1).toSeconds() + 1).build());
+        return ttl.minusNanos(1).toSeconds() + 1;
     }
 
     /** Keeps the key's value. The key must exist, and the given value must be empty. */

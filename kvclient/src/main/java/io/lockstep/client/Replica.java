@@ -20,7 +20,11 @@ public final class Replica implements AutoCloseable {
         this.feed = feed;
     }
 
-    /** Returns the value of a key. It is empty if the copy does not have the key. */
+    /**
+     * Returns the value of a key. It is empty if the copy does not have the key.
+     *
+     * @param key the whole key, as the keyspace knows it: {@code config/greeting} in the replica of {@code config/}
+     */
     public Optional<String> get(String key) {
         return find(key).map(KeyValue::value);
     }

@@ -1,5 +1,6 @@
 package io.lockstep.client;
 
+import com.google.errorprone.annotations.CheckReturnValue;
 import com.google.protobuf.ByteString;
 import io.lockstep.client.SharedPrefix.Rule;
 import io.lockstep.client.internal.share.Wish;
@@ -11,6 +12,7 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** The settings of {@link Shares#share}. Immutable: each method returns a changed copy. */
+@CheckReturnValue
 public final class ShareOptions {
     /**
      * Takes the rule, the retention and the names from a site that shares the prefix already. Otherwise the rule is

@@ -1,10 +1,13 @@
 package io.lockstep.client;
 
+import com.google.errorprone.annotations.CheckReturnValue;
 import io.lockstep.api.RangeRequest;
 import io.lockstep.api.TxnRequest;
+import io.lockstep.client.internal.call.Misuse;
 import io.lockstep.client.internal.port.Prefix;
 import java.util.List;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A transaction: if all conditions hold, the steps of {@code then} run, else those of {@code otherwise}. All of
@@ -14,6 +17,7 @@ import java.util.stream.Stream;
  * keys.commit(Txn.when(Compare.missing("owner")).then(Op.put("owner", "me")).otherwise(Op.get("owner")));
  * }</pre>
  */
+@CheckReturnValue
 public final class Txn {
     private final List<Compare> conditions;
     private final List<Op> success;
@@ -21,6 +25,11 @@ public final class Txn {
 
     /** A request that holds only the consistency and the acknowledgement level. */
     private final TxnRequest settings;
+
+    /** The newest copy that has more steps. It and the next field only serve a warning, so races do no harm. */
+    private @Nullable Txn extended;
+
+    private boolean used;
 
     private Txn(List<Compare> conditions, List<Op> success, List<Op> failure, TxnRequest settings) {
         this.conditions = conditions;
@@ -41,12 +50,28 @@ public final class Txn {
 
     /** Adds steps for when the conditions hold. They run in this order and see each other's changes. */
     public Txn then(Op... steps) {
-        return new Txn(conditions, joined(success, steps), failure, settings);
+        return extend(new Txn(conditions, joined(success, steps), failure, settings));
     }
 
     /** Adds steps for when a condition does not hold. */
     public Txn otherwise(Op... steps) {
-        return new Txn(conditions, success, joined(failure, steps), settings);
+        return extend(new Txn(conditions, success, joined(failure, steps), settings));
+    }
+
+    private Txn extend(Txn copy) {
+        used = true;
+        extended = copy;
+        return copy;
+    }
+
+    /** Notices {@code txn.then(step); commit(txn)}, which commits the transaction without the step. */
+    private void use() {
+        used = true;
+        Txn copy = extended;
+        if (copy != null && !copy.used) {
+            Misuse.STEPS_DROPPED.report(() -> "a transaction runs without the steps that were added to it:"
+                    + " then() and otherwise() return a new Txn, so write txn = txn.then(...)");
+        }
     }
 
     private static List<Op> joined(List<Op> first, Op... more) {
@@ -55,6 +80,7 @@ public final class Txn {
 
     /** Sets the consistency of a read-only transaction. A transaction that may write allows only the default. */
     public Txn consistency(Consistency consistency) {
+        used = true;
         RangeRequest.Builder setting = RangeRequest.newBuilder();
         consistency.applyTo(setting);
         TxnRequest.Builder changed = settings.toBuilder().setMinRevision(setting.getMinRevision());
@@ -66,6 +92,7 @@ public final class Txn {
 
     /** Sets when a transaction that writes is acknowledged: any level but {@link Ack#ACCEPTED}. */
     public Txn ack(Ack ack) {
+        used = true;
         return new Txn(
                 conditions,
                 success,
@@ -79,6 +106,7 @@ public final class Txn {
     }
 
     TxnRequest toRequest(Prefix prefix) {
+        use();
         TxnRequest.Builder request = settings.toBuilder();
         conditions.forEach(condition -> request.addCompare(condition.toMessage(prefix)));
         success.forEach(step -> request.addSuccess(step.toMessage(prefix)));
@@ -88,6 +116,7 @@ public final class Txn {
 
     /** Returns the transaction with this prefix added to its keys. No keyspace adds a further prefix. */
     Txn in(Prefix prefix) {
+        use();
         return new Txn(
                 conditions.stream().map(condition -> condition.in(prefix)).toList(),
                 success.stream().map(step -> step.in(prefix)).toList(),

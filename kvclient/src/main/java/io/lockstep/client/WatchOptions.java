@@ -1,5 +1,6 @@
 package io.lockstep.client;
 
+import com.google.errorprone.annotations.CheckReturnValue;
 import io.lockstep.api.WatchCreateRequest;
 import java.util.function.LongConsumer;
 
@@ -10,6 +11,7 @@ import java.util.function.LongConsumer;
  * WatchOptions.prefix("jobs/").from(found.served().revision() + 1).previous()
  * }</pre>
  */
+@CheckReturnValue
 public final class WatchOptions {
     private final KeyRange range;
     private final WatchCreateRequest template;

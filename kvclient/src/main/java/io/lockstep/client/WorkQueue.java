@@ -1,9 +1,11 @@
 package io.lockstep.client;
 
+import com.google.errorprone.annotations.CheckReturnValue;
 import com.google.protobuf.ByteString;
 import io.grpc.Status;
 import io.lockstep.client.internal.call.Blocking;
 import io.lockstep.client.internal.call.Caller;
+import io.lockstep.client.internal.call.Misuse;
 import io.lockstep.client.internal.once.Mark;
 import io.lockstep.client.internal.once.OnceTxn;
 import io.lockstep.client.internal.once.Outcome;
@@ -76,7 +78,7 @@ public final class WorkQueue {
 
         /** Returns the value as text. */
         public String value() {
-            return taken.value().toStringUtf8();
+            return Misuse.text(taken.value());
         }
 
         /** Returns the value as bytes. */
@@ -181,7 +183,7 @@ public final class WorkQueue {
     /**
      * Adds an item at the end of the queue. It is added exactly once, even if a member dies meanwhile.
      *
-     * @throws DefiniteFailure if the item was not added
+     * @throws DefiniteFailure if the item was not added, for example because it would be too large for a dead letter
      * @throws UnknownOutcome if the cluster may have received the item, and was then unreachable for minutes
      */
     public void add(ByteString value) {
@@ -208,7 +210,7 @@ public final class WorkQueue {
     public void add(ByteString value, Duration delay) {
         boolean waits = !WorkerRules.checkDelay(delay).isZero();
         ByteString id = newId();
-        Op put = Op.put(keys.item(id), value);
+        Op put = keys.adding(id, value);
         if (!waits) {
             commit(put);
             return;
@@ -229,11 +231,13 @@ public final class WorkQueue {
     }
 
     /** Returns a transaction operation that adds text; see {@link #adding(ByteString)}. */
+    @CheckReturnValue
     public Op adding(String value) {
         return adding(ByteString.copyFromUtf8(value));
     }
 
     /** Returns a transaction operation that adds a value of one of your own types; see {@link #adding(ByteString)}. */
+    @CheckReturnValue
     public <V> Op adding(V value, Codec<V> codec) {
         return adding(ByteString.copyFrom(codec.encode(value)));
     }
@@ -245,10 +249,10 @@ public final class WorkQueue {
      *
      * <p>An operation stands for one item, so create a new operation for each item. Committing the same operation twice
      * adds nothing while the item is still in the queue, but adds the item again if it was finished.
-     * {@link Keyspace#commitOnce} saves you from committing twice.
      */
+    @CheckReturnValue
     public Op adding(ByteString value) {
-        return Op.put(keys.item(newId()), value).in(Prefix.NONE);
+        return keys.adding(newId(), value).in(Prefix.NONE);
     }
 
     private ByteString newId() {
@@ -272,6 +276,7 @@ public final class WorkQueue {
      * Returns a worker that passes each item to the handler, once it is {@linkplain QueueWorker#start started}. This
      * sends no request.
      */
+    @CheckReturnValue
     public QueueWorker worker(WorkerOptions options, QueueWorker.Handler handler) {
         Objects.requireNonNull(handler, "handler");
         Worker.Job job =
@@ -313,7 +318,8 @@ public final class WorkQueue {
                 if (item.isEmpty()) {
                     break;
                 }
-                var unused = item.get().done(Txn.of(adding(item.get().bytes())));
+                Op back = Op.put(keys.item(newId()), item.get().bytes()).in(Prefix.NONE);
+                var unused = item.get().done(Txn.of(back));
             }
         }
         return moved;

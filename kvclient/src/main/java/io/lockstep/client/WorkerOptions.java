@@ -1,9 +1,11 @@
 package io.lockstep.client;
 
+import com.google.errorprone.annotations.CheckReturnValue;
 import io.lockstep.client.internal.queue.WorkerRules;
 import java.time.Duration;
 
 /** The settings of a {@link QueueWorker}. Immutable: each method returns a changed copy. */
+@CheckReturnValue
 public final class WorkerOptions {
     /** One thread, 10 attempts, delays from 1 second to 5 minutes, and 10 seconds to stop. */
     public static final WorkerOptions DEFAULT = new WorkerOptions(

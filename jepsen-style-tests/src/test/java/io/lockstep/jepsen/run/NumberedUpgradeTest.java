@@ -93,6 +93,27 @@ final class NumberedUpgradeTest {
         }
     }
 
+    @Test
+    void addWithATtl_atTheThirdReleaseAndBeforeTheFinish_expiresAndRaisesNoLevel() throws Exception {
+        released = Release.V0_3_0.classes();
+        peers.put("m0", "http://127.0.0.1:" + SparePorts.take());
+        endpoints.add("http://127.0.0.1:" + SparePorts.take());
+        for (boolean today : List.of(false, true, false)) {
+            start(0, today);
+            try (KvClient client = connect()) {
+                use(client);
+                String key = "window-" + sum;
+
+                assertThat(client.keys().add(key, 2, Duration.ofHours(1))).isEqualTo(2);
+
+                assertThat(client.keys().read(key).first().orElseThrow().lease())
+                        .isNotZero();
+            }
+            nodes[0].close();
+            nodes[0] = null;
+        }
+    }
+
     private KvClient connect() {
         ClientInterceptor noting = new ClientInterceptor() {
             @Override

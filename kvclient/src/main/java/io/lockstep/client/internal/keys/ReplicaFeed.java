@@ -18,6 +18,7 @@ import io.lockstep.client.WatchEvent;
 import io.lockstep.client.WatchListener;
 import io.lockstep.client.internal.call.Caller;
 import io.lockstep.client.internal.call.Futures;
+import io.lockstep.client.internal.call.Misuse;
 import io.lockstep.client.internal.once.MarkPlaces;
 import io.lockstep.client.internal.port.Port;
 import io.lockstep.client.internal.stream.Listeners;
@@ -45,6 +46,7 @@ public final class ReplicaFeed implements AutoCloseable {
 
     private final Caller caller;
     private final Port port;
+    private final String prefix;
     private final KeyRange range;
     private final Listeners<WatchEvent> listeners;
     private final CompletableFuture<ReplicaFeed> ready = new CompletableFuture<>();
@@ -62,10 +64,11 @@ public final class ReplicaFeed implements AutoCloseable {
     /**
      * @param port a port whose reads are linearizable
      */
-    public ReplicaFeed(Caller caller, Port port, KeyRange range) {
+    public ReplicaFeed(Caller caller, Port port, String prefix) {
         this.caller = caller;
         this.port = port;
-        this.range = range;
+        this.prefix = prefix;
+        this.range = KeyRange.prefix(prefix);
         this.listeners = new Listeners<>(caller.listening(), ReplicaFeed::bytes, MAX_QUEUED_BYTES);
     }
 
@@ -100,7 +103,15 @@ public final class ReplicaFeed implements AutoCloseable {
         return EVENT_OVERHEAD_BYTES + now.keyBytes().size() + now.valueBytes().size() + before;
     }
 
-    public synchronized Optional<KeyValue> find(String key) {
+    public Optional<KeyValue> find(String key) {
+        if (!key.startsWith(prefix)) {
+            Misuse.KEY_OUTSIDE_REPLICA.report(() -> "the replica of \"" + prefix + "\" can't have the key \"" + key
+                    + "\": ask for \"" + prefix + key + "\", or use keys.withPrefix(\"" + prefix + "\").replica(\"\")");
+        }
+        return findLoaded(key);
+    }
+
+    private synchronized Optional<KeyValue> findLoaded(String key) {
         return state.find(ByteString.copyFromUtf8(key));
     }
 

@@ -13,6 +13,7 @@ import io.lockstep.client.internal.call.Answers;
 import io.lockstep.client.internal.call.Caller;
 import io.lockstep.proto.batch.Sums;
 import io.lockstep.proto.write.AddResponse;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
@@ -83,16 +84,27 @@ final class Adding {
         }
         if (sums.stream().noneMatch(AddResponse::getAdded)) {
             succeed(sums, revision);
-        } else {
-            write(before, sums);
+            return;
         }
+        int creator = sums.stream().map(AddResponse::getAdded).toList().indexOf(true);
+        long ttl = before.getModRevision() == 0 ? batch.get(creator).request().getTtl() : 0;
+        if (ttl == 0) {
+            write(before, sums, before.getLease() == 0 ? PutOptions.DEFAULT : PutOptions.DEFAULT.keepLease());
+            return;
+        }
+        TimerLease.grant(caller, Duration.ofSeconds(ttl)).whenComplete((lease, failure) -> {
+            if (lease == null) {
+                fail(failure);
+            } else {
+                write(before, sums, PutOptions.DEFAULT.lease(lease));
+            }
+        });
     }
 
-    private void write(KeyValue before, List<AddResponse> sums) {
+    private void write(KeyValue before, List<AddResponse> sums, PutOptions options) {
         ByteString sum =
                 ByteString.copyFromUtf8(Long.toString(sums.get(sums.size() - 1).getValue()));
         Compare isUnchanged = Compare.modRevision(place.key()).equalTo(before.getModRevision());
-        PutOptions options = before.getLease() == 0 ? PutOptions.DEFAULT : PutOptions.DEFAULT.keepLease();
         Function<Mark, Txn> form = mark -> Txn.when(mark.isUnchanged(), isUnchanged)
                 .then(Op.put(place.key(), sum, options), mark.change(ByteString.EMPTY));
         ByteString marks = place.marks();

@@ -75,8 +75,17 @@ public final class Additions {
         return Futures.orElse(
                 Futures.cancelling(
                         call,
-                        call.exceptionallyCompose(failure -> CompletableFuture.failedFuture(named(failure, place)))),
+                        call.exceptionallyCompose(failure -> lacksTtl(failure)
+                                ? CompletableFuture.completedFuture(Optional.empty())
+                                : CompletableFuture.failedFuture(named(failure, place)))),
                 () -> addWithMarks(once, place, request));
+    }
+
+    /** Whether a member of 0.3.0, or a cluster whose upgrade is not finished, has rejected an addition with a TTL. */
+    private static boolean lacksTtl(Throwable failure) {
+        return Futures.cause(failure) instanceof DefiniteFailure refused
+                && (refused.reason().contains("the write has none of put")
+                        || refused.reason().startsWith("lockstep: add with a ttl needs"));
     }
 
     /** Gives the server's error about a value the same words that it has with marker keys. */

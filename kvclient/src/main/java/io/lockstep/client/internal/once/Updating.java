@@ -13,6 +13,7 @@ import io.lockstep.client.Txn;
 import io.lockstep.client.internal.call.Answers;
 import io.lockstep.client.internal.call.Caller;
 import io.lockstep.client.internal.call.Futures;
+import io.lockstep.client.internal.call.Misuse;
 import io.lockstep.client.internal.port.Port;
 import java.util.Objects;
 import java.util.Optional;
@@ -100,10 +101,20 @@ public final class Updating<V> {
                 value.map(each -> ByteString.copyFrom(order.codec().encode(each)));
         if (bytes.equals(old)) {
             result.complete(value);
+        } else if (old.isPresent() && bytes.isPresent() && garbles(old.get(), bytes.get())) {
+            result.completeExceptionally(caller.refusal(
+                    Status.Code.FAILED_PRECONDITION,
+                    "the value of " + order.key() + " is not UTF-8, and updating it as text would destroy bytes:"
+                            + " pass a Codec that keeps them"));
         } else if (!result.isDone()) {
             PutOptions options = old.isPresent() ? PutOptions.DEFAULT.keepLease() : PutOptions.DEFAULT;
             write(before, bytes.map(each -> Op.put(key, each, options)).orElseGet(() -> Op.delete(key)), value);
         }
+    }
+
+    /** Whether bytes were decoded as text, and the characters that replaced them are about to be stored. */
+    private static boolean garbles(ByteString old, ByteString next) {
+        return !old.isValidUtf8() && next.isValidUtf8() && Misuse.hasReplacement(next.toStringUtf8());
     }
 
     /** Decodes the value, and rejects null, which the user's function would mistake for a missing key. */

@@ -2,6 +2,8 @@ package io.lockstep.client.internal.queue;
 
 import com.google.protobuf.ByteString;
 import io.lockstep.client.KeyRange;
+import io.lockstep.client.Op;
+import io.lockstep.client.Txn;
 import io.lockstep.client.WorkQueue;
 import io.lockstep.client.internal.port.Prefix;
 import java.util.Locale;
@@ -27,6 +29,13 @@ import java.util.UUID;
  */
 public record QueueKeys(ByteString start) {
     private static final String SUFFIX = ".queue/";
+
+    /** How much of its error a dead letter keeps if its request would otherwise be too large. */
+    static final int SHORT_ERROR_CHARS = 100;
+
+    /** Smaller items are far from any sensible limit on requests. */
+    private static final int LARGE_BYTES = 16 << 10;
+
     private static final long ORIGIN_NANOS = System.nanoTime();
 
     public static QueueKeys of(Prefix prefix, String name) {
@@ -74,6 +83,21 @@ public record QueueKeys(ByteString start) {
 
     public ByteString item(ByteString id) {
         return items().concat(id);
+    }
+
+    /**
+     * Returns the operation that adds an item. A request that moves the item to the dead letters, or back, names more
+     * keys. So a large item brings that many bytes along in a branch that never runs, and the server refuses it now
+     * instead of then.
+     */
+    public Op adding(ByteString id, ByteString value) {
+        Op put = Op.put(item(id), value);
+        if (value.size() < LARGE_BYTES) {
+            return put;
+        }
+        int keyBytes = deadLetters().about(id, About.FAILURE).size();
+        byte[] reserve = new byte[8 * keyBytes + 4 * SHORT_ERROR_CHARS];
+        return Op.txn(Txn.of(put).otherwise(Op.put(item(id), ByteString.copyFrom(reserve))));
     }
 
     /** Returns the prefix of the claims. No consumer can take an item while it has a claim. */

@@ -60,19 +60,25 @@ record Settlement(Taken item, WorkerRules rules, WorkerLog log) {
     }
 
     /**
-     * Moves the item to the dead letters. If that fails, for example because the request is too large, the item stays
-     * in its queue.
+     * Moves the item to the dead letters, if need be with a shorter error. If that fails too, the item stays in its
+     * queue.
      */
     private CompletableFuture<?> bury(int attempts, String error, @Nullable Throwable thrown) {
-        String shortened = error.substring(0, Math.min(error.length(), MAX_ERROR_CHARS));
+        String shortened = start(error, MAX_ERROR_CHARS);
         log.warn(
                 WorkerLog.Kind.DEAD_LETTER,
                 "an item goes to the dead letters after attempt " + attempts + ": " + shortened,
                 thrown);
         return item.hold()
                 .bury(item.value(), new WorkQueue.Failure(attempts, shortened))
+                .exceptionallyCompose(tooLarge -> item.hold()
+                        .bury(item.value(), new WorkQueue.Failure(attempts, start(error, QueueKeys.SHORT_ERROR_CHARS))))
                 .exceptionallyCompose(failure -> item.hold()
                         .postpone(DELAY_IF_NOT_MOVED)
                         .thenCompose(postponed -> CompletableFuture.failedFuture(failure)));
+    }
+
+    private static String start(String text, int chars) {
+        return text.substring(0, Math.min(text.length(), chars));
     }
 }

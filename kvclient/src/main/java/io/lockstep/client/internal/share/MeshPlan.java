@@ -8,6 +8,7 @@ import io.lockstep.proto.share.Join;
 import io.lockstep.proto.share.Peer;
 import io.lockstep.proto.share.Share;
 import io.lockstep.proto.share.ShareStatus;
+import io.lockstep.proto.text.ShellWord;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -192,7 +193,7 @@ final class MeshPlan {
                 if (earlier.name().equals(name)) {
                     throw new Refused(site.label() + " and " + earlier.site().label() + " would both be named " + name
                             + ": choose another name (--name, --their-name), or remove a site that is gone with \"kv"
-                            + " site unshare " + prefix + " --peer " + name + "\"");
+                            + " site unshare " + ShellWord.of(wish.prefix()) + " --peer " + ShellWord.of(name) + "\"");
                 }
             }
             named.add(new Named(name, site));
@@ -287,7 +288,8 @@ final class MeshPlan {
         if (there.isOutdatedFor(nameOf(here)) && here.share().isPresent() && !here.isOutdatedFor(nameOf(there))) {
             throw new Refused("a copy would replace the keys of this site with the older state to which "
                     + nameOf(there) + " has returned: to make that site a copy, run the command there; if you do want"
-                    + " the older state, first run \"kv site unshare " + prefix + " --force\" here");
+                    + " the older state, first run \"kv site unshare " + ShellWord.of(wish.prefix())
+                    + " --force\" here");
         }
     }
 }

@@ -29,6 +29,7 @@ import io.lockstep.proto.share.Terms;
 import io.lockstep.proto.site.SiteRecord;
 import io.lockstep.proto.site.SiteStatusRequest;
 import io.lockstep.proto.site.SitesGrpc;
+import io.lockstep.proto.text.ShellWord;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -185,7 +186,8 @@ public final class ShareSetup {
             Visit visit = entry.connect()
                     .apply(peer.getEndpointsList().stream().map(Endpoint::parse).toList());
             visits.add(visit);
-            String remove = "\"kv site unshare " + wish.prefix().toStringUtf8() + " --peer " + peer.getSite() + "\"";
+            String remove = "\"kv site unshare " + ShellWord.of(wish.prefix()) + " --peer "
+                    + ShellWord.of(peer.getSite()) + "\"";
             String label = "the peer " + peer.getSite() + " of " + site.label();
             try {
                 sites.add(inspect(label, visit.caller(), peer.getEndpointsList()));

@@ -6,6 +6,7 @@ import io.lockstep.proto.share.PeerLink;
 import io.lockstep.proto.share.Share;
 import io.lockstep.proto.share.ShareStatus;
 import io.lockstep.proto.share.ShareStatusResponse;
+import io.lockstep.proto.text.ShellWord;
 import java.util.List;
 import java.util.Optional;
 
@@ -62,7 +63,7 @@ record SiteFacts(String label, ByteString prefix, List<String> urls, ShareStatus
         if (!peersOff().isEmpty()) {
             throw new MeshPlan.Refused(label + " was restored and its links are off, so it must not change its peers:"
                     + " if it replaces its original, first run \"kv site heal\" there; if it is a spare copy, first run"
-                    + " \"kv site unshare " + prefix.toStringUtf8() + " --force\" there");
+                    + " \"kv site unshare " + ShellWord.of(prefix) + " --force\" there");
         }
     }
 

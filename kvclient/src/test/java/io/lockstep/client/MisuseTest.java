@@ -1,0 +1,176 @@
+package io.lockstep.client;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.google.protobuf.ByteString;
+import io.lockstep.node.embedded.EmbeddedCluster;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.logging.Level;
+import java.util.logging.LogRecord;
+import java.util.logging.Logger;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Calls that look like a success, but are probably a mistake. */
+@Tag("cluster")
+final class MisuseTest extends WithRivals {
+    private static final ByteString NOT_TEXT = ByteString.copyFrom(new byte[] {'a', (byte) 0xff});
+
+    private final Logger logger = Logger.getLogger("io.lockstep.client");
+    private final List<LogRecord> logged = new CopyOnWriteArrayList<>();
+
+    MisuseTest(EmbeddedCluster cluster) {
+        super(cluster);
+        logger.setLevel(Level.ALL);
+        logger.setFilter(logged::add);
+    }
+
+    @AfterEach
+    void stopListening() {
+        logger.setLevel(null);
+        logger.setFilter(null);
+    }
+
+    private List<String> messages() {
+        return logged.stream().map(LogRecord::getMessage).toList();
+    }
+
+    @Test
+    void replica_askedForAKeyWithoutItsPrefix_warnsOnce() {
+        keys.put("config/greeting", "hello");
+        Replica config = keys.replica("config/");
+        assertThat(config.get("config/greeting")).contains("hello");
+        assertThat(config.get("config/missing")).isEmpty();
+        assertThat(logged).isEmpty();
+
+        assertThat(config.get("greeting")).isEmpty();
+        assertThat(config.get("greeting")).isEmpty();
+
+        assertThat(messages()).hasSize(2).allMatch(text -> text.contains("ask for \"config/greeting\""));
+        assertThat(logged.get(1).getLevel()).isEqualTo(Level.FINE);
+    }
+
+    @Test
+    void bytes_readAsText_areReported() {
+        keys.put("text", "\uFFFD");
+        keys.put("bytes", NOT_TEXT, PutOptions.DEFAULT);
+        assertThat(keys.get("text")).contains("\uFFFD");
+        assertThat(keys.read("bytes").first().orElseThrow().toString()).startsWith("bytes = a");
+        assertThat(logged).isEmpty();
+
+        assertThat(keys.get("bytes")).contains("a\uFFFD");
+
+        assertThat(messages()).singleElement().asString().contains("not UTF-8");
+    }
+
+    @Test
+    void bytes_updatedAsText_areKept() {
+        keys.put("bytes", NOT_TEXT, PutOptions.DEFAULT);
+
+        assertThatThrownBy(() -> keys.update("bytes", old -> old.map(text -> text + "b")))
+                .isInstanceOf(DefiniteFailure.class)
+                .hasMessageContaining("would destroy bytes");
+
+        assertThat(keys.read("bytes").first().map(KeyValue::valueBytes)).contains(NOT_TEXT);
+        assertThat(keys.update("bytes", old -> Optional.of("replaced"))).contains("replaced");
+    }
+
+    @Test
+    void steps_thatWereAddedToADroppedCopy_areReported() {
+        Txn base = Txn.when(Compare.missing("k"));
+        keys.commit(base.then(Op.get("k")).ack(Ack.QUORUM).otherwise(Op.delete("other")));
+        keys.commit(base);
+        keys.update("other", old -> Optional.of("v"));
+        keys.queue("q").add("item");
+        keys.queue("q").take(keys.openLease(TTL), LONG).orElseThrow().done(base);
+        assertThat(logged).isEmpty();
+
+        var unused = base.then(Op.put("k", "v"));
+        keys.commit(base);
+
+        assertThat(messages()).singleElement().asString().contains("txn = txn.then(...)");
+    }
+
+    @Test
+    void mutex_whoseThreadHasEnded_staysHeldAndIsReported() {
+        new Thread(() -> keys.mutex("m").lock(), "forgetful").start();
+
+        until(() -> !logged.isEmpty());
+
+        assertThat(messages().get(0))
+                .startsWith("the thread \"forgetful\" has ended without unlocking the mutex \"m\"");
+        assertThat(rival().mutex("m").tryLock()).isFalse();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void item_thatIsAccepted_canBecomeADeadLetterAndReturn(boolean numbered) {
+        WorkQueue queue =
+                keysOf(connect(builder -> builder.numberedWrites(numbered))).queue("a-queue-with-a-long-name");
+        int bytes = (3 << 19) - 400;
+        while (!accepts(queue, bytes)) {
+            bytes -= 200;
+        }
+        assertThat(bytes).isBetween((3 << 19) - 4000, (3 << 19) - 600);
+
+        try (QueueWorker worker = queue.worker(WorkerOptions.DEFAULT.attempts(1), item -> {
+            throw new IllegalStateException("\u20ac".repeat(2000));
+        })) {
+            worker.start();
+            until(() -> queue.deadLetters().length() == 1);
+        }
+
+        assertThat(queue.retryDeadLetters()).isEqualTo(1);
+        assertThat(queue.items(1).first().orElseThrow().valueBytes().size()).isEqualTo(bytes);
+    }
+
+    @Test
+    void manyFailedComparisons_thatReadALargeValue_areAllAnswered() {
+        keys.put("document", "x".repeat(140_000));
+        Txn createOrRead = Txn.when(Compare.missing("document"))
+                .then(Op.put("document", ""))
+                .otherwise(Op.get("document"));
+
+        List<CompletableFuture<TxnResult>> results = Stream.generate(
+                        () -> keys.async().commit(createOrRead))
+                .limit(500)
+                .toList();
+
+        assertThat(results).noneMatch(result -> result.join().succeeded());
+    }
+
+    private static boolean accepts(WorkQueue queue, int bytes) {
+        try {
+            queue.add(ByteString.copyFrom(new byte[bytes]));
+            return true;
+        } catch (DefiniteFailure refused) {
+            assertThat(refused).hasMessageContaining("too large");
+            return false;
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void add_withATtl_givesItToANewKeyOnly(boolean numbered) {
+        Keyspace its = keysOf(connect(builder -> builder.numberedWrites(numbered)));
+        its.put("old", "1");
+
+        assertThat(its.add("old", 1, TTL)).isEqualTo(2);
+        assertThat(its.add("refused", 5, 0, 1, TTL).added()).isFalse();
+        assertThat(its.add("new", 1, 0, 2, TTL).value()).isEqualTo(1);
+        long lease = its.read("new").first().orElseThrow().lease();
+        assertThat(its.add("new", 1, TTL.plusHours(1))).isEqualTo(2);
+
+        assertThat(its.list("").keyValues()).extracting(KeyValue::lease).containsExactly(lease, 0L);
+        assertThat(client.leases().timeToLive(lease, false).join().getGrantedTTL())
+                .isEqualTo(TTL.toSeconds());
+    }
+}
