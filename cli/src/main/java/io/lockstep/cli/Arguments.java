@@ -47,7 +47,7 @@ record Arguments(List<String> command, List<String> rest) {
                 }
             } else {
                 rest.add(word);
-                if ((WITH_VALUE.contains(word) || word.equals("-w") || word.equals("--write-out"))
+                if ((WITH_VALUE.contains(word) || word.matches("-[wo]|--write-out|--output"))
                         && at < arguments.length) {
                     rest.add(arguments[at++]);
                 }

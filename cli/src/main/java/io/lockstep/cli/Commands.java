@@ -36,6 +36,7 @@ public final class Commands {
                     command("add", "keys.AddCommand"),
                     command("del", "keys.DelCommand"),
                     command("ls", "keys.LsCommand"),
+                    command("du", "keys.DuCommand"),
                     command("history", "keys.HistoryCommand"),
                     command("txn", "keys.TxnCommand"),
                     command("watch", "keys.WatchCommand"),

@@ -4,6 +4,7 @@ import io.lockstep.cli.command.Console;
 import io.lockstep.cli.usage.Bytes;
 import io.lockstep.cli.usage.CommandFailed;
 import io.lockstep.proto.failure.Reason;
+import io.lockstep.proto.text.ShellWord;
 import io.lockstep.text.TextTable;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -160,15 +161,15 @@ final class CertsCommand implements Callable<Integer> {
                 name.equals(CA) || name.equals(PEER_CA) ? "itself" : name.equals(PEER) ? PEER_CA : CA,
                 LocalDate.ofInstant(signed.certificate().getNotAfter().toInstant(), ZoneOffset.UTC)));
         console.say(files.toString());
-        String authority = authorities == null ? shown : Bytes.text(authorities);
+        String own = ShellWord.of(shown);
+        String authority = authorities == null ? own : ShellWord.of(Bytes.of(authorities));
         console.say("Nodes, with https:// in their URLs:");
-        console.say("  --cert-file " + shown + "/server.crt --key-file " + shown + "/server.key --trusted-ca-file "
+        console.say("  --cert-file " + own + "/server.crt --key-file " + own + "/server.key --trusted-ca-file "
                 + authority + "/ca.crt \\");
-        console.say("  --peer-cert-file " + shown + "/peer.crt --peer-key-file " + shown
+        console.say("  --peer-cert-file " + own + "/peer.crt --peer-key-file " + own
                 + "/peer.key --peer-trusted-ca-file " + authority + "/peer-ca.crt");
         console.say("Clients (kv, etcdctl, curl):");
-        console.say(
-                "  --cacert " + authority + "/ca.crt --cert " + shown + "/client.crt --key " + shown + "/client.key");
+        console.say("  --cacert " + authority + "/ca.crt --cert " + own + "/client.crt --key " + own + "/client.key");
     }
 
     private String holder(String name) {

@@ -7,9 +7,13 @@ import io.lockstep.cli.output.Format;
 import io.lockstep.cli.output.Text;
 import io.lockstep.cli.usage.Bytes;
 import io.lockstep.cli.usage.CommandFailed;
+import io.lockstep.cli.usage.SecondsConverter;
+import io.lockstep.client.AsyncKeyspace;
 import io.lockstep.client.KvClient;
 import io.lockstep.client.Sum;
 import java.math.BigInteger;
+import java.time.Duration;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -23,7 +27,8 @@ import picocli.CommandLine.Parameters;
             "",
             "Examples:",
             "  kv add visits                          adds 1",
-            "  kv add stock/apples -3 --min 0         takes 3, unless fewer are left"
+            "  kv add stock/apples -3 --min 0         takes 3, unless fewer are left",
+            "  kv add calls/anna --max 100 --ttl 1m   allows 100 calls a minute"
         })
 final class AddCommand extends ClientCommand {
     @Parameters(index = "0", paramLabel = "KEY")
@@ -42,6 +47,14 @@ final class AddCommand extends ClientCommand {
     @Option(names = "--max", paramLabel = "N", description = "Add nothing if the sum would be above N.")
     long max = Long.MAX_VALUE;
 
+    @Option(
+            names = "--ttl",
+            paramLabel = "TIME",
+            converter = SecondsConverter.class,
+            description = "If this creates the key, delete it after this time. Later additions don't extend the time.")
+    @Nullable
+    Long ttlSeconds;
+
     AddCommand(Console console) {
         super(console);
     }
@@ -55,6 +68,9 @@ final class AddCommand extends ClientCommand {
         delta();
         if (min > max) {
             throw CommandFailed.usage("--min " + min + " is above --max " + max + ": swap them");
+        }
+        if (ttlSeconds != null && ttlSeconds <= 0) {
+            throw CommandFailed.usage("--ttl " + ttlSeconds + " must be above 0: leave it out for a key that stays");
         }
         if (!prints(output.format)) {
             throw CommandFailed.usage("-w " + output.format + " is not for \"add\": use simple or json");
@@ -78,7 +94,11 @@ final class AddCommand extends ClientCommand {
 
     @Override
     public int run(KvClient client, Text out) {
-        Sum sum = Waiting.on(client.keys().async().add(Bytes.of(key).toStringUtf8(), delta(), min, max));
+        AsyncKeyspace keys = client.keys().async();
+        Sum sum = Waiting.on(
+                ttlSeconds == null
+                        ? keys.add(Bytes.text(key), delta(), min, max)
+                        : keys.add(Bytes.text(key), delta(), min, max, Duration.ofSeconds(ttlSeconds)));
         if (output.format == Format.json) {
             out.line("{\"added\":" + sum.added() + ",\"value\":" + sum.value() + "}");
         } else if (sum.added()) {

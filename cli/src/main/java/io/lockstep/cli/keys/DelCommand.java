@@ -6,7 +6,9 @@ import io.lockstep.cli.command.ClientCommand;
 import io.lockstep.cli.command.Console;
 import io.lockstep.cli.command.Waiting;
 import io.lockstep.cli.output.Format;
+import io.lockstep.cli.output.SitePrinter;
 import io.lockstep.cli.output.Text;
+import io.lockstep.cli.usage.Bytes;
 import io.lockstep.cli.usage.CommandFailed;
 import io.lockstep.cli.usage.RangeOptions;
 import io.lockstep.client.KeyRange;
@@ -68,8 +70,22 @@ final class DelCommand extends ClientCommand {
             out.line("accepted"); // the number of deleted keys is not known yet
         } else {
             output.printer().delete(out, answer);
+            explain(client, answer.getDeleted());
         }
         return AckOption.report(answer.getHeader(), console());
+    }
+
+    private void explain(KvClient client, long deleted) {
+        if (end != null && !range && console().terminal()) {
+            console()
+                    .note("kv: two keys are a range: deleted " + SitePrinter.number(deleted) + " from "
+                            + Bytes.quoted(key) + " up to " + Bytes.quoted(end)
+                            + ", which itself stays. For separate keys, run kv del for each");
+        } else if (deleted == 0 && keys.isSingle(end)) {
+            new NearMiss(client, console()).ofKey(key);
+        } else if (deleted == 0 && keys.prefix) {
+            new NearMiss(client, console()).ofPrefix(key);
+        }
     }
 
     DeleteRangeRequest request() {

@@ -146,6 +146,11 @@ final class GetCommand extends ClientCommand {
         } else {
             output.format.printer(output.hex, valueOnly).get(out, answer);
         }
+        if (answer.getCount() == 0 && revision <= 0 && keys.isSingle(end)) {
+            new NearMiss(client, console()).ofKey(key);
+        } else if (answer.getCount() == 0 && keys.prefix) {
+            new NearMiss(client, console()).ofPrefix(key);
+        }
         if (showStaleness) {
             console().note(HeaderNotes.staleness(answer.getHeader()));
         }

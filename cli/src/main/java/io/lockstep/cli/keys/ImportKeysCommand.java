@@ -91,9 +91,7 @@ final class ImportKeysCommand extends ClientCommand {
             return InputFile.of(console().resolve(Bytes.text(file)));
         }
         console().prompt("Paste the lines, and end them with Ctrl-D:");
-        try (Progress unused = Progress.paused(console())) {
-            return InputFile.copyOf(console().in());
-        }
+        return InputFile.copyOf(console().in());
     }
 
     private ExportReader reader(InputFile input) throws IOException {
@@ -102,7 +100,8 @@ final class ImportKeysCommand extends ClientCommand {
 
     private CheckedExport check(InputFile input, KeyWriter writer) throws IOException {
         CheckedExport checked;
-        try (Progress progress = Progress.of(console(), "checking")) {
+        boolean isTyped = readsInput() && console().isTyped();
+        try (Progress progress = isTyped ? Progress.paused(console()) : Progress.of(console(), "checking")) {
             checked = CheckedExport.of(reader(input), progress);
         } catch (IllegalArgumentException wrong) {
             throw stopped(

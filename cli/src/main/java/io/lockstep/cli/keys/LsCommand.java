@@ -81,6 +81,9 @@ final class LsCommand extends ClientCommand {
         Children children = new Children(Bytes.of(prefix), separator);
         RangeResponse first = page(client, read.first(children.range()), children);
         long revision = read.revisionOf(first);
+        if (first.getKvsCount() == 0) {
+            new NearMiss(client, console()).ofPrefix(prefix);
+        }
         long left = limit == 0 ? Long.MAX_VALUE : limit;
         try {
             for (List<Child> found = children.onPage(first); ; ) {

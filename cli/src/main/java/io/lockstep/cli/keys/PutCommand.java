@@ -38,6 +38,9 @@ import picocli.CommandLine.Parameters;
             "  kv put -- -key -value                  a key and a value that begin with -"
         })
 final class PutCommand extends ClientCommand {
+    /** The highest value of a node's --max-request-bytes. */
+    private static final int MAX_VALUE_BYTES = 64 << 20;
+
     @Parameters(index = "0", paramLabel = "KEY")
     String key = "";
 
@@ -133,7 +136,11 @@ final class PutCommand extends ClientCommand {
         console().prompt("Type the value, and end it with Ctrl-D:");
         try (Progress unused = Progress.paused(console())) {
             // ByteString.readFrom reads again after the end of input, and so would need a second Ctrl-D.
-            ByteString read = ByteString.copyFrom(console().in().readAllBytes());
+            ByteString read = ByteString.copyFrom(console().in().readNBytes(MAX_VALUE_BYTES + 1));
+            if (read.size() > MAX_VALUE_BYTES) {
+                throw new CommandFailed("standard input has more than " + (MAX_VALUE_BYTES >> 20)
+                        + " MiB, which no cluster accepts as a value: nothing was written");
+            }
             if (read.isEmpty()) {
                 throw CommandFailed.usage("there is no VALUE, and standard input is empty: nothing was written;"
                         + " for an empty value give \"\"");

@@ -4,6 +4,7 @@ import io.lockstep.api.Member;
 import io.lockstep.api.MemberAddResponse;
 import io.lockstep.api.ResponseHeader;
 import io.lockstep.client.Endpoint;
+import io.lockstep.proto.text.ShellWord;
 import java.util.List;
 import java.util.stream.Collectors;
 
@@ -45,14 +46,9 @@ public record MemberPrinter(Format format) {
                 .anyMatch(url -> url.startsWith("https://"));
         String host = peer.host().contains(":") ? "[" + peer.host() + "]" : peer.host();
         String clientUrl = (tls ? "https://" : "http://") + host + ":" + (peer.port() - 1);
-        return "kv node --name " + word(name) + " --data-dir " + word(name + ".lockstep")
-                + " --listen-peer-urls " + word(peerUrl) + " --listen-client-urls " + word(clientUrl)
-                + " --initial-cluster-state existing --initial-cluster " + word(cluster(answer, name));
-    }
-
-    /** Quotes the text for a POSIX shell, if it needs that. */
-    private static String word(String text) {
-        return text.matches("[\\w.,:/=-]+") ? text : "'" + text.replace("'", "'\\''") + "'";
+        return "kv node --name " + ShellWord.of(name) + " --data-dir " + ShellWord.of(name + ".lockstep")
+                + " --listen-peer-urls " + ShellWord.of(peerUrl) + " --listen-client-urls " + ShellWord.of(clientUrl)
+                + " --initial-cluster-state existing --initial-cluster " + ShellWord.of(cluster(answer, name));
     }
 
     private static void variable(Text out, String name, String value) {

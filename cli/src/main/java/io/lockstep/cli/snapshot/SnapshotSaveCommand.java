@@ -15,6 +15,7 @@ import io.lockstep.client.ClientException;
 import io.lockstep.client.Endpoint;
 import io.lockstep.client.KvClient;
 import io.lockstep.proto.failure.Reason;
+import io.lockstep.proto.text.ShellWord;
 import java.io.IOException;
 import java.util.List;
 import java.util.regex.Pattern;
@@ -151,7 +152,7 @@ final class SnapshotSaveCommand extends ClientCommand {
     }
 
     private String fromDirectory() {
-        return "stop the member and run \"kv snapshot save " + Bytes.text(file)
+        return "stop the member and run \"kv snapshot save " + ShellWord.of(Bytes.of(file))
                 + " --data-dir DIR\" on its machine (docs/operate/recovery.md)";
     }
 

@@ -14,6 +14,24 @@ import picocli.CommandLine.UnmatchedArgumentException;
 
 /** Explains a wrong command line in the user's terms. Picocli's own messages mention indexes and Java types. */
 public final class Misuse {
+    /**
+     * Options of Redis, Consul, kubectl and etcdctl 2.
+     *
+     * @param needs an option of the commands for which the advice holds
+     */
+    private record Foreign(String names, String needs, String advice) {}
+
+    private static final List<Foreign> FOREIGN = List.of(
+            new Foreign("--?recurs(e|ive)|-[rRA]|--all", "--from-key", "--prefix for all keys that begin with KEY"),
+            new Foreign(
+                    "-o.*|--?output|--?format|--?json",
+                    "--write-out",
+                    "-w json for JSON; the help lists the other formats"),
+            new Foreign("--?keys", "--keys-only", "--keys-only"),
+            new Foreign("--?stale", "--consistency", "--consistency stale"),
+            new Foreign("--?(ex|expire|expires|expiry)", "--ttl", "--ttl"),
+            new Foreign("--?(server|host|http-addr|peers?)", "--endpoints", "--endpoints HOST:PORT"));
+
     private Misuse() {}
 
     /** Returns the message. Arguments in it are not decoded: see {@link Bytes}. */
@@ -52,8 +70,10 @@ public final class Misuse {
     }
 
     private static String unknown(String typed, CommandSpec command) {
-        if (typed.equals("--recursive") && command.findOption("--from-key") != null) {
-            return "there is no option --recursive: use --prefix for all keys that begin with KEY";
+        for (Foreign option : FOREIGN) {
+            if (typed.matches(option.names()) && command.findOption(option.needs()) != null) {
+                return "there is no option " + typed + ": use " + option.advice();
+            }
         }
         List<String> options =
                 command.options().stream().map(OptionSpec::longestName).toList();
@@ -71,6 +91,9 @@ public final class Misuse {
             String meant = Suggestion.of(word, known);
             return "there is no command \"" + word + "\""
                     + (meant.isEmpty() ? ": choose from " + String.join(", ", known) : meant);
+        }
+        if (word.matches("(?i)[ep]x") && command.findOption("--ttl") != null) {
+            return "\"" + word + "\" is one word too many: for a key that expires, write --ttl 30s";
         }
         String takes = parameters(command);
         return "\"" + word + "\" is one word too many: this command takes "

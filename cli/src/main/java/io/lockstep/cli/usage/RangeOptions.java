@@ -30,6 +30,11 @@ public final class RangeOptions {
         }
     }
 
+    /** Whether only one key is selected. */
+    public boolean isSingle(@Nullable String end) {
+        return !prefix && !fromKey && end == null;
+    }
+
     public KeyRange of(String key, @Nullable String end) {
         if (prefix) {
             return KeyRange.prefix(Bytes.of(key));

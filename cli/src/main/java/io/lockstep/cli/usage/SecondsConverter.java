@@ -1,6 +1,5 @@
 package io.lockstep.cli.usage;
 
-import io.lockstep.proto.time.GoDuration;
 import java.time.Duration;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;
@@ -15,8 +14,8 @@ public final class SecondsConverter implements ITypeConverter<Long> {
         if (text.matches("[+-]?\\d+")) {
             throw new TypeConversionException("is too large");
         }
-        if (GoDuration.parse(Bytes.text(text)).filter(time -> !time.isZero()).isEmpty()) {
-            throw new TypeConversionException("is not a duration above 0: write 10, 10s, 5m or 24h");
+        if (DurationConverter.withDays(text).filter(time -> !time.isZero()).isEmpty()) {
+            throw new TypeConversionException("is not a duration above 0: write 10, 10s, 5m or 7d");
         }
         Duration duration = new DurationConverter().convert(text);
         if (duration.toNanosPart() != 0) {

@@ -2,7 +2,9 @@ package io.lockstep.cli.usage;
 
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
+import java.util.regex.Pattern;
 
 /** Suggests what the user may have meant by a mistyped command, option or variable. */
 public final class Suggestion {
@@ -10,14 +12,20 @@ public final class Suggestion {
 
     /** Groups of synonyms, partly from other programs. The first word of a group that is a command is suggested. */
     private static final List<List<String>> SYNONYMS = List.of(
-            List.of("put", "set", "write", "mk"),
-            List.of("get", "read", "cat", "show"),
-            List.of("del", "delete", "remove", "revoke", "rm", "rmdir", "unset"),
+            List.of("put", "set", "write", "mk", "mset", "hset", "apply", "edit", "patch"),
+            List.of("get", "read", "cat", "show", "mget", "hget", "describe"),
+            List.of("console", "ui", "gui", "web", "dashboard"),
+            List.of("du", "df", "size", "usage", "dbsize", "top"),
+            List.of("watch", "subscribe", "psubscribe", "monitor", "tail"),
+            List.of("member list", "members", "nodes", "peers"),
+            List.of("endpoint status", "info", "cluster-info"),
+            List.of("lease", "session"),
+            List.of("del", "delete", "remove", "revoke", "rm", "rmdir", "unset", "unlink"),
             List.of("ls", "list", "keys", "dir", "scan", "tree"),
-            List.of("add", "grant", "create", "new"),
+            List.of("add", "grant", "create", "new", "incr", "incrby", "decr", "decrby", "inc"),
             List.of("export", "dump"),
             List.of("import", "load"),
-            List.of("txn", "transaction", "cas"),
+            List.of("txn", "transaction", "cas", "multi", "setnx"),
             List.of("down", "stop", "shutdown"),
             List.of("node", "server", "serve"),
             List.of("defrag", "defragment"),
@@ -26,10 +34,28 @@ public final class Suggestion {
             List.of("timetolive", "ttl"),
             List.of("keep-alive", "renew", "refresh"));
 
+    /** Commands of other programs that are an option or two steps here. */
+    private static final Map<String, String> RECIPES = Map.of(
+            "ttl", "\"kv get KEY -w fields\" shows a key's lease, and \"kv lease timetolive ID\" its time",
+            "expire", "\"kv put KEY --ignore-value --ttl 30m\" makes a key expire",
+            "setex", "\"kv put KEY VALUE --ttl 30m\" writes a key that expires",
+            "persist", "\"kv put KEY --ignore-value\" makes a key stay",
+            "exists", "\"kv get KEY --count-only\" prints 1 if the key exists",
+            "kv", "write kv only once");
+
+    /** What loses data or stops a server. A similar spelling is no reason to suggest it. */
+    private static final Pattern DESTRUCTIVE = Pattern.compile(
+            "del|delete|remove|revoke.*|down|kill|compact|recover|restore|promote|detach|forget|unshare|cut|disable"
+                    + "|--force.*|--wipe");
+
     private Suggestion() {}
 
     /** @param commands the names of all commands, including those of two words */
     public static String ofCommand(String typed, List<String> commands) {
+        String recipe = RECIPES.get(typed.toLowerCase(Locale.ROOT));
+        if (recipe != null) {
+            return ": " + recipe + ";";
+        }
         List<String> single =
                 commands.stream().filter(name -> !name.contains(" ")).toList();
         List<String> inGroups =
@@ -63,7 +89,8 @@ public final class Suggestion {
         int bestDistance = MAX_DISTANCE + 1;
         for (String candidate : known) {
             int distance = distance(typed.toLowerCase(Locale.ROOT), candidate.toLowerCase(Locale.ROOT));
-            if (distance < bestDistance && distance < candidate.length()) {
+            boolean mayGuess = distance == 0 || !DESTRUCTIVE.matcher(candidate).matches();
+            if (mayGuess && distance < bestDistance && distance < candidate.length()) {
                 best = candidate;
                 bestDistance = distance;
             }

@@ -46,12 +46,14 @@ final class AddAndTtlTest {
         assertThat(refused.err()).contains("\"n\" is -2, and -3 would be below -2");
         assertThat(kv.run("add", "word").err()).contains("word is not a number: \"12\\n\"");
 
-        assertThat(kv.run("add", "n", "--ttl", "5s").err()).contains("--ttl");
-        assertThat(kv.run("put", "n", "1", "--ttl", "1d").err()).contains("24h");
+        assertThat(kv.run("add", "window", "--ttl", "2s").out()).isEqualTo("1\n");
+        assertThat(kv.run("put", "day", "1", "--ttl", "1d12h").out()).isEqualTo("OK\n");
+        String lease = kv.run("export", "day").out();
+        assertThat(lease).contains("\"ttl\":129600");
         assertThat(kv.run("put", "n", "1", "--ttl", "0").err()).contains("must be above 0");
         assertThat(kv.runWithInput("\nput n 1 --ttl 5\n\n\n", "txn").err()).contains("can't have --ttl");
         assertThat(kv.run("put", "n", "1", "--ttl", "2s").out()).isEqualTo("OK\n");
         await().atMost(Duration.ofSeconds(30))
-                .until(() -> kv.run("get", "n").out().isEmpty());
+                .until(() -> kv.run("get", "n", "x").out().equals("word\n12\n\n"));
     }
 }

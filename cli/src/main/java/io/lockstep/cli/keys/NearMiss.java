@@ -1,0 +1,54 @@
+package io.lockstep.cli.keys;
+
+import io.lockstep.cli.command.Console;
+import io.lockstep.cli.command.Waiting;
+import io.lockstep.cli.output.SitePrinter;
+import io.lockstep.cli.usage.Bytes;
+import io.lockstep.client.Consistency;
+import io.lockstep.client.GetOptions;
+import io.lockstep.client.KvClient;
+import io.lockstep.proto.text.ShellWord;
+
+/** Tells a person at a terminal why a key has selected nothing, if it was probably meant as a prefix or a pattern. */
+record NearMiss(KvClient client, Console console) {
+    /** For a command that has looked for exactly this key. */
+    void ofKey(String key) {
+        String prefix = withoutPattern(key);
+        long keys = count(prefix);
+        if (keys > 0) {
+            console.note("kv: no key is named " + Bytes.quoted(key) + (prefix.equals(key) ? "" : " (* is no pattern)")
+                    + ", but " + begin(keys, prefix) + ": " + ShellWord.of(Bytes.of(prefix)) + " --prefix selects "
+                    + (keys == 1 ? "it" : "them"));
+        }
+    }
+
+    /** For a command that has looked for the keys with this prefix. */
+    void ofPrefix(String typed) {
+        String prefix = withoutPattern(typed);
+        long keys = prefix.equals(typed) ? 0 : count(prefix);
+        if (keys > 0) {
+            console.note(
+                    "kv: * is no pattern, but " + begin(keys, prefix) + ": write " + ShellWord.of(Bytes.of(prefix)));
+        }
+    }
+
+    private static String withoutPattern(String key) {
+        return key.split("\\*", 2)[0];
+    }
+
+    private static String begin(long keys, String prefix) {
+        return (keys == 1 ? "1 key begins" : SitePrinter.number(keys) + " keys begin") + " with "
+                + Bytes.quoted(prefix);
+    }
+
+    /** Returns 0 unless a person reads the output. The note is a courtesy, so a failure costs only the note. */
+    private long count(String prefix) {
+        if (!console.terminal()) {
+            return 0;
+        }
+        GetOptions counting = GetOptions.DEFAULT.withPrefix().countOnly().consistency(Consistency.stale());
+        return Waiting.on(client.raw()
+                .range(counting.toRequest(Bytes.of(prefix)))
+                .handle((answer, failure) -> answer == null ? 0 : answer.getCount()));
+    }
+}

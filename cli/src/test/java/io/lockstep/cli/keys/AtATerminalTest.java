@@ -1,0 +1,148 @@
+package io.lockstep.cli.keys;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.lockstep.cli.Kv;
+import io.lockstep.cli.KvRun;
+import io.lockstep.cli.command.Console;
+import io.lockstep.cli.input.Script;
+import io.lockstep.node.embedded.EmbeddedCluster;
+import java.io.ByteArrayOutputStream;
+import java.io.InputStream;
+import java.io.PrintStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** What a person gets who types the words of other programs, or forgets {@code --prefix}; and {@code kv du}. */
+@Tag("cluster")
+final class AtATerminalTest {
+    private static EmbeddedCluster cluster;
+
+    @BeforeAll
+    static void start() {
+        cluster = EmbeddedCluster.start(1);
+        cluster.awaitLeader();
+        Stream.of("shop/a 1", "shop/b/c 123456", "shop/b/d 1234", "shop/b/d 12345", "top 1", "/lead/x/y 1")
+                .forEach(pair -> run(false, InputStream.nullInputStream(), "put " + pair));
+    }
+
+    @AfterAll
+    static void stop() {
+        cluster.close();
+    }
+
+    private static KvRun.Result run(boolean terminal, InputStream in, String line) {
+        ByteArrayOutputStream out = new ByteArrayOutputStream();
+        ByteArrayOutputStream err = new ByteArrayOutputStream();
+        Console console = new Console(
+                in,
+                new Script(in),
+                new PrintStream(out, true, StandardCharsets.UTF_8),
+                new PrintStream(err, true, StandardCharsets.UTF_8),
+                Map.of("LOCKSTEP_ENDPOINTS", cluster.endpoint(0), "LOCKSTEP_COMMAND_TIMEOUT", "1m"),
+                Path.of("."),
+                false,
+                terminal,
+                Optional.empty());
+        int exitCode = Kv.run(line.split(" "), console);
+        return new KvRun.Result(exitCode, out.toString(StandardCharsets.UTF_8), err.toString(StandardCharsets.UTF_8));
+    }
+
+    private static KvRun.Result run(boolean terminal, String line) {
+        return run(terminal, InputStream.nullInputStream(), line);
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "ttl k | kv lease timetolive",
+                "incr k | did you mean \"add\"",
+                "ui | did you mean \"console\"",
+                "kv get k | write kv only once",
+                "get k -o json | use -w json",
+                "-o json get k | use -w json",
+                "get k -recurse | use --prefix",
+                "put k v EX 10 | --ttl 30s",
+                "rm k | did you mean \"del\""
+            })
+    void wordOfAnotherProgram_getsOurs(String line, String hint) {
+        assertThat(run(false, line).err()).contains(hint);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"tel k", "dawn", "kilo", "member remote 1", "lease invoke 1", "down --pipe"})
+    void similarSpelling_neverSuggestsWhatDestroys(String line) {
+        assertThat(run(false, line).err())
+                .isNotEmpty()
+                .doesNotContainPattern("mean \"(del|down|kill|remove|revoke|--wipe)\"");
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "get shop/* | but 3 keys begin with \"shop/\": shop/ --prefix selects them",
+                "get shop/* --prefix | write shop/",
+                "del shop/ | no key is named \"shop/\", but 3 keys",
+                "ls shop/* | * is no pattern",
+                "du shop/* | * is no pattern",
+                "del x y | two keys are a range: deleted 0 from \"x\" up to \"y\""
+            })
+    void nearMiss_isExplainedToAPersonOnly(String line, String note) {
+        KvRun.Result ofScript = run(false, line);
+
+        assertThat(ofScript.err()).isEmpty();
+        assertThat(run(true, line)).satisfies(shown -> {
+            assertThat(shown.err()).contains(note);
+            assertThat(shown.out()).isEqualTo(ofScript.out());
+            assertThat(shown.exitCode()).isZero();
+        });
+    }
+
+    @Test
+    void du_showsTheLargestFirst_andSumsUpTheRest() {
+        assertThat(run(false, "du --limit 2").out().lines().map(String::strip))
+                .containsExactly(
+                        "BYTES  SHARE         KEYS       WRITES  NAME",
+                        "48 B   100%            5            6  (all keys)",
+                        "34 B    71%            3            4    shop/",
+                        "27 B    56%            2            3      shop/b/",
+                        "7 B    15%            1            1      shop/a",
+                        "10 B    21%            1            1    /lead/",
+                        "10 B    21%            1            1      /lead/x/",
+                        "4 B     8%            1            1    (1 more)");
+        assertThat(run(false, "du shop/b --depth 0 -w json").out())
+                .isEqualTo("{\"prefix\":\"shop/b\",\"depth\":0,\"keys\":2,\"bytes\":27,\"writes\":3}\n");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"import, line 1: expected {", "put k, more than 64 MiB"})
+    void endlessInput_isRefused(String line, String why) {
+        InputStream yes = new InputStream() {
+            @Override
+            public int read() {
+                return 'y';
+            }
+
+            @Override
+            public int read(byte[] into, int from, int length) {
+                Arrays.fill(into, from, from + length, (byte) 'y');
+                return length;
+            }
+        };
+
+        assertThat(run(false, yes, line).err()).contains(why, "nothing was written");
+    }
+}
