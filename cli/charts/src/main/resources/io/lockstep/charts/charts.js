@@ -17,6 +17,7 @@ export { format };
  * @property {boolean} [clock] whether x is Unix time
  * @property {[number, number]} [range] of x; by default that of the data
  * @property {[number, number]} [valueRange] by default it fits the values
+ * @property {number} [top] an axis that fits the values reaches at least to this one
  * @property {boolean} [finished] whether this is a past run, whose last values the legend leaves out
  * @property {boolean} [log] whether the axis of values is logarithmic
  * @property {number} [height] in pixels, without the legend
@@ -112,7 +113,7 @@ class TimeChart {
       padding: [18, clock ? 26 : 16, 0, 0],
       scales: {
         x: scale(() => this.#period()),
-        y: scale(() => this.#spec.valueRange ?? extent(values(), log), log),
+        y: scale(() => this.#spec.valueRange ?? extent([...values(), this.#spec.top ?? null], log), log),
       },
       axes: [timeAxis(clock), valueAxis(unit, log, values)],
       series: [{}, ...series.map(({ label }) => this.#line(label))],

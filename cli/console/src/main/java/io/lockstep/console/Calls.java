@@ -13,6 +13,7 @@ import io.lockstep.console.data.ConflictTable;
 import io.lockstep.console.data.Folders;
 import io.lockstep.console.data.LeaseTable;
 import io.lockstep.console.data.OneKey;
+import io.lockstep.console.data.Space;
 import io.lockstep.console.dial.Dial;
 import io.lockstep.console.dial.Level;
 import io.lockstep.console.dial.SteadyLoad;
@@ -44,6 +45,8 @@ final class Calls implements PageServer.Handler {
         reads("update", in -> update(in.number("after")));
         reads("list", in -> new Folders(site(in), in.bytes("prefix")).list(in.bytes("from")));
         reads("search", in -> new Folders(site(in), in.bytes("prefix")).search(in.text("text"), in.bytes("from")));
+        Space space = new Space();
+        reads("space", in -> space.count(site(in), in.bytes("prefix")));
         reads("key", in -> key(in).read());
         reads("history", in -> key(in).history(in.number("revision")));
         reads("leases", in -> LeaseTable.read(site(in), in.number("from")));

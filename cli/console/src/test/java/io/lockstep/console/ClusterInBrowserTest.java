@@ -45,6 +45,7 @@ final class ClusterInBrowserTest {
                 RunningConsole console = new RunningConsole(folder, "console --endpoints " + cluster.endpoint(0))) {
             kv("put greeting hello --ack all --command-timeout 30s --endpoints " + cluster.endpoint(2));
             page.open(console.link()).sees("Healthy").counts(".node", 3).counts(".site button", 0);
+            page.sees("Up to 2 s is normal").photograph("healthy");
 
             cluster.kill(0); // the only member that the user named
             cluster.pause(1);

@@ -117,6 +117,34 @@ final class DataInBrowserTest {
     }
 
     @Test
+    void textThatLooksLikeAnEscape_differsFromTheByte_andIsEditedAsText() {
+        keys.put("escapes/\\xff", "a\\xff");
+        keys.put("escapes/" + "long".repeat(500), "");
+        keys.put(
+                ByteString.copyFromUtf8("escapes/").concat(ByteString.fromHex("ff")),
+                ByteString.EMPTY,
+                PutOptions.DEFAULT);
+
+        data().click("escapes/").seesIn(".entries", "\\x5cxff", " \\xff").click("\\x5cxff");
+        page.seesIn(VALUE, "a\\x5cxff").sees("Text").click("Edit").click("Save").sees("Version 2");
+
+        assertThat(keys.get("escapes/\\xff")).contains("a\\xff");
+        assertThat((Long) page.driver.executeScript("return document.querySelector('.entries').offsetHeight"))
+                .isLessThan(150);
+    }
+
+    @Test
+    void space_showsTheLargestPrefixesFirst() throws IOException {
+        IntStream.range(0, 12).forEach(n -> keys.put("du/small/" + n, "x"));
+        keys.put("du/large/file", "x".repeat(100_000));
+        data().click("Space").type("Prefix", "du/").click("Count");
+
+        page.seesIn("table", "du/ 97.8 KiB 13 13 du/large/ 97.7 KiB 1 1 du/large/file", "2 more")
+                .photograph("space");
+        page.click("du/small/").counts("tbody tr", 12);
+    }
+
+    @Test
     void textWithWindowsLineEnds_isEditedAsText_andKeepsThem() {
         keys.put("win.ini", "a\r\nb");
 
@@ -154,6 +182,7 @@ final class DataInBrowserTest {
 
         data().click("many/").sees("1,000,000 keys with this prefix").counts(".entries li", 100);
         page.click("Next").sees("1000100", "999,900 keys from this page on").counts(".entries li", 100);
+        page.type("Name", "17").click("Jump").sees("1700000", "300,000 keys from this page on");
         page.type("Search", "1999999")
                 .sees("1 found in 1,000,000 keys")
                 .click("1999999")

@@ -13,16 +13,19 @@ import org.jspecify.annotations.Nullable;
  * A key or a value for the page.
  *
  * @param base64 the exact bytes; null in a preview
- * @param text the bytes for a reader. Bytes that are not visible text are written as {@code \xNN}
+ * @param text the bytes for a reader. Bytes that are not visible text are written as {@code \xNN}, and so is the
+ *     backslash of a text that looks like that
  * @param plain whether the text is exactly the bytes, and a browser can edit it without changing any
  */
 public record Blob(@Nullable String base64, String text, int size, boolean plain) {
     private static final int PREVIEW_CHARS = 300;
 
-    /** Control characters, and the invisible ones that would make two keys look equal or reverse the text. */
-    private static final Pattern HIDDEN = Pattern.compile("[\\p{Cc}\\p{Cf}&&[^\\n\\t\\u200c\\u200d]]");
+    private static final String LIKE_ESCAPE = "\\\\(?=x\\p{XDigit}{2})";
 
-    private static final Pattern NOT_ASCII = Pattern.compile("[^ -~]");
+    /** Control characters, and the invisible ones that would make two keys look equal or reverse the text. */
+    private static final Pattern HIDDEN = Pattern.compile("[\\p{Cc}\\p{Cf}&&[^\\n\\t\\u200c\\u200d]]|" + LIKE_ESCAPE);
+
+    private static final Pattern NOT_ASCII = Pattern.compile("[^ -~]|" + LIKE_ESCAPE);
     private static final HexFormat ESCAPES = HexFormat.of().withPrefix("\\x");
 
     static Blob value(ByteString bytes) {

@@ -71,25 +71,28 @@ public final class LockTable {
             place(pair.getKey(), pair.getLease())
                     .filter(place -> place.name().equals(name))
                     .ifPresent(place -> {
-                        if (holds(place.kind(), pair.getValue().toStringUtf8(), ahead)) {
+                        String group = place.kind()
+                                + (place.kind().equals("permit")
+                                        ? pair.getValue().toStringUtf8()
+                                        : "");
+                        if (ahead.stream().allMatch(group::equals) && ahead.size() < capacity(group)) {
                             holders.add(new Holder(
                                     Long.toHexString(pair.getLease()),
                                     place.kind(),
                                     Blob.preview(pair.getValue()),
                                     pair.getCreateRevision()));
                         }
-                        ahead.add(place.kind());
+                        ahead.add(group);
                     });
         }
         return new Row(Blob.key(name), holders, ahead.size() - holders.size());
     }
 
-    /** @param value for a semaphore, its number of permits */
-    private static boolean holds(String kind, String value, List<String> ahead) {
-        return switch (kind) {
-            case "read" -> !ahead.contains("write");
-            case "permit" -> value.matches("\\d{1,10}") && ahead.size() < Long.parseLong(value);
-            default -> ahead.isEmpty();
-        };
+    /** Returns how many callers of a group hold together. The group of a permit ends with the number of permits. */
+    private static long capacity(String group) {
+        if (group.matches("permit\\d{1,10}")) {
+            return Long.parseLong(group.substring("permit".length()));
+        }
+        return group.equals("read") ? Long.MAX_VALUE : 1;
     }
 }

@@ -1,6 +1,7 @@
 package io.lockstep.console.dial;
 
 import io.lockstep.console.cluster.Target;
+import io.lockstep.proto.text.ShellWord;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -19,13 +20,9 @@ public record Recipe(String command, String java) {
     }
 
     private static String command(String name, String options, String... words) {
-        String quoted = Stream.of(words).map(Recipe::quoted).collect(Collectors.joining(" "));
+        String quoted = Stream.of(words).map(ShellWord::of).collect(Collectors.joining(" "));
         boolean lookLikeOptions = Stream.of(words).anyMatch(word -> word.startsWith("-"));
         return "kv " + name + (lookLikeOptions ? options + " -- " + quoted : " " + quoted + options);
-    }
-
-    private static String quoted(String word) {
-        return word.matches("[\\w/.:,@+-]+") ? word : "'" + word.replace("'", "'\\''") + "'";
     }
 
     private static String literal(String text) {

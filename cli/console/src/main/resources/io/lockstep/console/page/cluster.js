@@ -3,7 +3,7 @@ import { address, Badge, bound, Card, figure, grouped, Table } from './parts.js'
 import { Sites, STATES } from './picture.js';
 import { html } from './preact.js';
 import { SiteChoice } from './site-choice.js';
-import { LinkTrend, MemberTrend, WriteTrend } from './trends.js';
+import { LinkTrend, MemberTrend, RevisionTrend } from './trends.js';
 
 const COLUMNS = ['Member', 'State', 'Address', 'Staleness', 'Lag', 'Calls', 'Latency', 'Space', 'Term', 'Version'];
 
@@ -42,17 +42,15 @@ export const Cluster = ({ view }) => html`
   </header>
   <${Sites} view=${view} />
   <${Problems} picture=${view.picture} />
-  <header class="heading">
-    <h2>The last minutes</h2>
-    <${SiteChoice} name="cluster" view=${view} />
-  </header>
-  <div class="charts">
-    ${['staleness', 'lag', 'space', 'calls', 'latency'].map((kind) => html`<${MemberTrend} view=${view} kind=${kind} />`)}
-    <${WriteTrend} view=${view} />
-  </div>
-  ${view.picture.links.length > 0 && html`<${LinkTrend} view=${view} />`}
   <div class="members">
-    <${Card} title="Members of site ${view.site.name}" hint="Newest known revision: ${grouped(view.site.revision)}">
+    <${Card} title="Members of site ${view.site.name}" hint="Newest known revision: ${grouped(view.site.revision)}"
+        tools=${html`<${SiteChoice} name="cluster" view=${view} />`}>
       <${Table} columns=${COLUMNS} rows=${view.site.members.map(row)} />
     <//>
-  </div>`;
+  </div>
+  <header class="heading"><h2>The last minutes</h2></header>
+  <div class="charts">
+    ${['staleness', 'lag', 'space', 'calls', 'latency'].map((kind) => html`<${MemberTrend} view=${view} kind=${kind} />`)}
+    <${RevisionTrend} view=${view} />
+  </div>
+  ${view.picture.links.length > 0 && html`<${LinkTrend} view=${view} />`}`;

@@ -5,6 +5,7 @@ import { Leases } from './leases.js';
 import { address, bound, grouped, Notice } from './parts.js';
 import { html } from './preact.js';
 import { SiteChoice } from './site-choice.js';
+import { Space } from './space.js';
 import { Watch } from './watch.js';
 
 /** A sound member proves its state about once a second. */
@@ -13,6 +14,7 @@ const USUAL_STALENESS_MILLIS = 5000;
 /** @type {Record<string, {title: string, component: (props: {view: View}) => unknown}>} */
 export const DATA_VIEWS = {
   keys: { title: 'Keys', component: Keys },
+  space: { title: 'Space', component: Space },
   leases: { title: 'Leases and locks', component: Leases },
   watch: { title: 'Watch', component: Watch },
   conflicts: { title: 'Conflicts', component: Conflicts },

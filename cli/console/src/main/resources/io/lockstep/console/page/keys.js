@@ -10,6 +10,12 @@ const BASE64 = /^([A-Za-z0-9+/]{4})*([A-Za-z0-9+/]{2}==|[A-Za-z0-9+/]{3}=)?$/;
 /** @typedef {{site: string, prefix: string, key: string}} Place */
 
 /**
+ * Returns a parameter of the address, if it is Base64.
+ * @type {(view: View, name: string) => string}
+ */
+export const bytesOf = (view, name) => BASE64.exec(view.params.get(name) ?? '')?.[0] ?? '';
+
+/**
  * A link to a key, next to the other keys of its folder.
  * @param {{site: Site, name: Bytes}} props
  */
@@ -34,20 +40,39 @@ const Entries = ({ place, entries }) => html`
     ${entries.map(({ key, name, folder }) => html`
       <li key=${key}>
         <a class=${folder ? 'folder' : ''} aria-current=${!folder && key === place.key}
-            href=${address('keys', folder ? { site: place.site, prefix: key } : { ...place, key })}>${name}</a>
+            href=${address('keys', folder ? { site: place.site, prefix: key } : { ...place, key })} title=${name}>
+          <span class="clipped">${name}</span>
+        </a>
       </li>`)}
   </ul>`;
+
+/**
+ * Returns the key at which a list continues. The name is typed as the list shows it, or with its folder.
+ * @param {string} prefix
+ * @param {string} name one character for each byte, as in the result
+ */
+function start(prefix, name) {
+  const whole = atob(prefix);
+  const key = name.startsWith(whole) ? name : whole.replace(/[^/]*$/, '') + name;
+  return key < whole ? whole : key;
+}
 
 /** @param {{place: Place}} props */
 function Folder({ place }) {
   const pages = usePages('');
+  const [name, setName] = useState('');
   const listing = useResult('list', { site: place.site, prefix: place.prefix, from: pages.from }, 2000);
   return html`
     <${Pending} of=${listing} />
     ${listing.result && html`
       <${Entries} place=${place} entries=${listing.result.entries} />
       <p class="muted">${counted(listing.result.keys, 'key')} ${pages.from ? 'from this page on' : place.prefix ? 'with this prefix' : 'in all'}</p>`}
-    ${pages.buttons(listing.result?.next)}`;
+    ${pages.buttons(listing.result?.next)}
+    ${(listing.result?.next !== undefined || pages.from) && html`
+      <form class="row" onSubmit=${submitted(() => pages.jump(btoa(start(place.prefix, atob(toBase64(name))))))}>
+        <input aria-label="Name" placeholder="Jump to a name" value=${name} onInput=${typed(setName)} />
+        <button>Jump</button>
+      </form>`}`;
 }
 
 /** @param {{place: Place, text: string}} props */
@@ -98,7 +123,7 @@ function Browser({ place, readOnly }) {
 
 /** @param {{view: View}} props */
 export function Keys({ view }) {
-  const [prefix, key] = ['prefix', 'key'].map((name) => BASE64.exec(view.params.get(name) ?? '')?.[0] ?? '');
+  const [prefix, key] = ['prefix', 'key'].map((name) => bytesOf(view, name));
   const place = { site: view.site.id, prefix, key };
   return html`
     <div class="split">

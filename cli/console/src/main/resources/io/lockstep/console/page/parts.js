@@ -27,7 +27,9 @@ export const toText = (bytes) => new TextDecoder().decode(Uint8Array.from(bytes,
  */
 export function editable(value) {
   if (!value || value.plain) return { kind: 'Text', text: value?.text ?? '', encode: toBase64 };
-  const text = value.text.replaceAll('\\x0d\n', '\n');
+  const literal = (/** @type {string} */ shown) => shown.replaceAll('\\x5cx', '\\x');
+  if (toBase64(literal(value.text)) === value.base64) return { kind: 'Text', text: literal(value.text), encode: toBase64 };
+  const text = literal(value.text.replaceAll('\\x0d\n', '\n'));
   const encode = (/** @type {string} */ lines) => toBase64(lines.replaceAll('\n', '\r\n'));
   if (text !== value.text && encode(text) === value.base64) return { kind: 'Text with CRLF', text, encode };
   return { kind: 'Binary', text: value.base64, encode: (base64) => base64.replace(/\s/g, '') };
@@ -142,8 +144,8 @@ export function usePages(first) {
     (starts.length > 1 || next !== undefined) && html`
       <p class="row pages">
         <button aria-disabled=${starts.length === 1} onClick=${() => starts.length > 1 && setStarts(starts.slice(0, -1))}>Previous</button>
-        <span class="muted">Page ${starts.length}</span>
+        ${starts.length > 2 && html`<button onClick=${() => setStarts([first])}>First</button>`}
         <button aria-disabled=${next === undefined} onClick=${() => next !== undefined && setStarts([...starts, next])}>Next</button>
       </p>`;
-  return { from: starts[starts.length - 1], buttons };
+  return { from: starts[starts.length - 1], buttons, jump: (/** @type {T} */ start) => setStarts([...starts, start]) };
 }

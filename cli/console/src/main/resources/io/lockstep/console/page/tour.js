@@ -7,7 +7,7 @@ import { Sites } from './picture.js';
 import { html, useEffect, useRef, useState } from './preact.js';
 import { STEPS } from './steps.js';
 import { Timeline } from './timeline.js';
-import { LinkTrend, MemberTrend, WriteTrend } from './trends.js';
+import { LinkTrend, MemberTrend, RevisionTrend } from './trends.js';
 
 const CHART_SECONDS = 60;
 
@@ -86,7 +86,7 @@ function Scene({ index, view }) {
         <${Sites} view=${view} />
         <div class="charts">
           <${run === 'CONFLICT' || run === 'LOST_SITE' ? LinkTrend : MemberTrend} view=${recent} kind="staleness" />
-          <${WriteTrend} view=${recent} />
+          <${RevisionTrend} view=${recent} />
         </div>
       </div>
     </div>`;

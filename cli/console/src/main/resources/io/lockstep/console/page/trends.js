@@ -11,13 +11,25 @@ const RATE_MOMENTS = 4;
 /** A promotion or a restore skips revisions. No cluster writes this many a second. */
 const MAX_RATE = 1e6;
 
-/** @type {Record<string, {title: string, hint: string, unit: string, of: (figures: Figures) => number | undefined}>} */
+/**
+ * An idle member proves its state about once a second, so its bound rises and falls below this. The chart shows how far a
+ * member is above it.
+ */
+const IDLE_STALENESS_MILLIS = 2000;
+
+/** @type {(figures: Figures) => number | undefined} */
+const calmStaleness = ({ stalenessMillis }) => (stalenessMillis === undefined ? undefined : Math.max(IDLE_STALENESS_MILLIS, stalenessMillis));
+
+/**
+ * The axis of a chart reaches at least to its top, so that noise looks small.
+ * @type {Record<string, {title: string, hint: string, unit: string, top?: number, of: (figures: Figures) => number | undefined}>}
+ */
 const OF_MEMBERS = {
-  staleness: { title: 'Proven staleness', hint: 'How far each member’s copy may be out of date.', unit: 'ms', of: (f) => f.stalenessMillis },
-  lag: { title: 'Lag', hint: 'Log entries that a member has yet to apply.', unit: '', of: (f) => f.lag },
-  calls: { title: 'Calls', hint: 'Reads and writes of keys, from all clients.', unit: '/s', of: (f) => f.callsPerSecond },
-  latency: { title: 'Latency', hint: 'The mean time of those calls in the member.', unit: 'ms', of: (f) => f.latencyMillis },
-  space: { title: 'Space', hint: 'The size of the keys and their history.', unit: 'B', of: (f) => f.sizeBytes },
+  staleness: { title: 'Proven staleness', hint: 'No copy is older than this. Up to 2 s is normal, and drawn as 2 s.', unit: 'ms', top: 10_000, of: calmStaleness },
+  lag: { title: 'Lag', hint: 'Log entries that a member has yet to apply.', unit: '', top: 20, of: (f) => f.lag },
+  calls: { title: 'Calls', hint: 'Reads and writes of keys, from all clients.', unit: '/s', top: 10, of: (f) => f.callsPerSecond },
+  latency: { title: 'Latency', hint: 'The mean time of those calls in the member.', unit: 'ms', top: 20, of: (f) => f.latencyMillis },
+  space: { title: 'Space', hint: 'The size of the keys and their history.', unit: 'B', top: 2 ** 20, of: (f) => f.sizeBytes },
 };
 
 /**
@@ -52,7 +64,7 @@ function outages({ moments, site }) {
 
 /** @param {{view: View, kind: string}} props */
 export function MemberTrend({ view, kind }) {
-  const { title, hint, unit, of } = OF_MEMBERS[kind];
+  const { title, hint, unit, top, of } = OF_MEMBERS[kind];
   const series = view.site.members.map(({ id, name }) => ({
     label: name,
     values: view.moments.map((moment) => {
@@ -61,11 +73,11 @@ export function MemberTrend({ view, kind }) {
     }),
   }));
   const where = view.picture.sites.length > 1 ? ` at site ${view.site.name}` : '';
-  return html`<${Chart} title=${title + where} hint=${hint} spec=${{ ...timeAxis(view.moments), series, unit, bands: outages(view) }} />`;
+  return html`<${Chart} title=${title + where} hint=${hint} spec=${{ ...timeAxis(view.moments), series, unit, top, bands: outages(view) }} />`;
 }
 
 /** @param {{view: View}} props */
-export function WriteTrend({ view: { moments, picture, tour } }) {
+export function RevisionTrend({ view: { moments, picture, tour } }) {
   const series = picture.sites.map((site) => ({
     label: `site ${site.name}`,
     values: moments.map((moment, i) => {
@@ -76,8 +88,8 @@ export function WriteTrend({ view: { moments, picture, tour } }) {
       return rate >= 0 && rate < MAX_RATE ? rate : null;
     }),
   }));
-  const hint = tour ? 'The tour writes the time at each site, to keep it busy.' : 'Changes that each site stores.';
-  return html`<${Chart} title="Writes" hint=${hint} spec=${{ ...timeAxis(moments), series, unit: '/s' }} />`;
+  const hint = tour ? 'The tour writes the time at each site, to keep it busy.' : 'Each write or transaction that changes keys makes one.';
+  return html`<${Chart} title="Revisions" hint=${hint} spec=${{ ...timeAxis(moments), series, unit: '/s', top: 10 }} />`;
 }
 
 /** @param {{view: View}} props */
@@ -88,5 +100,5 @@ export function LinkTrend({ view: { moments, picture } }) {
     values: moments.map((moment) => moment.picture.links.find((link) => name(link) === label)?.behindMillis ?? null),
   }));
   const hint = 'A site has all writes of the other that are older than this.';
-  return html`<${Chart} title="Delay between sites" hint=${hint} spec=${{ ...timeAxis(moments), series, unit: 'ms' }} />`;
+  return html`<${Chart} title="Delay between sites" hint=${hint} spec=${{ ...timeAxis(moments), series, unit: 'ms', top: 10_000 }} />`;
 }

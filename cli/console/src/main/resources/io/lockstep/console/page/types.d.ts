@@ -20,6 +20,7 @@ type Update = { readOnly: boolean; tour: boolean; moments: Moment[]; buttons: Re
 
 type Bytes = { base64: string; text: string; size: number; plain: boolean };
 type Listing = { entries: { key: string; name: string; folder: boolean }[]; next?: string; keys: number };
+type SpaceRow = { name: Bytes; folder: boolean; depth: number; keys: number; bytes: number; writes: number; others: number };
 type Details = {
   key: Bytes; value?: Bytes; json?: string; modRevision: string; createRevision: string; version: string; lease?: string; hash: string;
 };
@@ -41,6 +42,7 @@ type Results = {
   update: Update;
   list: Listing;
   search: Listing;
+  space: SpaceRow[];
   key: Details;
   history: { changes: { revision: string; version: string; size: number; lines: string[] }[]; older?: string; compacted: boolean };
   leases: { total: number; next?: number; leases: Lease[]; locks: HeldLock[] };
