@@ -1,5 +1,6 @@
 package io.lockstep.node.raft.log;
 
+import com.google.common.primitives.Longs;
 import io.lockstep.proto.file.Posix;
 import java.io.IOException;
 import java.io.RandomAccessFile;
@@ -63,7 +64,7 @@ final class LogMark implements AutoCloseable {
         if (unmapped != null) {
             onFile(() -> {
                 unmapped.seek(0);
-                unmapped.write(memory.array());
+                unmapped.write(Longs.toByteArray(memory.getLong(0)));
             });
         }
     }
