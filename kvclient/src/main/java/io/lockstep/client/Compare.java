@@ -5,6 +5,9 @@ import com.google.protobuf.ByteString;
 import io.lockstep.api.Compare.CompareResult;
 import io.lockstep.api.Compare.CompareTarget;
 import io.lockstep.client.internal.port.Prefix;
+import java.util.List;
+import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 
 /**
  * A condition of a transaction: {@code Compare.value(key).equalTo(v)}, {@code Compare.version(key).greaterThan(0)}.
@@ -12,17 +15,18 @@ import io.lockstep.client.internal.port.Prefix;
  */
 @CheckReturnValue
 public final class Compare {
-    private final io.lockstep.api.Compare message;
+    /** All of them must hold. Only the condition of a lock has more than one. */
+    private final List<io.lockstep.api.Compare> messages;
 
     /** Whether the key already includes its prefix, so that no keyspace may add one. */
     private final boolean whole;
 
     private Compare(io.lockstep.api.Compare message) {
-        this(message, false);
+        this(List.of(message), false);
     }
 
-    private Compare(io.lockstep.api.Compare message, boolean whole) {
-        this.message = message;
+    private Compare(List<io.lockstep.api.Compare> messages, boolean whole) {
+        this.messages = messages;
         this.whole = whole;
     }
 
@@ -101,14 +105,13 @@ public final class Compare {
      * evaluated as for a missing key.
      */
     public Compare forPrefix() {
-        KeyRange range = KeyRange.prefix(message.getKey());
-        return new Compare(
-                message.toBuilder().setKey(range.key()).setRangeEnd(range.end()).build(), whole);
+        KeyRange range = KeyRange.prefix(messages.get(0).getKey());
+        return with(message -> message.setKey(range.key()).setRangeEnd(range.end()));
     }
 
     /** Applies the condition to every key from the condition's key up to {@code end}, which is excluded. */
     public Compare forRange(ByteString end) {
-        return new Compare(message.toBuilder().setRangeEnd(end).build(), whole);
+        return with(message -> message.setRangeEnd(end));
     }
 
     /** Applies the condition to every key from the condition's key up to {@code end}, which is excluded. */
@@ -116,18 +119,27 @@ public final class Compare {
         return forRange(ByteString.copyFromUtf8(end));
     }
 
-    /** Returns the same condition, marked so that no keyspace adds its prefix to the key. */
-    Compare whole() {
-        return new Compare(message, true);
+    private Compare with(UnaryOperator<io.lockstep.api.Compare.Builder> change) {
+        return new Compare(
+                messages.stream()
+                        .map(message -> change.apply(message.toBuilder()).build())
+                        .toList(),
+                whole);
+    }
+
+    /** Returns one condition for all of these, marked so that no keyspace adds its prefix to their keys. */
+    static Compare whole(Compare... all) {
+        return new Compare(
+                Stream.of(all).flatMap(each -> each.messages.stream()).toList(), true);
     }
 
     /** Returns the condition with this prefix added to its key. No keyspace adds a further prefix. */
     Compare in(Prefix prefix) {
-        return new Compare(toMessage(prefix), true);
+        return new Compare(toMessages(prefix), true);
     }
 
-    io.lockstep.api.Compare toMessage(Prefix prefix) {
-        return whole ? message : prefix.added(message);
+    List<io.lockstep.api.Compare> toMessages(Prefix prefix) {
+        return whole ? messages : messages.stream().map(prefix::added).toList();
     }
 
     /** The left side of a comparison of values. The order is that of unsigned bytes. */

@@ -34,9 +34,8 @@ public final class LeaderLatch implements AutoCloseable {
         Claim claim = new Claim(parts.caller(), parts.managedLease(), stored, ByteString.copyFromUtf8(value));
         this.candidate = new Candidate(claim, port::saw);
         // A condition that is never true. It names a key that candidates are permitted to read.
-        this.never = Compare.createRevision(stored.concat(ByteString.copyFromUtf8("/")))
-                .lessThan(0)
-                .whole();
+        this.never = Compare.whole(Compare.createRevision(stored.concat(ByteString.copyFromUtf8("/")))
+                .lessThan(0));
     }
 
     /**
@@ -81,7 +80,7 @@ public final class LeaderLatch implements AutoCloseable {
      */
     public Compare leads() {
         QueuePlace place = candidate.leading();
-        return place == null ? never : place.held().whole();
+        return place == null ? never : Compare.whole(place.held());
     }
 
     /** Waits until this latch leads. Returns false after the timeout, or if the latch is stopped meanwhile. */

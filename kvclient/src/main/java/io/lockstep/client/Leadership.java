@@ -53,7 +53,7 @@ public final class Leadership implements AutoCloseable {
      * Returns a condition that is true as long as this caller leads. It works in the transactions of every keyspace.
      */
     public Compare leads() {
-        return place.held().whole();
+        return Compare.whole(place.held());
     }
 
     /**

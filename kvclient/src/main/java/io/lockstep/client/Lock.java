@@ -49,7 +49,7 @@ public final class Lock implements AutoCloseable {
 
     /** Returns a condition that is true as long as the lock is held. It works in the transactions of every keyspace. */
     public Compare held() {
-        return place.held().whole();
+        return Compare.whole(place.held());
     }
 
     /** Releases the lock. Blocks for a few seconds at most; the client then keeps trying until the lease ends. */

@@ -226,7 +226,7 @@ public final class Mutex implements java.util.concurrent.locks.Lock {
      * @throws IllegalMonitorStateException if this thread has not locked it
      */
     public Compare held() {
-        return own().place().held().whole();
+        return Compare.whole(own().place().held());
     }
 
     /**

@@ -108,7 +108,7 @@ public final class Txn {
     TxnRequest toRequest(Prefix prefix) {
         use();
         TxnRequest.Builder request = settings.toBuilder();
-        conditions.forEach(condition -> request.addCompare(condition.toMessage(prefix)));
+        conditions.forEach(condition -> request.addAllCompare(condition.toMessages(prefix)));
         success.forEach(step -> request.addSuccess(step.toMessage(prefix)));
         failure.forEach(step -> request.addFailure(step.toMessage(prefix)));
         return request.build();

@@ -109,7 +109,7 @@ public final class WorkQueue {
          * every keyspace.
          */
         public Compare held() {
-            return hold.isHeld().whole();
+            return Compare.whole(hold.isHeld());
         }
 
         /**

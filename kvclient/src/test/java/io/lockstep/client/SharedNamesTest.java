@@ -134,4 +134,34 @@ final class SharedNamesTest extends WithRivals {
         keys.barrier("r", 2).enter(lease, LONG);
         result(first);
     }
+
+    @Test
+    void holdersKey_thatAPutTakesOffItsLease_passesNoFenceAndIsLost() throws Exception {
+        Lock first = keys.lock("r", keys.openLease(TTL), LONG);
+        keys.put(keys.list("r/").iterator().next().key(), "by mistake");
+
+        Lock second = rival().lock("r", rival().openLease(TTL), LONG);
+
+        assertThat(keys.commit(Txn.when(first.held())).succeeded()).isFalse();
+        assertThat(keys.commit(Txn.when(second.held())).succeeded()).isTrue();
+        result(first.lost());
+        awaitKeys("r/", 1);
+    }
+
+    @Test
+    void waitersKey_thatAPutTakesOffItsLease_neverGetsTheLock() {
+        Lock holder = keys.lock("r", keys.openLease(TTL), LONG);
+        String held = keys.list("r/").iterator().next().key();
+        CompletableFuture<Lock> waiter = keys.async().lock("r", keys.openLease(TTL), LONG);
+        awaitKeys("r/", 2);
+        for (KeyValue key : keys.list("r/")) {
+            if (!key.key().equals(held)) {
+                keys.put(key.key(), "");
+            }
+        }
+
+        holder.close();
+
+        assertThatThrownBy(() -> result(waiter)).hasMessageContaining("the place in the queue is gone");
+    }
 }

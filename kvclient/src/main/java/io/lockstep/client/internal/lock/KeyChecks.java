@@ -2,7 +2,6 @@ package io.lockstep.client.internal.lock;
 
 import io.lockstep.api.RangeResponse;
 import io.lockstep.api.TxnResponse;
-import io.lockstep.client.GetOptions;
 import io.lockstep.client.Op;
 import io.lockstep.client.Txn;
 import io.lockstep.client.internal.call.Caller;
@@ -12,8 +11,8 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Notices when a holder's key is gone although its lease is alive: another client has deleted the key, or a promoted
- * site never had it. It reads the keys of all holders of one lease about once a second. A watch would be quicker, but
+ * Notices when a holder's key is gone although its lease is alive: another client has deleted the key or taken the lease
+ * off it, or a promoted site never had it. It reads the keys of all holders of one lease about once a second. A watch would be quicker, but
  * would cost each lock a stream. With polling, a lock that is held briefly costs no call at all.
  *
  * <p>The lock is shared by the event loop and the threads that add and remove holders.
@@ -62,9 +61,7 @@ final class KeyChecks {
 
     private void check(List<QueuePlace> all, int from) {
         List<QueuePlace> some = all.subList(from, Math.min(all.size(), from + KEYS_PER_READ));
-        Op[] reads = some.stream()
-                .map(holder -> Op.get(holder.key(), GetOptions.DEFAULT.keysOnly()))
-                .toArray(Op[]::new);
+        Op[] reads = some.stream().map(holder -> Op.get(holder.key())).toArray(Op[]::new);
         caller.txn(Txn.of(reads).toRequest()).whenComplete((answer, failure) -> {
             if (answer != null) {
                 judge(some, answer);
@@ -77,10 +74,11 @@ final class KeyChecks {
         });
     }
 
-    private static void judge(List<QueuePlace> some, TxnResponse answer) {
+    private void judge(List<QueuePlace> some, TxnResponse answer) {
         for (int i = 0; i < some.size(); i++) {
             RangeResponse found = answer.getResponses(i).getResponseRange();
             if (found.getKvsCount() == 0
+                    || found.getKvs(0).getLease() != lease.id()
                     || found.getKvs(0).getCreateRevision() != some.get(i).created()) {
                 some.get(i).keyIsGone();
             } else {

@@ -247,11 +247,11 @@ public final class QueuePlace {
             lease.expire();
             lease.lose();
         } else if (answer.getSucceeded()) {
-            wait.judge(answer, reads.subList(2, reads.size()), created, isMine());
+            wait.judge(answer, reads.subList(2, reads.size()), created, counts(created));
         } else if (found.isEmpty()) {
             wait.end(TurnWait.GONE);
-        } else if (found.get(0).getValue().equals(own.value())) {
-            wait.look(created, isMine());
+        } else if (found.get(0).getValue().equals(own.value()) && found.get(0).getLease() == lease.id()) {
+            wait.look(created, counts(created));
         } else {
             rename();
         }
@@ -264,7 +264,7 @@ public final class QueuePlace {
             if (answer == null) {
                 wait.fail(failure);
             } else {
-                wait.look(created, isMine());
+                wait.look(created, counts(created));
             }
         });
     }
@@ -276,13 +276,21 @@ public final class QueuePlace {
     private void announce(Turn.Look look) {
         List<Op> announcement = turn.announcement(key());
         if (look.revision() > created && !announcement.isEmpty()) {
-            var unused = steps.run(Txn.when(isMine()).then(announcement.toArray(Op[]::new)), lease::isAlive);
+            var unused = steps.run(Txn.when(held()).then(announcement.toArray(Op[]::new)), lease::isAlive);
         }
     }
 
-    /** Returns a condition that is true from the start of this place's turn until its key is gone. */
-    public Compare held() {
-        return Compare.createRevision(key()).equalTo(won);
+    /** Returns conditions that are true from the start of this place's turn until it stops being a caller. */
+    public Compare[] held() {
+        return counts(won);
+    }
+
+    /** A put may take the lease off the key. The other callers then ignore the key, so its owner must not count on it. */
+    private Compare[] counts(long createRevision) {
+        return new Compare[] {
+            Compare.createRevision(key()).equalTo(createRevision),
+            Compare.lease(key()).equalTo(lease.id())
+        };
     }
 
     /** Returns a condition that is true as long as this place's key exists. */
