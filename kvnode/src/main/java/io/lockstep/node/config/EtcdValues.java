@@ -73,6 +73,13 @@ final class EtcdValues {
                         : Optional.of(nearestBound(setting, wanted, isTime ? "ms" : "")));
     }
 
+    /** etcd takes a time for a number of revisions, one for each nanosecond, and so never compacts. */
+    static Optional<String> revisions(String retention) {
+        return GoDuration.parse(retention)
+                .filter(time -> !retention.equals("0"))
+                .map(time -> "0");
+    }
+
     /** Returns the number, or the time in milliseconds; at most half of what a long can hold. */
     private static Optional<Long> number(String text, boolean isTime) {
         Optional<BigInteger> whole = text.matches("\\d{1,30}") ? Optional.of(new BigInteger(text)) : Optional.empty();

@@ -85,6 +85,7 @@ public final class SettingSources implements IDefaultValueProvider {
                 .filter(path -> !path.isEmpty())
                 .ifPresent(path -> sources.takeFile(Settings.CONFIG_FILE.parse(path)));
         sources.takeEtcds(variables);
+        sources.warnOfValuesNextToFile();
         sources.applyFates();
         sources.adaptValues();
         sources.handOver(flags);
@@ -96,13 +97,30 @@ public final class SettingSources implements IDefaultValueProvider {
         return "etcd".equals(environment.get("KV_ENTRY_POINT"));
     }
 
+    /** Given a file, etcd reads nothing else. So a forgotten flag or variable takes effect here for the first time. */
+    private void warnOfValuesNextToFile() {
+        List<String> others = given.entrySet().stream()
+                .filter(each -> known.contains(each.getKey()) && !each.getKey().equals(FILE))
+                .map(each -> each.getValue().written())
+                .filter(written -> written.startsWith("-") || written.startsWith(ETCD))
+                .toList();
+        if (inPlaceOfEtcd && given.containsKey(FILE) && !others.isEmpty()) {
+            warnings.add(
+                    "IN EFFECT, although etcd ignores them next to a configuration file: " + String.join(", ", others));
+        }
+    }
+
     /** What was written for etcd, and starts it, starts a node too. */
     private void adaptValues() {
+        Given mode = given.get(Settings.AUTO_COMPACTION_MODE.name());
+        boolean countsRevisions = mode != null && mode.value().equals("revision");
         given.replaceAll((name, value) -> {
             boolean isForEtcd = inPlaceOfEtcd || value.written().startsWith(ETCD);
             Optional<String> nearest = Settings.named(name)
                     .filter(setting -> isForEtcd)
-                    .flatMap(setting -> EtcdValues.nearest(setting, value.value()));
+                    .flatMap(setting -> setting.equals(Settings.AUTO_COMPACTION_RETENTION) && countsRevisions
+                            ? EtcdValues.revisions(value.value())
+                            : EtcdValues.nearest(setting, value.value()));
             nearest.ifPresent(used -> warnings.add(value.place() + ": " + name + " is " + used + ", because Lockstep"
                     + " does not accept \"" + value.value() + "\""));
             return nearest.map(used -> new Given(used, value.written(), value.place()))

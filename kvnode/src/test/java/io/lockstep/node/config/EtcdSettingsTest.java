@@ -319,6 +319,46 @@ class EtcdSettingsTest {
     }
 
     @Test
+    void mergedLines_atTheTop_areSettingsOrRefused() throws IOException {
+        assertThat(file("<<: {max-txn-ops: 7}").limits().maxTxnOps()).isEqualTo(7);
+        assertThat(file("max-txn-ops: 8", "<<: {max-txn-ops: 7}").limits().maxTxnOps())
+                .isEqualTo(8);
+        Path file = Files.writeString(directory.resolve("etcd.yml"), "x: &x {max-txn-ops: 9}\n<<: *x\n");
+        assertThat(asEtcd("--config-file", file.toString()).limits().maxTxnOps())
+                .isEqualTo(9);
+
+        for (String unreadable :
+                List.of("x: &x {client-transport-security: {cert-file: a}}\n<<: *x", "x: &x {name: a}\n<<: [*x]")) {
+            Files.writeString(file, unreadable);
+            assertThatThrownBy(() -> asEtcd("--config-file", file.toString())).hasMessageContaining("line 2 merges");
+        }
+    }
+
+    @Test
+    void flag_nextToAFile_isInEffectWithAWarning() throws IOException {
+        Path file = Files.writeString(directory.resolve("etcd.yml"), "name: a\n");
+
+        assertThat(asEtcd("--config-file", file.toString(), "--max-txn-ops=7")
+                        .limits()
+                        .maxTxnOps())
+                .isEqualTo(7);
+        assertThat(sources.warnings())
+                .singleElement()
+                .asString()
+                .startsWith("IN EFFECT")
+                .endsWith("--max-txn-ops");
+    }
+
+    @Test
+    void time_asANumberOfRevisions_turnsCompactionOffAsInEtcd() {
+        assertThat(asEtcd("--auto-compaction-mode=revision", "--auto-compaction-retention=1h")
+                        .upkeep()
+                        .compaction())
+                .isEqualTo(new CompactionRule.Off());
+        assertThat(sources.warnings()).singleElement().asString().contains("auto-compaction-retention is 0");
+    }
+
+    @Test
     void emptyLineOfTheFile_leavesTheSettingToEtcdsVariable() throws IOException {
         Path file = Files.writeString(directory.resolve("etcd.yml"), "max-txn-ops:\n");
         assertThat(parse(Map.of("ETCD_MAX_TXN_OPS", "7", "ETCD_CONFIG_FILE", file.toString()))

@@ -14,6 +14,7 @@ import java.util.Optional;
 import java.util.Properties;
 import java.util.Set;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 import org.snakeyaml.engine.v2.api.LoadSettings;
 import org.snakeyaml.engine.v2.api.lowlevel.Parse;
 import org.snakeyaml.engine.v2.common.Anchor;
@@ -56,6 +57,8 @@ final class YamlLines {
 
     private static final int MAX_NAME_CHARS = 200;
 
+    private static final String SKIPPED = "{...}";
+
     /**
      * The content of a YAML anchor.
      *
@@ -70,6 +73,9 @@ final class YamlLines {
     private final Iterator<Event> events;
     private final Set<String> anchors = new HashSet<>();
     private final List<SettingsFile.Line> lines = new ArrayList<>();
+
+    /** Bounds the recursion: a merged mapping may merge an alias, but no further mapping. */
+    private boolean isMerging;
 
     /** @param known the names of Lockstep's settings; the value of another name may have any shape */
     YamlLines(String text, Set<String> known) {
@@ -141,15 +147,13 @@ final class YamlLines {
             }
             String name = section.isEmpty() ? key.getValue() : section + "." + key.getValue();
             Event value = next();
-            Anchored earlier = value instanceof AliasEvent alias
-                    ? anchored.get(alias.getAlias().getValue())
-                    : null;
-            if (earlier == null) {
-                value(name, key, value);
-            } else if (key.getValue().equals("<<") && !section.isEmpty()) {
+            Anchored earlier = anchoredAs(value);
+            if (key.getValue().equals("<<")) {
                 // Put merged lines first: a later line overrides an earlier one, and a mapping's own entries must
                 // override merged ones.
-                lines.addAll(start, renamed(earlier, section, key));
+                lines.addAll(start, merged(section, key, value));
+            } else if (earlier == null) {
+                value(name, key, value);
             } else {
                 lines.addAll(renamed(earlier, name, key));
             }
@@ -159,11 +163,38 @@ final class YamlLines {
         }
     }
 
+    private @Nullable Anchored anchoredAs(Event event) {
+        return event instanceof AliasEvent alias ? anchored.get(alias.getAlias().getValue()) : null;
+    }
+
+    /** Returns the lines that {@code <<} merges into the section: those of one mapping, or of an alias for one. */
+    private List<SettingsFile.Line> merged(String section, ScalarEvent key, Event value) throws UnreadableException {
+        Anchored earlier = anchoredAs(value);
+        if (earlier == null && value instanceof MappingStartEvent && !isMerging) {
+            int start = lines.size();
+            isMerging = true;
+            mapping(section);
+            isMerging = false;
+            List<SettingsFile.Line> own = lines.subList(start, lines.size());
+            earlier = new Anchored(section, List.copyOf(own));
+            own.clear();
+        }
+        String anchor = earlier == null ? "" : earlier.name();
+        if (earlier == null
+                || earlier.lines().stream()
+                        .anyMatch(line ->
+                                line.name().equals(anchor) || line.value().equals(SKIPPED))) {
+            throw wrong(key, "merges what Lockstep can't read as settings: write the lines out");
+        }
+        return renamed(earlier, section, key);
+    }
+
     private static List<SettingsFile.Line> renamed(Anchored earlier, String name, ScalarEvent key)
             throws UnreadableException {
         List<SettingsFile.Line> copies = new ArrayList<>();
         for (SettingsFile.Line line : earlier.lines()) {
-            String copy = name + line.name().substring(earlier.name().length());
+            String below = line.name().substring(earlier.name().length());
+            String copy = name.isEmpty() ? below.replaceFirst("^\\.", "") : name + below;
             requireShortName(copy, key);
             copies.add(new SettingsFile.Line(copy, line.value(), line(key.getStartMark())));
         }
@@ -225,7 +256,7 @@ final class YamlLines {
             Event event = next();
             depth += event instanceof CollectionStartEvent ? 1 : event instanceof CollectionEndEvent ? -1 : 0;
         }
-        return "{...}";
+        return SKIPPED;
     }
 
     private void requirePlainNode(Event event) throws UnreadableException {
