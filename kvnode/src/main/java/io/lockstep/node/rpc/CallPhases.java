@@ -63,9 +63,10 @@ public final class CallPhases {
     /** Lists the phases that took a millisecond or more. */
     @Override
     public String toString() {
-        return Stream.of(ALL)
+        String slow = Stream.of(ALL)
                 .filter(phase -> nanos[phase.ordinal()] >= 1_000_000)
                 .map(phase -> nanos[phase.ordinal()] / 1_000_000 + " ms " + phase.words)
                 .collect(Collectors.joining("; "));
+        return slow.isEmpty() ? "no part took a millisecond" : slow;
     }
 }

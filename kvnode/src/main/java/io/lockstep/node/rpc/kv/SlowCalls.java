@@ -2,15 +2,18 @@ package io.lockstep.node.rpc.kv;
 
 import com.google.common.net.HostAndPort;
 import com.google.protobuf.Message;
+import io.grpc.Status;
 import io.lockstep.api.KVGrpc;
 import io.lockstep.api.LeaseGrpc;
 import io.lockstep.node.error.KvException;
+import io.lockstep.node.rpc.ErrorMapping;
 import io.lockstep.node.rpc.Rpc;
 import io.lockstep.node.rpc.RpcCall;
 import io.lockstep.node.rpc.RpcLimits;
 import io.lockstep.node.rpc.UnaryRpc;
 import io.lockstep.node.rpc.access.Authorization;
 import io.lockstep.proto.text.ShellWord;
+import io.lockstep.proto.write.BatchResponse;
 import io.lockstep.proto.write.WritesGrpc;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
@@ -77,13 +80,15 @@ public final class SlowCalls {
     private <Q extends Message, R> Rpc timedUnary(UnaryRpc<Q, R> rpc) {
         UnaryRpc.Handler<Q, R> handler = (request, call) -> {
             CompletableFuture<R> answer = rpc.handle(request, call);
-            var unused = answer.whenComplete((response, failure) -> judge(rpc, request, call, failure));
+            var unused = answer.whenComplete((response, failure) ->
+                    judge(rpc, request, call, failure == null ? response : KvException.causeOf(failure)));
             return answer;
         };
         return new UnaryRpc<>(rpc.method(), rpc.access(), rpc.json(), handler, rpc.mayAnswerInPieces());
     }
 
-    private void judge(Rpc rpc, Message request, RpcCall call, @Nullable Throwable failure) {
+    /** @param outcome the response, or the cause of the failure */
+    private void judge(Rpc rpc, Message request, RpcCall call, @Nullable Object outcome) {
         long nanos = call.phases().end();
         boolean isExpensive = call.phases().workNanos() >= workNanos;
         if (!isExpensive && nanos < callNanos) {
@@ -94,20 +99,31 @@ public final class SlowCalls {
             return;
         }
         Optional<String> user = authorization.user(call);
-        Throwable cause = failure == null ? null : KvException.causeOf(failure);
-        boolean isRefused = user.isEmpty() || (cause != null && Authorization.isRefusal(cause));
         LOG.warn(
                 "slow call: {}{} from {}{} {} after {} ms ({}){}",
                 rpc.method().getBareMethodName(),
-                isRefused ? "" : AskedKeys.of(request),
+                user.isEmpty() || isRefusal(outcome) ? "" : AskedKeys.of(request),
                 address(call.client()),
                 user.filter(name -> !name.isEmpty())
                         .map(name -> " as " + ShellWord.of(name))
                         .orElse(""),
-                cause == null ? "ended" : cause instanceof CancellationException ? "was given up" : "failed",
+                outcome instanceof CancellationException
+                        ? "was given up"
+                        : outcome instanceof Throwable ? "failed" : "ended",
                 nanos / 1_000_000,
                 call.phases(),
                 skipped == 0 ? "" : ", and " + skipped + " more since the last such line");
+    }
+
+    static boolean isRefusal(@Nullable Object outcome) {
+        if (outcome instanceof BatchResponse batch) {
+            return batch.getResultsList().stream()
+                    .anyMatch(result -> result.getRejected().getCode() == Status.Code.PERMISSION_DENIED.value());
+        }
+        if (outcome instanceof ErrorMapping.Remembered remembered) {
+            return remembered.getStatus().getCode() == Status.Code.PERMISSION_DENIED;
+        }
+        return outcome instanceof Throwable failure && Authorization.isRefusal(failure);
     }
 
     private static String address(@Nullable SocketAddress client) {

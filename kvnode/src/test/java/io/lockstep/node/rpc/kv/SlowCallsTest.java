@@ -7,12 +7,15 @@ import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.AppenderBase;
 import com.google.protobuf.ByteString;
+import io.grpc.Status;
 import io.lockstep.api.TxnRequest;
 import io.lockstep.node.KvNode;
 import io.lockstep.node.config.NodeConfig;
 import io.lockstep.node.config.NodeLimits;
 import io.lockstep.node.rpc.CallPhases;
+import io.lockstep.node.rpc.ErrorMapping;
 import io.lockstep.node.rpc.RpcCall;
+import io.lockstep.proto.write.BatchResponse;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -104,6 +107,18 @@ final class SlowCallsTest {
             assertThat(lineOf(() -> post(node, "kv/range", "{'key':'Zm9yZ2Vk'}", "")))
                     .matches("slow call: Range from 127.0.0.1:\\d+ failed after .*");
         }
+    }
+
+    @Test
+    void refusal_ofANumberedWrite_countsAsOne() {
+        BatchResponse.Builder batch = BatchResponse.newBuilder();
+        batch.addResultsBuilder().getPutBuilder();
+        assertThat(SlowCalls.isRefusal(batch.build())).isFalse();
+
+        batch.addResultsBuilder().getRejectedBuilder().setCode(Status.Code.PERMISSION_DENIED.value());
+        assertThat(SlowCalls.isRefusal(batch.build())).isTrue();
+        assertThat(SlowCalls.isRefusal(new ErrorMapping.Remembered(Status.PERMISSION_DENIED)))
+                .isTrue();
     }
 
     @Test
