@@ -66,8 +66,24 @@ final class ExportCommand extends ClientCommand {
     @Option(names = "--prefix", hidden = true)
     boolean isPrefix;
 
+    private boolean hasBegun;
+
     ExportCommand(Console console) {
         super(console);
+    }
+
+    @Override
+    public Integer call() throws IOException {
+        try {
+            return super.call();
+        } catch (CommandFailed failed) {
+            if (!hasBegun
+                    && !console().terminal()
+                    && OutputFile.ofText(Bytes.text(file), console()).isStandardOutput()) {
+                markIncomplete(console().out());
+            }
+            throw failed;
+        }
     }
 
     @Override
@@ -86,6 +102,7 @@ final class ExportCommand extends ClientCommand {
             throw new CommandFailed("no key has the prefix " + Bytes.quoted(prefix) + ", so " + Bytes.text(file)
                     + " stays as it is: check the prefix, or delete the file");
         }
+        hasBegun = true;
         try {
             target.write(stream -> write(client, new KeyPages(client, revision, range), counted.getCount(), stream));
         } catch (ClientException failed) {
@@ -115,12 +132,16 @@ final class ExportCommand extends ClientCommand {
                 progress.count(done, total, "keys");
             }
         } catch (ClientException failed) {
-            // An import that reads from a pipe can't see the exit code, so the failure is written into the stream.
-            stream.write(("{\"" + ExportReader.INCOMPLETE + "\":\"the export has failed\"}\n")
-                    .getBytes(StandardCharsets.UTF_8));
-            stream.flush();
+            markIncomplete(stream);
             throw failed;
         }
+    }
+
+    /** An import that reads from a pipe can't see the exit code, so the failure is written into the stream. */
+    private static void markIncomplete(OutputStream stream) throws IOException {
+        stream.write(
+                ("{\"" + ExportReader.INCOMPLETE + "\":\"the export has failed\"}\n").getBytes(StandardCharsets.UTF_8));
+        stream.flush();
     }
 
     private Text lines(KvClient client, List<KeyValue> page) {

@@ -150,6 +150,10 @@ final class GetCommand extends ClientCommand {
             new NearMiss(client, console()).ofKey(key);
         } else if (answer.getCount() == 0 && keys.prefix) {
             new NearMiss(client, console()).ofPrefix(key);
+        } else if (answer.getCount() == 0 && end != null && console().terminal()) {
+            console()
+                    .note("kv: no key is in the range from " + Bytes.quoted(key) + " up to " + Bytes.quoted(end)
+                            + ": a second word is the end of a range, not another key");
         }
         if (showStaleness) {
             console().note(HeaderNotes.staleness(answer.getHeader()));

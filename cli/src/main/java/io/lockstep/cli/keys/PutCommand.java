@@ -105,6 +105,9 @@ final class PutCommand extends ClientCommand {
     public int run(KvClient client, Text out) {
         PutResponse answer = Waiting.on(client.raw().put(request()));
         output.printer().put(out, answer);
+        if ("-".equals(value) && console().terminal()) {
+            console().note("kv: the value is now \"-\"; to read it from standard input, leave VALUE out");
+        }
         return AckOption.report(answer.getHeader(), console());
     }
 

@@ -1,7 +1,6 @@
 package io.lockstep.cli.lease;
 
 import io.lockstep.api.RangeResponse;
-import io.lockstep.api.election.LeaderResponse;
 import io.lockstep.cli.command.ClientCommand;
 import io.lockstep.cli.command.Console;
 import io.lockstep.cli.command.Progress;
@@ -11,6 +10,7 @@ import io.lockstep.cli.usage.Bytes;
 import io.lockstep.cli.usage.CommandFailed;
 import io.lockstep.cli.usage.SecondsConverter;
 import io.lockstep.client.GetOptions;
+import io.lockstep.client.KeyValue;
 import io.lockstep.client.KvClient;
 import io.lockstep.client.Leadership;
 import io.lockstep.client.Lease;
@@ -105,12 +105,12 @@ final class ElectCommand extends ClientCommand {
 
     private int observe(KvClient client) {
         BlockingQueue<Runnable> told = new LinkedBlockingQueue<>();
-        try (Observer observer = client.elections()
-                .observe(
-                        Bytes.of(name),
-                        leader -> told.add(() -> print(leader)),
-                        reason -> told.add(() -> {
-                            throw new CommandFailed("the election can't be observed: " + reason);
+        try (Observer observer = client.keys()
+                .observeLeader(
+                        Bytes.text(name),
+                        leader -> leader.ifPresent(key -> told.add(() -> print(client, key))),
+                        refusal -> told.add(() -> {
+                            throw refusal;
                         }))) {
             while (true) {
                 told.take().run();
@@ -120,11 +120,12 @@ final class ElectCommand extends ClientCommand {
         }
     }
 
-    private void print(LeaderResponse leader) {
-        print(RangeResponse.newBuilder()
-                .setHeader(leader.getHeader())
-                .addKvs(leader.getKv())
-                .build());
+    /** Reads the leader's key for the header that the formats print. If it has changed again, a notification follows. */
+    private void print(KvClient client, KeyValue leader) {
+        RangeResponse now = Waiting.on(client.raw().range(GetOptions.DEFAULT.toRequest(leader.keyBytes())));
+        if (now.getKvsCount() > 0 && now.getKvs(0).getModRevision() == leader.modRevision()) {
+            print(now.toBuilder().clearCount().build());
+        }
     }
 
     private void print(RangeResponse answer) {

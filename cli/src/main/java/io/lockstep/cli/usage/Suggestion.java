@@ -22,7 +22,7 @@ public final class Suggestion {
             List.of("lease", "session"),
             List.of("del", "delete", "remove", "revoke", "rm", "rmdir", "unset", "unlink"),
             List.of("ls", "list", "keys", "dir", "scan", "tree"),
-            List.of("add", "grant", "create", "new", "incr", "incrby", "decr", "decrby", "inc"),
+            List.of("add", "grant", "create", "new", "incr", "incrby", "decrby", "inc"),
             List.of("export", "dump"),
             List.of("import", "load"),
             List.of("txn", "transaction", "cas", "multi", "setnx"),
@@ -36,7 +36,8 @@ public final class Suggestion {
 
     /** Commands of other programs that are an option or two steps here. */
     private static final Map<String, String> RECIPES = Map.of(
-            "ttl", "\"kv get KEY -w fields\" shows a key's lease, and \"kv lease timetolive ID\" its time",
+            "ttl", "\"kv export KEY\" shows a key's lease, and \"kv lease timetolive ID\" its time",
+            "decr", "\"kv add KEY -1\" subtracts one",
             "expire", "\"kv put KEY --ignore-value --ttl 30m\" makes a key expire",
             "setex", "\"kv put KEY VALUE --ttl 30m\" writes a key that expires",
             "persist", "\"kv put KEY --ignore-value\" makes a key stay",

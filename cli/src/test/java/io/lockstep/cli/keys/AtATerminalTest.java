@@ -7,6 +7,7 @@ import io.lockstep.cli.KvRun;
 import io.lockstep.cli.command.Console;
 import io.lockstep.cli.input.Script;
 import io.lockstep.node.embedded.EmbeddedCluster;
+import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.InputStream;
 import java.io.PrintStream;
@@ -69,6 +70,7 @@ final class AtATerminalTest {
             value = {
                 "ttl k | kv lease timetolive",
                 "incr k | did you mean \"add\"",
+                "decr k | kv add KEY -1",
                 "ui | did you mean \"console\"",
                 "kv get k | write kv only once",
                 "get k -o json | use -w json",
@@ -98,6 +100,7 @@ final class AtATerminalTest {
                 "del shop/ | no key is named \"shop/\", but 3 keys",
                 "ls shop/* | * is no pattern",
                 "du shop/* | * is no pattern",
+                "get x y | a second word is the end of a range",
                 "del x y | two keys are a range: deleted 0 from \"x\" up to \"y\""
             })
     void nearMiss_isExplainedToAPersonOnly(String line, String note) {
@@ -144,5 +147,14 @@ final class AtATerminalTest {
         };
 
         assertThat(run(false, yes, line).err()).contains(why, "nothing was written");
+    }
+
+    @Test
+    void export_thatFailsAtOnce_failsTheImportBehindIt() {
+        byte[] piped = run(false, "export shop/ --rev 999999").out().getBytes(StandardCharsets.UTF_8);
+
+        assertThat(run(false, new ByteArrayInputStream(piped), "import").exitCode())
+                .isNotZero();
+        assertThat(run(true, "export shop/ --rev 999999").out()).isEmpty();
     }
 }
