@@ -8,6 +8,12 @@ import io.lockstep.api.mvcc.KeyValue;
  * @param version the number of puts since the key was created, 1 for the creating one
  */
 public record Version(String key, String value, long createRevision, long modRevision, long version) {
+    /** Watchers that restart from old revisions get each value hundreds of times. Copies would fill gigabytes. */
+    public Version {
+        key = key.intern();
+        value = value.intern();
+    }
+
     public static Version of(KeyValue kv) {
         return new Version(
                 kv.getKey().toStringUtf8(),
