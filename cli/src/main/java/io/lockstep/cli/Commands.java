@@ -38,6 +38,7 @@ public final class Commands {
                     command("ls", "keys.LsCommand"),
                     command("du", "keys.DuCommand"),
                     command("history", "keys.HistoryCommand"),
+                    command("undo", "undo.UndoCommand"),
                     command("txn", "keys.TxnCommand"),
                     command("watch", "keys.WatchCommand"),
                     command("export", "keys.ExportCommand"),

@@ -107,9 +107,11 @@ final class PageCommands {
         return result.exitCode();
     }
 
-    /** A recovery reads its answer only from a terminal. */
+    /** A recovery or an undo reads its answer only from a terminal. */
     private static KvRun.Result kv(String input, List<String> arguments, Machines.Machine on) {
-        System.setProperty("kv.typed", Boolean.toString(arguments.get(0).equals("recover") && !input.isEmpty()));
+        System.setProperty(
+                "kv.typed",
+                Boolean.toString(List.of("recover", "undo").contains(arguments.get(0)) && !input.isEmpty()));
         try {
             return on.kv(input, arguments);
         } finally {

@@ -181,7 +181,7 @@ final class RecoveryPageTest {
         }
         n1.done("del", "app/", "--prefix");
 
-        page.run("write back", n1);
+        assertThat(page.attempt("write back", n1, "y\n").out()).contains("2 keys written");
 
         assertThat(n1.done("get", "app/", "--prefix")).isEqualTo("app/count\n41\napp/with space\ntwo\nlines\n\n");
 

@@ -199,6 +199,7 @@ final class UsageTest {
                 "del",
                 "ls",
                 "history",
+                "undo",
                 "export",
                 "import",
                 "txn",

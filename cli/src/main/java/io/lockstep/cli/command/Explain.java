@@ -62,6 +62,13 @@ public final class Explain {
         return text(failed).endsWith("required revision is a future revision");
     }
 
+    /** Whether the request was too large. gRPC itself rejects a request that is far above the server's limit. */
+    public static boolean isTooMuch(ClientException failed) {
+        return failed.reason().matches("etcdserver: (too many operations in txn request|request is too large)")
+                || (failed.code() == Status.Code.RESOURCE_EXHAUSTED
+                        && failed.reason().matches("(?s).*(larger than max|exceeds maximum size).*"));
+    }
+
     public static boolean isNoSpace(ClientException failed) {
         return failed.reason().equals(NO_SPACE);
     }

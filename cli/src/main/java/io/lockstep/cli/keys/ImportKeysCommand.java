@@ -116,7 +116,7 @@ final class ImportKeysCommand extends ClientCommand {
         } catch (ClientException refused) {
             throw stopped(
                     writer,
-                    KeyWriter.isTooMuch(refused)
+                    Explain.isTooMuch(refused)
                             ? name() + ": line " + checked.largestLine() + ": key and value have "
                                     + Go.size(checked.largest().orElseThrow().size())
                                     + ", more than the cluster's --max-request-bytes"

@@ -5,6 +5,7 @@ import io.lockstep.api.LeaseGrantResponse;
 import io.lockstep.api.PutRequest;
 import io.lockstep.api.RequestOp;
 import io.lockstep.api.TxnRequest;
+import io.lockstep.cli.command.Explain;
 import io.lockstep.cli.command.Waiting;
 import io.lockstep.cli.output.ExportedKey;
 import io.lockstep.cli.scan.LeaseLookup;
@@ -86,20 +87,13 @@ final class KeyWriter {
             if (failed.code() == Status.Code.NOT_FOUND && tries > 1) { // a short lease has ended meanwhile
                 keys.forEach(key -> leases.remove(key.lease()));
                 write(keys, tries - 1);
-            } else if (isTooMuch(failed) && keys.size() > 1) { // the cluster's limits are below the defaults
+            } else if (Explain.isTooMuch(failed) && keys.size() > 1) { // the cluster's limits are below the defaults
                 write(keys.subList(0, keys.size() / 2), tries);
                 write(keys.subList(keys.size() / 2, keys.size()), tries);
             } else {
                 throw failed;
             }
         }
-    }
-
-    /** Whether the request was too large. gRPC itself rejects a request that is far above the server's limit. */
-    static boolean isTooMuch(ClientException failed) {
-        return failed.reason().matches("etcdserver: (too many operations in txn request|request is too large)")
-                || (failed.code() == Status.Code.RESOURCE_EXHAUSTED
-                        && failed.reason().matches("(?s).*(larger than max|exceeds maximum size).*"));
     }
 
     private void send(List<PutRequest> puts) {

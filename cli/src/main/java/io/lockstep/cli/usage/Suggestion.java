@@ -23,6 +23,7 @@ public final class Suggestion {
             List.of("del", "delete", "remove", "revoke", "rm", "rmdir", "unset", "unlink"),
             List.of("ls", "list", "keys", "dir", "scan", "tree"),
             List.of("add", "grant", "create", "new", "incr", "incrby", "decrby", "inc"),
+            List.of("undo", "revert", "rollback", "undelete"),
             List.of("export", "dump"),
             List.of("import", "load"),
             List.of("txn", "transaction", "cas", "multi", "setnx"),
