@@ -164,9 +164,9 @@ class ClientRecipesTest extends OnThreeNodes {
         try (Lease lease = kv.openLease(Duration.ofSeconds(20))) {
             Barrier barrier = kv.barrier("dies", 2);
             Lock writer = kv.writeLock("dies", lease, PATIENCE);
-            Lock permit = kv.permit("dies", 1, lease, PATIENCE);
+            Lock permit = kv.permit("dies/few", 1, lease, PATIENCE);
             CompletableFuture<Lock> reading = client.locks().readLock("dies", lease, PATIENCE);
-            CompletableFuture<Lock> waiting = client.locks().permit("dies", 1, lease, PATIENCE);
+            CompletableFuture<Lock> waiting = client.locks().permit("dies/few", 1, lease, PATIENCE);
             CompletableFuture<Barrier> entering = client.locks().enter(kv.barrier("dies", 2), lease, PATIENCE);
             await().atMost(PATIENCE).until(() -> keys("dies/") == 5);
             cluster.kill(0);
