@@ -25,11 +25,11 @@ const calmStaleness = ({ stalenessMillis }) => (stalenessMillis === undefined ? 
  * @type {Record<string, {title: string, hint: string, unit: string, top?: number, of: (figures: Figures) => number | undefined}>}
  */
 const OF_MEMBERS = {
-  staleness: { title: 'Proven staleness', hint: 'No copy is older than this. Up to 2 s is normal, and drawn as 2 s.', unit: 'ms', top: 10_000, of: calmStaleness },
+  staleness: { title: 'Proven staleness', hint: 'No copy is older. Up to 2 s is normal, and drawn as 2 s.', unit: 'ms', top: 10_000, of: calmStaleness },
   lag: { title: 'Lag', hint: 'Log entries that a member has yet to apply.', unit: '', top: 20, of: (f) => f.lag },
   calls: { title: 'Calls', hint: 'Reads and writes of keys, from all clients.', unit: '/s', top: 10, of: (f) => f.callsPerSecond },
   latency: { title: 'Latency', hint: 'The mean time of those calls in the member.', unit: 'ms', top: 20, of: (f) => f.latencyMillis },
-  space: { title: 'Space', hint: 'The size of the keys and their history.', unit: 'B', top: 2 ** 20, of: (f) => f.sizeBytes },
+  space: { title: 'Space', hint: 'The size of the keys and their history.', unit: 'B', top: 2 ** 25, of: (f) => f.sizeBytes },
 };
 
 /**
