@@ -33,7 +33,7 @@ final class PageCommands {
             exec 3<&0 4>&1 < typed > printed 2>&1
             call() {
                 call=$(mktemp -d "$PWD/call.XXXXXX")
-                case "$2 $3" in put* | import* | recover* | 'user passwd') cat ;; esac > "$call/in"
+                case "$2 $3" in put* | import* | recover* | undo* | 'user passwd') cat ;; esac > "$call/in"
                 printf '%s\\0' "$@" > "$call/arguments"
                 echo "$call" >&4
                 read -r code <&3

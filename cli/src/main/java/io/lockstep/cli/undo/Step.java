@@ -43,9 +43,9 @@ record Step(
     }
 
     private static boolean isAlike(@Nullable KeyValue one, @Nullable KeyValue other) {
-        return one == null || other == null
-                ? one == null && other == null
-                : one.getValue().equals(other.getValue()) && one.getLease() == other.getLease();
+        return (one == null || other == null)
+                ? (one == null && other == null)
+                : (one.getValue().equals(other.getValue()) && one.getLease() == other.getLease());
     }
 
     private static long lease(@Nullable KeyValue version) {
