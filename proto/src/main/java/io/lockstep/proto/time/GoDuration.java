@@ -39,6 +39,17 @@ public final class GoDuration {
         return Optional.of(Duration.ofNanos(nanos.min(MAX_NANOS).longValue()));
     }
 
+    /** Like {@link #parse}, but the text may begin with days of 24 hours. Go has none, but people write them. */
+    public static Optional<Duration> parseWithDays(String given) {
+        String text = given.strip();
+        Matcher days = Pattern.compile("(\\d{1,12}(?:\\.\\d{1,12})?)d").matcher(text);
+        if (!days.lookingAt()) {
+            return parse(text);
+        }
+        BigDecimal hours = new BigDecimal(days.group(1)).multiply(BigDecimal.valueOf(24));
+        return parse(hours.toPlainString() + "h" + text.substring(days.end()));
+    }
+
     private static long unitNanos(String unit) {
         return switch (unit) {
             case "h" -> 3_600_000_000_000L;
