@@ -19,6 +19,9 @@ import io.lockstep.api.PutRequest;
 import io.lockstep.api.RangeRequest;
 import io.lockstep.api.StatusRequest;
 import io.lockstep.api.StatusResponse;
+import io.lockstep.api.WatchCreateRequest;
+import io.lockstep.api.WatchGrpc;
+import io.lockstep.api.WatchRequest;
 import io.lockstep.api.mvcc.KeyValue;
 import io.lockstep.node.config.HostPort;
 import io.lockstep.node.config.NodeConfig;
@@ -111,6 +114,28 @@ class StoredDataTest {
             assertThat(keys(node.channel(), 7)).containsExactly("fruit=plum 2/4/3", "jobs/holder=ann 7/7/1");
             assertThat(hash(node.channel())).isEqualTo(HASH_AFTER);
             holdsLeasesAndUsers(node.channel());
+        }
+    }
+
+    @Test
+    void history_hasUnknownTimesAndAuthors() throws Exception {
+        try (KvNode node =
+                start(NodeConfig.embedded(sample("stopped")).clientUrls().build())) {
+            var watch = WatchGrpc.newBlockingV2Stub(node.channel()).watch();
+            watch.write(WatchRequest.newBuilder()
+                    .setCreateRequest(WatchCreateRequest.newBuilder()
+                            .setKey(EVERYTHING)
+                            .setRangeEnd(EVERYTHING)
+                            .setStartRevision(3)
+                            .setWithStamps(true))
+                    .build());
+            assertThat(watch.read().getCreated()).isTrue();
+
+            assertThat(watch.read().getEventsList())
+                    .hasSize(5)
+                    .allMatch(event ->
+                            event.getTimeMillis() == 0 && event.getAuthor().isEmpty());
+            watch.cancel("done", null);
         }
     }
 

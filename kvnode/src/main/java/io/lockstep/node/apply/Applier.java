@@ -74,6 +74,7 @@ final class Applier {
         try {
             CommandBatch batch = LogEntry.decode(entry);
             state.raiseLevel(batch.getFeatureLevel());
+            state.beginEntry(batch.getTimeMillis());
             execute(batch.getCommandsList(), index, term);
         } catch (RuntimeException e) {
             failed = true;

@@ -11,6 +11,7 @@ import io.lockstep.node.error.KvException;
 import io.lockstep.node.lease.LeaseLimits;
 import io.lockstep.node.lease.LeaseTable;
 import io.lockstep.node.mvcc.MvccWriter;
+import io.lockstep.node.mvcc.Stamp;
 import io.lockstep.node.mvcc.TxnReads;
 import io.lockstep.node.share.ShareTable;
 import io.lockstep.node.storage.ApplyBatch;
@@ -45,6 +46,8 @@ final class CommandExecutor {
 
     /** The term of the log entry that holds the current command. */
     private long term;
+    /** The time in that entry; 0 if it has none. */
+    private long entryMillis;
     /** Whether this node answers the current command. If not, the response omits previous values and range results. */
     private boolean answered;
 
@@ -89,6 +92,10 @@ final class CommandExecutor {
         }
     }
 
+    void beginEntry(long millis) {
+        entryMillis = millis;
+    }
+
     /**
      * @param entryTerm the term of the log entry that holds the command
      * @param wantsAnswer whether this node answers the command, and so needs the complete response
@@ -96,6 +103,7 @@ final class CommandExecutor {
     Outcome execute(Command command, long entryTerm, boolean wantsAnswer) {
         term = entryTerm;
         answered = wantsAnswer;
+        writer.stamp(level >= FeatureLevel.STAMPS ? stampOf(command) : Stamp.UNKNOWN);
         if (level >= FeatureLevel.MARKS && sites.needsMark(term)) {
             beginMark(command.getOrigin());
         }
@@ -107,6 +115,14 @@ final class CommandExecutor {
             String detail = e.error().detailIn(String.valueOf(e.getMessage()));
             return new Outcome(null, e.error(), detail, takeReads());
         }
+    }
+
+    /** A standby keeps its source's stamps (invariant A6). */
+    private Stamp stampOf(Command command) {
+        if (command.getFollow().getEventsCount() > 0) {
+            return Stamp.of(command.getFollow().getEvents(0));
+        }
+        return entryMillis == 0 ? Stamp.UNKNOWN : new Stamp(entryMillis, Author.of(command));
     }
 
     /**

@@ -22,6 +22,9 @@ public final class FeatureLevel {
     /** The level from which the log is kept in segments, and the state keeps large values apart from their keys. */
     public static final int WRITTEN_ONCE = 4;
 
+    /** The level from which history says who made each change and when, and the log can be archived. */
+    public static final int STAMPS = 4;
+
     /**
      * The highest level that this software can execute. It is raised once per release, with the first command that
      * needs it.

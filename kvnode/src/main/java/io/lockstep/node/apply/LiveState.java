@@ -93,6 +93,11 @@ final class LiveState {
         }
     }
 
+    /** @param millis the leader's time in the log entry whose commands follow */
+    void beginEntry(long millis) {
+        executor.beginEntry(millis);
+    }
+
     CommandExecutor.Outcome execute(Command command, long term, boolean wantsAnswer) {
         clusterChanged |= CommandKind.of(command).effect() == CommandKind.Effect.CLUSTER;
         return executor.execute(command, term, wantsAnswer);

@@ -6,7 +6,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 
 /** An entry of the log: a format byte, then a {@link CommandBatch}. A member that can't read an entry must stop. */
-final class LogEntry {
+public final class LogEntry {
     private static final byte FORMAT = 0x01;
 
     /**
@@ -18,7 +18,7 @@ final class LogEntry {
     private LogEntry() {}
 
     /** @throws ApplyException this software can't execute the entry */
-    static CommandBatch decode(ByteBuffer entry) {
+    public static CommandBatch decode(ByteBuffer entry) {
         if (!entry.hasRemaining()) {
             throw new ApplyException("the entry is empty");
         }

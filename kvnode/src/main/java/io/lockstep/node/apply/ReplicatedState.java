@@ -270,11 +270,17 @@ public final class ReplicatedState implements AutoCloseable {
      * @throws StorageException if that fails. After damage the state {@link #isDamaged}
      */
     public Frozen freeze(Path target) {
+        return freeze(target, view -> {});
+    }
+
+    /** Like {@link #freeze(Path)}, and shows the frozen state to the caller before the long verification. */
+    public Frozen freeze(Path target, Consumer<ReadView> atOnce) {
         flush(); // first, so that the apply thread hardly waits for the checkpoint
         Damage damage = views.live().database().damage();
         PublishedViews.Checkpoint frozen = views.checkpoint(target);
         Frozen contents;
         try (ReadView view = frozen.view()) {
+            atOnce.accept(view);
             long keys = view.range(COUNT_ALL_KEYS).count();
             contents = new Frozen(
                     view.revision(), view.compactRevision(), view.appliedIndex(), view.term(), keys, frozen.format());

@@ -7,8 +7,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * What happened to a key at a revision. It is stored at the start of a row of the history column family, followed by
- * the version that the change replaced. The new version is stored in the row of the key's next change, or in the
- * current column family if there is none.
+ * its {@link Stamp} if that is known, and by the version that the change replaced. The new version is stored in the row
+ * of the key's next change, or in the current column family if there is none.
  *
  * @param sub the position of the change within its revision, from 0
  * @param newBytes the stored size of the new version, or 0 if the key was deleted
@@ -16,8 +16,12 @@ import org.jspecify.annotations.Nullable;
  * @param landmark whether the landmarks column family has a row that points to this change
  */
 record Change(long revision, byte[] userKey, int sub, int newBytes, int replacedBytes, boolean landmark) {
-    /** The size of the head of a row's value. The replaced version follows the head. */
-    static final int HEAD_BYTES = 1 + 3 * Integer.BYTES;
+    static final int NUMBERS_BYTES = 1 + 3 * Integer.BYTES;
+    private static final int LANDMARK = 1;
+    private static final int STAMPED = 2;
+
+    /** The largest size of the head of a row's value, which is all but the replaced version. */
+    static final int HEAD_BYTES = NUMBERS_BYTES + Stamp.MAX_BYTES;
 
     /** The most changes that a read walks back to find an old version. */
     static final int VERSIONS_A_LANDMARK = 16;
@@ -54,7 +58,18 @@ record Change(long revision, byte[] userKey, int sub, int newBytes, int replaced
 
     /** Returns the replaced version in a row, or null if the key was absent or that version is compacted. */
     static byte @Nullable [] replacedIn(byte[] rowValue) {
-        return rowValue.length == HEAD_BYTES ? null : Arrays.copyOfRange(rowValue, HEAD_BYTES, rowValue.length);
+        int head = headBytesIn(rowValue);
+        return rowValue.length == head ? null : Arrays.copyOfRange(rowValue, head, rowValue.length);
+    }
+
+    static int headBytesIn(byte[] rowValue) {
+        return NUMBERS_BYTES + ((rowValue[0] & STAMPED) == 0 ? 0 : Stamp.storedBytesAt(rowValue, NUMBERS_BYTES));
+    }
+
+    static Stamp stampIn(byte[] rowValue) {
+        return (rowValue[0] & STAMPED) == 0
+                ? Stamp.UNKNOWN
+                : Stamp.readFrom(ByteBuffer.wrap(rowValue).position(NUMBERS_BYTES));
     }
 
     /**
@@ -62,7 +77,7 @@ record Change(long revision, byte[] userKey, int sub, int newBytes, int replaced
      */
     static Change decode(byte[] rowKey, byte[] rowValue) {
         ByteBuffer value = ByteBuffer.wrap(rowValue);
-        boolean landmark = value.get() != 0;
+        boolean landmark = (value.get() & LANDMARK) != 0;
         return new Change(
                 revisionIn(rowKey), userKeyIn(rowKey), value.getInt(), value.getInt(), value.getInt(), landmark);
     }
@@ -72,11 +87,19 @@ record Change(long revision, byte[] userKey, int sub, int newBytes, int replaced
     }
 
     byte[] rowValue(byte @Nullable [] replaced) {
-        ByteBuffer out = ByteBuffer.allocate(HEAD_BYTES + (replaced == null ? 0 : replaced.length))
-                .put((byte) (landmark ? 1 : 0))
+        return rowValue(Stamp.UNKNOWN, replaced);
+    }
+
+    byte[] rowValue(Stamp stamp, byte @Nullable [] replaced) {
+        ByteBuffer out = ByteBuffer.allocate(
+                        NUMBERS_BYTES + stamp.storedBytes() + (replaced == null ? 0 : replaced.length))
+                .put((byte) ((landmark ? LANDMARK : 0) | (stamp.isKnown() ? STAMPED : 0)))
                 .putInt(sub)
                 .putInt(newBytes)
                 .putInt(replacedBytes);
+        if (stamp.isKnown()) {
+            stamp.writeTo(out);
+        }
         return replaced == null ? out.array() : out.put(replaced).array();
     }
 

@@ -29,12 +29,12 @@ final class ChangeReader {
     /**
      * @param replaced the replaced version, or null if there was none, it is compacted, or it is not needed
      */
-    private record Row(Change change, byte @Nullable [] replaced) {
+    private record Row(Change change, Stamp stamp, byte @Nullable [] replaced) {
         long bytes() {
             return (long) KeyChange.OVERHEAD_BYTES
                     + Long.BYTES
                     + change.userKey().length
-                    + Change.HEAD_BYTES
+                    + Change.NUMBERS_BYTES
                     + (replaced == null ? 0 : change.replacedBytes())
                     + change.newBytes();
         }
@@ -103,11 +103,9 @@ final class ChangeReader {
     }
 
     private static Row read(Cursor row, boolean withPrevious) {
-        if (withPrevious) {
-            byte[] value = row.value();
-            return new Row(Change.decode(row.key(), value), Change.replacedIn(value));
-        }
-        return new Row(Change.decode(row.key(), row.valueHead(Change.HEAD_BYTES)), null);
+        byte[] value = withPrevious ? row.value() : row.valueHead(Change.HEAD_BYTES);
+        return new Row(
+                Change.decode(row.key(), value), Change.stampIn(value), withPrevious ? Change.replacedIn(value) : null);
     }
 
     /**
@@ -129,7 +127,8 @@ final class ChangeReader {
                     written == null
                             ? null
                             : StoredKeyValue.whole(reader, written).message(),
-                    previousIn(row)));
+                    previousIn(row),
+                    row.stamp));
             if (row.replaced != null) {
                 replacedNext.put(key, row.replaced);
             }

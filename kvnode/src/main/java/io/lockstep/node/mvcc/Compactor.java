@@ -8,6 +8,7 @@ import io.lockstep.node.storage.LargeValues;
 import io.lockstep.node.storage.Mutations;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
 
 /**
  * Deletes compacted history from the disk, in steps of bounded size. Each step removes only rows below the published
@@ -112,7 +113,8 @@ public final class Compactor {
                 }
                 seen++;
                 bytes += rowBytes;
-                byte[] replaced = rowBytes > head.length ? Change.replacedIn(head) : null;
+                byte[] replaced =
+                        rowBytes > Change.headBytesIn(head) + LargeValues.HEAD_BYTES ? Change.replacedIn(head) : null;
                 if (replaced != null && LargeValues.isStub(replaced)) {
                     deadValues.delete(replaced, mutations);
                 }
@@ -138,7 +140,8 @@ public final class Compactor {
         try (Cursor changes =
                 database.cursor(Family.HISTORY, Change.firstKeyOf(revision), Change.firstKeyOf(revision + 1))) {
             for (; changes.valid(); changes.next()) {
-                mutations.put(Family.HISTORY, changes.key(), changes.valueHead(Change.HEAD_BYTES));
+                byte[] head = changes.valueHead(Change.HEAD_BYTES);
+                mutations.put(Family.HISTORY, changes.key(), Arrays.copyOf(head, Change.headBytesIn(head)));
             }
         }
     }

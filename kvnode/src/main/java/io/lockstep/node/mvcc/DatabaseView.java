@@ -14,6 +14,7 @@ import io.lockstep.node.share.ShareReader;
 import io.lockstep.node.storage.Reader;
 import io.lockstep.node.storage.Snapshot;
 import io.lockstep.node.storage.WalkTooLongException;
+import io.lockstep.proto.history.RevisionAtResponse;
 import io.lockstep.proto.log.MemberRecord;
 import io.lockstep.proto.share.Share;
 import io.lockstep.proto.site.SiteRecord;
@@ -245,6 +246,11 @@ public final class DatabaseView implements ReadView {
     @Override
     public <T extends @Nullable Object> T shared(Function<ShareReader, T> reading) {
         return use(() -> reading.apply(new ShareReader(snapshot, cluster.shares(), cluster.clusterId())));
+    }
+
+    @Override
+    public RevisionAtResponse.Builder revisionAt(long millis) {
+        return use(() -> new TimeSearch(snapshot, revisions, cluster.site().getTimelinesList()).find(millis));
     }
 
     @Override

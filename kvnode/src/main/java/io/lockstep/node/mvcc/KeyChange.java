@@ -14,8 +14,14 @@ public record KeyChange(
         long revision,
         ByteString key,
         @Nullable KeyValue put,
-        @Nullable StoredKeyValue previous) {
+        @Nullable StoredKeyValue previous,
+        Stamp stamp) {
     static final int OVERHEAD_BYTES = 128;
+
+    /** A change whose time and author are unknown. */
+    public KeyChange(long revision, ByteString key, @Nullable KeyValue put, @Nullable StoredKeyValue previous) {
+        this(revision, key, put, previous, Stamp.UNKNOWN);
+    }
 
     /**
      * Reads the replaced value, if that is large and no command has needed it. The apply thread calls this before it

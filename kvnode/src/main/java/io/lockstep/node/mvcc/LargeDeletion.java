@@ -39,14 +39,16 @@ public final class LargeDeletion {
 
     private final ApplyBatch batch;
     private final long revision;
+    private final Stamp stamp;
     private final Bounds bounds;
     private final Consumer<StoredKeyValue> leased;
     private long keys;
     private long bytes;
 
-    LargeDeletion(ApplyBatch batch, long revision, Bounds bounds, Consumer<StoredKeyValue> leased) {
+    LargeDeletion(ApplyBatch batch, long revision, Stamp stamp, Bounds bounds, Consumer<StoredKeyValue> leased) {
         this.batch = batch;
         this.revision = revision;
+        this.stamp = stamp;
         this.bounds = bounds;
         this.leased = leased;
     }
@@ -64,7 +66,7 @@ public final class LargeDeletion {
         }
         byte[] first = null;
         byte[] last = null;
-        History history = new History(batch, revision);
+        History history = new History(batch, revision, stamp);
         try (Cursor rows = batch.longWalk(Family.CURRENT, range.start(), end)) {
             for (; rows.valid(); rows.next()) {
                 last = rows.key();
@@ -91,8 +93,8 @@ public final class LargeDeletion {
     }
 
     /** Returns a consumer that deletes existing keys, which must come in ascending order. */
-    static Consumer<byte[]> ofKeys(ApplyBatch batch, long revision) {
-        History history = new History(batch, revision);
+    static Consumer<byte[]> ofKeys(ApplyBatch batch, long revision, Stamp stamp) {
+        History history = new History(batch, revision, stamp);
         SortedRows tombstones = batch.newSortedRows(Family.CURRENT);
         return key -> {
             history.add(key, Objects.requireNonNull(batch.get(Family.CURRENT, key)));
@@ -105,11 +107,13 @@ public final class LargeDeletion {
     /** Writes the history of one revision's deletions. */
     private static final class History {
         private final long revision;
+        private final Stamp stamp;
         private final SortedRows changes;
         private final SortedRows landmarks;
         private int sub;
 
-        History(ApplyBatch batch, long revision) {
+        History(ApplyBatch batch, long revision, Stamp stamp) {
+            this.stamp = stamp;
             this.revision = revision;
             this.changes = batch.newSortedRows(Family.HISTORY);
             this.landmarks = batch.newSortedRows(Family.LANDMARKS);
@@ -118,7 +122,7 @@ public final class LargeDeletion {
         void add(byte[] key, byte[] replaced) {
             int size = LargeValues.isStub(replaced) ? LargeValues.sizeIn(replaced) : replaced.length;
             Change change = Change.of(revision, key, sub++, 0, size, 0);
-            changes.add(change.rowKey(), change.rowValue(replaced));
+            changes.add(change.rowKey(), change.rowValue(stamp, replaced));
             landmarks.add(LandmarkKey.of(key, revision), LandmarkKey.NOTHING);
         }
     }

@@ -49,6 +49,7 @@ public final class MvccWriter {
     private @Nullable KeyCounts countsAfterDeletion;
 
     private boolean commandDeletedRange;
+    private Stamp stamp = Stamp.UNKNOWN;
 
     /** The size from which values are stored as {@link LargeValues}. */
     private int largeFromBytes = Integer.MAX_VALUE;
@@ -69,6 +70,11 @@ public final class MvccWriter {
 
     void storeApartFrom(int valueBytes) {
         largeFromBytes = valueBytes;
+    }
+
+    /** Sets the stamp of the following changes. Older releases can't read a state with known stamps. */
+    public void stamp(Stamp next) {
+        stamp = next;
     }
 
     /** Returns the store's revisions as of the last {@link #keepCommand}. */
@@ -163,7 +169,7 @@ public final class MvccWriter {
         byte[] encoded = kv.toByteArray();
         batch.put(Family.CURRENT, userKey, rowOf(kv, encoded));
         recordChange(userKey, kv, encoded.length, old);
-        commandChanges.add(new KeyChange(nextRevision(), kv.getKey(), kv, old));
+        commandChanges.add(new KeyChange(nextRevision(), kv.getKey(), kv, old, stamp));
         return encoded.length;
     }
 
@@ -201,7 +207,7 @@ public final class MvccWriter {
         noteChange(userKey);
         batch.delete(Family.CURRENT, userKey);
         recordChange(userKey, KeyValue.getDefaultInstance(), 0, old);
-        commandChanges.add(new KeyChange(nextRevision(), key, null, old));
+        commandChanges.add(new KeyChange(nextRevision(), key, null, old, stamp));
     }
 
     /**
@@ -212,7 +218,7 @@ public final class MvccWriter {
      * @throws KvException.Rejected DELETES_TOO_MUCH; the caller must then drop the command
      */
     public long deleteLarge(KeyRange range, LargeDeletion.Bounds bounds, Consumer<StoredKeyValue> leased) {
-        LargeDeletion deletion = new LargeDeletion(batch, nextRevision(), bounds, leased);
+        LargeDeletion deletion = new LargeDeletion(batch, nextRevision(), stamp, bounds, leased);
         if (counts.count(range, batch.written()) > bounds.keys()) {
             throw new KvException.Rejected(KvError.DELETES_TOO_MUCH);
         }
@@ -233,7 +239,7 @@ public final class MvccWriter {
     public void removeMany(Consumer<Consumer<byte[]>> keys) {
         // Count the batch's earlier changes now. Watchers then read them from history, together with this revision.
         endBatch();
-        Consumer<byte[]> deletion = LargeDeletion.ofKeys(batch, nextRevision());
+        Consumer<byte[]> deletion = LargeDeletion.ofKeys(batch, nextRevision(), stamp);
         countsAfterDeletion = counts.withoutEach(counted -> keys.accept(deletion.andThen(counted)), batch);
         commandDeletedRange = true;
     }
@@ -276,7 +282,8 @@ public final class MvccWriter {
                 newBytes,
                 old == null ? 0 : old.sizeBytes(),
                 kv.getVersion());
-        batch.put(Family.HISTORY, change.rowKey(), change.rowValue(old == null ? null : old.row()));
+        batch.put(Family.HISTORY, change.rowKey(), change.rowValue(stamp, old == null ? null : old.row()));
+        batch.count(-stamp.storedBytes()); // no outcome may depend on a stamp
         if (old != null) {
             batch.count(old.sizeBytes() - old.row().length); // the watchers get the whole version
         }

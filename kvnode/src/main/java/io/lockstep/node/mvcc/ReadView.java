@@ -8,6 +8,7 @@ import io.lockstep.api.TxnResponse;
 import io.lockstep.node.auth.Permissions;
 import io.lockstep.node.lease.LeaseReader;
 import io.lockstep.node.share.ShareReader;
+import io.lockstep.proto.history.RevisionAtResponse;
 import io.lockstep.proto.log.MemberRecord;
 import io.lockstep.proto.share.Share;
 import io.lockstep.proto.site.SiteRecord;
@@ -107,6 +108,11 @@ public interface ReadView extends ChangeHistory, AutoCloseable {
     /** Hashes all keys and their history up to a revision, without pauses. */
     default HashResult hashKv(long revision) {
         return hashKv(revision, () -> {});
+    }
+
+    /** Finds the revision that the store had at this time. The response has no header. */
+    default RevisionAtResponse.Builder revisionAt(long millis) {
+        throw new UnsupportedOperationException("this view has no stamps");
     }
 
     /** Returns the replicated member list, sorted by unsigned member id. */

@@ -25,6 +25,7 @@ final class Batch {
     private final List<Proposal> proposals = new ArrayList<>();
     private int bytes;
     private int featureLevel = FeatureLevel.FIRST;
+    private long timeMillis;
 
     /**
      * The facts that {@link SendQueue} needs when a batch is no longer in flight. The queue may process that event much
@@ -55,9 +56,14 @@ final class Batch {
         return proposals.isEmpty();
     }
 
+    /** Sets the leader's wall clock time, for the log entry. */
+    void stamp(long millis) {
+        timeMillis = millis;
+    }
+
     ByteBuffer toEntry() {
-        byte[] level = encodedLevel();
-        return write(ByteBuffer.allocate(1 + bytes + level.length).put(ENTRY_FORMAT), level);
+        byte[] tail = encodedTail();
+        return write(ByteBuffer.allocate(1 + bytes + tail.length).put(ENTRY_FORMAT), tail);
     }
 
     /**
@@ -65,30 +71,29 @@ final class Batch {
      * copies the commands into its log and ignores that field.
      */
     ByteString toForwardRequest(Duration patience) {
-        byte[] level = encodedLevel();
+        byte[] tail = encodedTail();
         return ForwardRequest.newBuilder()
                 .setTerm(attempt.term)
                 .setFeatureLevel(featureLevel == FeatureLevel.FIRST ? 0 : featureLevel)
-                .setCommands(UnsafeByteOperations.unsafeWrap(write(ByteBuffer.allocate(bytes + level.length), level)))
+                .setCommands(UnsafeByteOperations.unsafeWrap(write(ByteBuffer.allocate(bytes + tail.length), tail)))
                 .setPatienceMillis((int) Math.min(patience.toMillis(), Integer.MAX_VALUE))
                 .setAnswerWhenTaken(proposals.get(0).isAnsweredWhenAccepted())
                 .build()
                 .toByteString();
     }
 
-    /** Writes the feature level last, so that it overrides any level that came with forwarded commands. */
-    private ByteBuffer write(ByteBuffer to, byte[] level) {
+    /** Writes the feature level and the time last, so that they override any level that came with forwarded commands. */
+    private ByteBuffer write(ByteBuffer to, byte[] tail) {
         proposals.forEach(proposal -> proposal.writeTo(to));
-        return to.put(level).flip();
+        return to.put(tail).flip();
     }
 
-    private byte[] encodedLevel() {
-        return featureLevel == FeatureLevel.FIRST
-                ? new byte[0]
-                : CommandBatch.newBuilder()
-                        .setFeatureLevel(featureLevel)
-                        .build()
-                        .toByteArray();
+    private byte[] encodedTail() {
+        return CommandBatch.newBuilder()
+                .setFeatureLevel(featureLevel == FeatureLevel.FIRST ? 0 : featureLevel)
+                .setTimeMillis(timeMillis)
+                .build()
+                .toByteArray();
     }
 
     /** The time from sending this batch to the latest deadline of its commands; at least 1 ms. */

@@ -1,5 +1,7 @@
 package io.lockstep.node.propose;
 
+import io.lockstep.node.apply.ClusterLevel;
+import io.lockstep.node.apply.FeatureLevel;
 import io.lockstep.node.propose.Replication.Leadership;
 import java.util.List;
 import java.util.Queue;
@@ -121,9 +123,11 @@ final class Sender {
         wakeFromBytes = SendQueue.NEVER;
         readInbox();
         Leadership leader = replication.leadership();
-        List<Batch> batches = queue.next(leader, levels.cluster(), System.nanoTime());
+        ClusterLevel level = levels.cluster();
+        List<Batch> batches = queue.next(leader, level, System.nanoTime());
         for (Batch batch : batches) {
             if (leader.self()) {
+                batch.stamp(level.allows(FeatureLevel.STAMPS) ? System.currentTimeMillis() : 0);
                 localLeader.append(batch);
                 // Process an immediate refusal by the log first, so that refused commands are not acknowledged.
                 readInbox();

@@ -1,5 +1,6 @@
 package io.lockstep.node.rpc;
 
+import io.lockstep.api.StatusResponse;
 import java.util.concurrent.CompletableFuture;
 
 /** Maintenance that an operator can request of this member. Any thread may call, and no method blocks. */
@@ -24,4 +25,9 @@ public interface MemberCare {
      * @throws UnsupportedOperationException if the node is embedded in an application
      */
     void setLogLevel(String level);
+
+    /** Returns a status with only the fields about the archive. */
+    default StatusResponse archiveStatus() {
+        return StatusResponse.getDefaultInstance();
+    }
 }

@@ -6,6 +6,7 @@ import io.lockstep.node.error.KvError;
 import io.lockstep.node.mvcc.LongAnswer;
 import io.lockstep.node.read.Staleness;
 import io.lockstep.node.rpc.auth.Credentials;
+import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import java.time.Duration;
 import java.util.Locale;
@@ -94,6 +95,15 @@ public final class RpcCall {
         return client;
     }
 
+    /** Names a caller that has not logged in, by its certificate or else by its address. */
+    public String caller() {
+        String name = credentials.commonName();
+        if (name != null) {
+            return "certificate " + name;
+        }
+        return client instanceof InetSocketAddress remote ? "client " + remote.getHostString() : "client local";
+    }
+
     public CallPhases phases() {
         return phases;
     }
@@ -136,6 +146,7 @@ public final class RpcCall {
         work.dial = dial;
         work.requestId = requestId;
         work.credentials = credentials;
+        work.client = client;
         work.rule = rule;
         work.request = request;
         return work;

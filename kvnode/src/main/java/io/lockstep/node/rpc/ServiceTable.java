@@ -11,6 +11,7 @@ import io.lockstep.api.MaintenanceGrpc;
 import io.lockstep.api.WatchGrpc;
 import io.lockstep.api.election.ElectionGrpc;
 import io.lockstep.api.lock.LockGrpc;
+import io.lockstep.proto.history.HistoryGrpc;
 import io.lockstep.proto.share.SharesGrpc;
 import io.lockstep.proto.site.SitesGrpc;
 import io.lockstep.proto.write.WritesGrpc;
@@ -34,6 +35,7 @@ public final class ServiceTable {
             SitesGrpc.getServiceDescriptor(),
             SharesGrpc.getServiceDescriptor(),
             WritesGrpc.getServiceDescriptor(),
+            HistoryGrpc.getServiceDescriptor(),
             HealthGrpc.getServiceDescriptor());
 
     private final Map<String, Rpc> byName;

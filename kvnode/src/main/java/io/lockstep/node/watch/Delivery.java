@@ -54,14 +54,14 @@ final class Delivery {
     }
 
     private static long sizeOf(Watcher watcher, WatchEvent event) {
-        return event.message(watcher.previous).getSerializedSize() + EVENT_OVERHEAD_BYTES;
+        return event.message(watcher).getSerializedSize() + EVENT_OVERHEAD_BYTES;
     }
 
     private void answer(Watcher watcher, List<WatchEvent> events, long revision) {
         WatchResponse.Builder answer = WatchResponse.newBuilder().setWatchId(watcher.id);
         long bytes = 0;
         for (WatchEvent event : events) {
-            Event message = event.message(watcher.previous);
+            Event message = event.message(watcher);
             long size = sizeOf(watcher, event);
             if (watcher.fragments && answer.getEventsCount() > 0 && bytes + size >= limits.fragmentBytes()) {
                 watcher.stream.send(answer.setFragment(true), revision);

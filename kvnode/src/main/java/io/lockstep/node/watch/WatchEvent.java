@@ -3,13 +3,15 @@ package io.lockstep.node.watch;
 import io.lockstep.api.mvcc.Event;
 import io.lockstep.api.mvcc.KeyValue;
 import io.lockstep.node.mvcc.KeyChange;
+import io.lockstep.node.mvcc.Stamp;
+import io.lockstep.node.mvcc.StoredKeyValue;
 import org.jspecify.annotations.Nullable;
 
 /** A change as an event of the API, built once and shared by all its watchers. Watch thread only. */
 final class WatchEvent {
     private final KeyChange change;
-    private @Nullable Event plain;
-    private @Nullable Event withPrevious;
+    /** The message with and without the previous version, and with and without the stamp. */
+    private final @Nullable Event[] forms = new Event[4];
 
     WatchEvent(KeyChange change) {
         this.change = change;
@@ -27,35 +29,26 @@ final class WatchEvent {
         return change.put() == null;
     }
 
-    Event message(boolean previous) {
-        return previous && change.previous() != null ? withPrevious() : plain();
-    }
-
-    private Event plain() {
-        Event built = plain;
+    Event message(Watcher watcher) {
+        StoredKeyValue previous = watcher.previous ? change.previous() : null;
+        int form = (previous == null ? 0 : 1) + (watcher.stamps ? 2 : 0);
+        Event built = forms[form];
         if (built == null) {
-            KeyValue put = change.put();
-            built = put == null
-                    ? Event.newBuilder()
-                            .setType(Event.EventType.DELETE)
-                            .setKv(KeyValue.newBuilder().setKey(change.key()).setModRevision(change.revision()))
-                            .build()
-                    : Event.newBuilder().setKv(put).build();
-            plain = built;
+            built = build(previous, watcher.stamps ? change.stamp() : Stamp.UNKNOWN);
+            forms[form] = built;
         }
         return built;
     }
 
-    private Event withPrevious() {
-        Event built = withPrevious;
-        if (built == null) {
-            Event.Builder event = plain().toBuilder();
-            if (change.previous() != null) {
-                event.setPrevKv(change.previous().message());
-            }
-            built = event.build();
-            withPrevious = built;
+    private Event build(@Nullable StoredKeyValue previous, Stamp stamp) {
+        Event.Builder event = Event.newBuilder().setTimeMillis(stamp.millis()).setAuthor(stamp.author());
+        KeyValue put = change.put();
+        if (put == null) {
+            event.setType(Event.EventType.DELETE)
+                    .setKv(KeyValue.newBuilder().setKey(change.key()).setModRevision(change.revision()));
+        } else {
+            event.setKv(put);
         }
-        return built;
+        return (previous == null ? event : event.setPrevKv(previous.message())).build();
     }
 }

@@ -29,6 +29,7 @@ final class Watcher {
     final long startRevision;
 
     final boolean previous;
+    final boolean stamps;
     final boolean fragments;
     final boolean progress;
     private final boolean puts;
@@ -50,6 +51,7 @@ final class Watcher {
         this.range = range;
         this.startRevision = request.getStartRevision();
         this.previous = request.getPrevKv();
+        this.stamps = request.getWithStamps();
         this.fragments = request.getFragment();
         this.progress = request.getProgressNotify();
         this.puts = !request.getFiltersList().contains(FilterType.NOPUT);

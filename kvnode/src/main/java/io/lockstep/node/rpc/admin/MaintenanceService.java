@@ -106,7 +106,7 @@ public final class MaintenanceService {
         NodeStatus node = services.status();
         long leader = node.leaderId();
         ClusterLevel level = node.level();
-        return StatusResponse.newBuilder()
+        return StatusResponse.newBuilder(services.care().archiveStatus())
                 .setHeader(header)
                 .setVersion(ApiLevel.SERVER_VERSION)
                 .setLockstepVersion(services.productVersion())

@@ -3,6 +3,7 @@ package io.lockstep.node.rpc.auth;
 import io.grpc.Metadata;
 import io.lockstep.node.tls.CertificateNames;
 import java.security.cert.X509Certificate;
+import java.util.Optional;
 import javax.net.ssl.SSLPeerUnverifiedException;
 import javax.net.ssl.SSLSession;
 import org.jspecify.annotations.Nullable;
@@ -19,6 +20,7 @@ public record Credentials(@Nullable String token, @Nullable SSLSession session) 
     private static final Metadata.Key<String> TOKEN = Metadata.Key.of("token", Metadata.ASCII_STRING_MARSHALLER);
     private static final Metadata.Key<String> AUTHORIZATION =
             Metadata.Key.of("authorization", Metadata.ASCII_STRING_MARSHALLER);
+    private static final String NAME = "lockstep.commonName";
     private static final String BEARER = "Bearer ";
 
     /**
@@ -54,6 +56,16 @@ public record Credentials(@Nullable String token, @Nullable SSLSession session) 
         if (session == null) {
             return null;
         }
+        // Each write asks, and the search parses a name or throws. So the session keeps the result.
+        if (session.getValue(NAME) instanceof Optional<?> known) {
+            return (String) known.orElse(null);
+        }
+        String name = commonName(session);
+        session.putValue(NAME, Optional.ofNullable(name));
+        return name;
+    }
+
+    private static @Nullable String commonName(SSLSession session) {
         try {
             return session.getPeerCertificates()[0] instanceof X509Certificate certificate
                     ? CertificateNames.commonName(certificate).orElse(null)

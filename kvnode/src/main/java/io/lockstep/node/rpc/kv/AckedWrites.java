@@ -8,6 +8,7 @@ import io.lockstep.node.apply.CommandResult;
 import io.lockstep.node.error.KvError;
 import io.lockstep.node.error.KvException;
 import io.lockstep.node.error.SiteRefusal;
+import io.lockstep.node.mvcc.Stamp;
 import io.lockstep.node.rpc.CallPhases.Phase;
 import io.lockstep.node.rpc.NodeServices;
 import io.lockstep.node.rpc.RpcCall;
@@ -97,6 +98,9 @@ public final class AckedWrites {
         }
         if (call.isExpired()) {
             throw new KvException.Failed(KvError.TIMEOUT);
+        }
+        if (command.getUser().isEmpty()) {
+            command.setCaller(Stamp.shortened(call.caller()));
         }
         CommandKind kind = CommandKind.of(command);
         if (kind.changesKeys()) {

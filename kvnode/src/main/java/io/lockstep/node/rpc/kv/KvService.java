@@ -2,6 +2,7 @@ package io.lockstep.node.rpc.kv;
 
 import static io.lockstep.node.rpc.AccessRule.KEYS;
 import static io.lockstep.node.rpc.AccessRule.ROOT;
+import static io.lockstep.node.rpc.AccessRule.USER;
 import static io.lockstep.node.rpc.JsonPaths.json;
 
 import io.grpc.MethodDescriptor;
@@ -28,6 +29,9 @@ import io.lockstep.node.rpc.Rpc;
 import io.lockstep.node.rpc.RpcCall;
 import io.lockstep.node.rpc.UnaryRpc;
 import io.lockstep.node.rpc.Writes;
+import io.lockstep.proto.history.HistoryGrpc;
+import io.lockstep.proto.history.RevisionAtRequest;
+import io.lockstep.proto.history.RevisionAtResponse;
 import io.lockstep.proto.log.Command;
 import io.lockstep.proto.write.AddRequest;
 import io.lockstep.proto.write.AddResponse;
@@ -36,7 +40,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/** Serves etcd's KV service: reads, writes, transactions and compaction. Also serves Lockstep's own {@code add}. */
+/** Serves etcd's KV service: reads, writes, transactions and compaction. Also serves Lockstep's {@code Add} and {@code RevisionAt}. */
 public final class KvService {
     static final MethodDescriptor<RangeRequest, RangeAnswer> RANGE = KVGrpc.getRangeMethod().toBuilder(
                     KVGrpc.getRangeMethod().getRequestMarshaller(), new RangeAnswerMarshaller())
@@ -65,6 +69,7 @@ public final class KvService {
                 new UnaryRpc<>(KVGrpc.getDeleteRangeMethod(), KEYS, json("kv/deleterange"), this::deleteRange),
                 new UnaryRpc<>(KVGrpc.getTxnMethod(), KEYS, json("kv/txn"), this::txn, true),
                 new UnaryRpc<>(WritesGrpc.getAddMethod(), KEYS, json("writes/add"), this::add),
+                new UnaryRpc<>(HistoryGrpc.getRevisionAtMethod(), USER, json("history/revision"), this::revisionAt),
                 new UnaryRpc<>(KVGrpc.getCompactMethod(), ROOT, json("kv/compaction"), this::compact));
     }
 
@@ -162,6 +167,14 @@ public final class KvService {
 
     private CompletableFuture<TxnResponse> readTxn(TxnRequest request, RpcCall call) {
         return reads.read(call, ReadDial.of(request, call.dial()), Reads.Cost.SCAN, new TxnRead(request));
+    }
+
+    private CompletableFuture<RevisionAtResponse> revisionAt(RevisionAtRequest request, RpcCall call) {
+        return reads.ofKeys(
+                call,
+                (view, header) -> view.revisionAt(request.getTimeMillis())
+                        .setHeader(header)
+                        .build());
     }
 
     private CompletableFuture<CompactionResponse> compact(CompactionRequest request, RpcCall call) {

@@ -130,6 +130,7 @@ final class Following implements ReplicationAttempt, SourceWatch.Listener {
                 .setStartRevision(revision)
                 .setFragment(true)
                 .setWithTimeline(true)
+                .setWithStamps(true)
                 .build();
     }
 

@@ -131,13 +131,16 @@ final class RevisionFeed {
             end = new End.OutOfOrder(last + 1, revision);
             return false;
         }
-        partialBytes += event.getSerializedSize();
+        Event bare = event.getTimeMillis() == 0
+                ? event
+                : event.toBuilder().clearTimeMillis().clearAuthor().build();
+        partialBytes += bare.getSerializedSize();
         if (partialBytes > limits.maxCommandBytes()) {
             end = new End.TooLarge(revision);
             partial = List.of();
             return false;
         }
-        partial.add(event);
+        partial.add(partial.isEmpty() ? event : bare); // all changes of a revision have one stamp
         return true;
     }
 
