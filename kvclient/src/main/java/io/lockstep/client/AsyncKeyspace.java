@@ -7,13 +7,16 @@ import io.lockstep.api.RangeRequest;
 import io.lockstep.api.ResponseHeader;
 import io.lockstep.client.internal.call.Caller;
 import io.lockstep.client.internal.call.Delivery;
+import io.lockstep.client.internal.call.Futures;
 import io.lockstep.client.internal.call.Writers;
 import io.lockstep.client.internal.conflict.ConflictCalls;
 import io.lockstep.client.internal.conflict.ConflictFeed;
 import io.lockstep.client.internal.conflict.Resolver;
 import io.lockstep.client.internal.keys.DirectPort;
+import io.lockstep.client.internal.keys.KeyHistory;
 import io.lockstep.client.internal.keys.PrefixedPort;
 import io.lockstep.client.internal.keys.ReplicaFeed;
+import io.lockstep.client.internal.keys.TimeLookup;
 import io.lockstep.client.internal.lock.Contest;
 import io.lockstep.client.internal.lock.KeptLease;
 import io.lockstep.client.internal.lock.LeaderFeed;
@@ -30,6 +33,8 @@ import io.lockstep.client.internal.stream.WatchStream;
 import io.lockstep.proto.write.AddRequest;
 import io.lockstep.proto.write.AddResponse;
 import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -139,6 +144,28 @@ public final class AsyncKeyspace {
             });
             return Served.of(header.build());
         });
+    }
+
+    /** See {@link Keyspace#history(String)}. */
+    public CompletableFuture<List<Change>> history(String key) {
+        List<Change> changes = new ArrayList<>();
+        return Futures.map(history(KeyRange.single(key), 0, 0, changes::add), compacted -> List.copyOf(changes));
+    }
+
+    /** See {@link Keyspace#history(KeyRange, long, long, Consumer)}. The action runs on a thread that it may block. */
+    public CompletableFuture<Long> history(
+            KeyRange range, long fromRevision, long toRevision, Consumer<Change> action) {
+        return delivery.run(wanted -> new KeyHistory(caller, port, range, wanted, event -> {
+                    if (!MarkPlaces.isMark(event.getKv().getKey())) {
+                        action.accept(Change.of(event));
+                    }
+                })
+                .read(fromRevision, toRevision));
+    }
+
+    /** See {@link Keyspace#revisionAt}. */
+    public CompletableFuture<Long> revisionAt(Instant time) {
+        return delivery.of(TimeLookup.revisionAt(caller, time), revision -> revision);
     }
 
     /** See {@link Keyspace#put(String, String)}. */

@@ -6,6 +6,7 @@ import io.lockstep.client.internal.call.Blocking;
 import io.lockstep.client.internal.port.Port;
 import io.lockstep.client.internal.stream.WatchEvents;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CancellationException;
@@ -117,6 +118,36 @@ public final class Keyspace {
      */
     public Served scan(String key, GetOptions options, Consumer<KeyValue> action) {
         return await(keys -> keys.scan(key, options, action));
+    }
+
+    /**
+     * Returns the changes of a key since the last compaction, oldest first, with who made them and when. The key may be
+     * one that was deleted. The server searches the history of all keys for them, which takes time.
+     */
+    public List<Change> history(String key) {
+        return await(keys -> keys.history(key));
+    }
+
+    /**
+     * Passes the changes of these keys to the action, oldest first, without holding them in memory. If a single key
+     * existed at the last compaction, its history begins with the version of that time. The call fails with
+     * {@code OUT_OF_RANGE} if the history is compacted while it is read.
+     *
+     * @param fromRevision the first revision; 0 for the oldest that is left
+     * @param toRevision the last revision; 0 for the newest, linearizably
+     * @return the revision before which changes are missing, because they are compacted; 0 if none are
+     */
+    public long history(KeyRange range, long fromRevision, long toRevision, Consumer<Change> action) {
+        return await(keys -> keys.history(range, fromRevision, toRevision, action));
+    }
+
+    /**
+     * Returns the revision that the store had at this time, by the leaders' clocks. Read at it with {@link
+     * GetOptions#revision}. The call fails with {@code OUT_OF_RANGE} if the time is compacted, or lies before the first
+     * change whose time is known.
+     */
+    public long revisionAt(Instant time) {
+        return await(keys -> keys.revisionAt(time));
     }
 
     /** Writes the key. */
