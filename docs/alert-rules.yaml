@@ -202,6 +202,21 @@ groups:
         annotations:
           summary: "{{ $labels.instance }}: {{ $value | humanize }} writes were lost that had been acknowledged as accepted"
           description: "That is the bargain of \"--ack accepted\" when a leader fails. Their clients have to write again."
+      # Each member with --archive reports how far it has archived as the leader, so this also finds a leader without the setting.
+      - alert: LockstepArchiveLags
+        expr: time() - max by (job) (lockstep_archive_complete_until_seconds{job=~"lockstep(-.+)?"}) > 300
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.job }}: the archive lacks the writes of more than five minutes"
+          description: "The leader's log says why it can't write. If it says nothing, check that every member has --archive."
+      - alert: LockstepArchiveKeepsExpired
+        expr: max by (job) (lockstep_archive_undeleted_objects{job=~"lockstep(-.+)?"}) > 0
+        for: 1h
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.job }}: {{ $value | humanize }} expired objects of the archive can't be deleted"
+          description: "The leader's log says why. It tries again after its next base."
       - alert: LockstepMembershipStuck
         expr: max by (job) (lockstep_members_changing{job=~"lockstep(-.+)?"}) > 0
         for: 1h

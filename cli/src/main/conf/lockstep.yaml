@@ -121,6 +121,19 @@
 # only when a member starts.
 #corrupt-check-time: 1h
 
+# Where the leader archives all changes, so that the cluster can be restored to any time: a folder
+# that all members share, or s3://BUCKET/PREFIX. Set it on all members.
+#archive:
+
+# How far back the archive can be restored. Older objects are deleted. 1h to 36500d.
+#archive-retention: 14d
+
+# Encrypts the archive with the first key in this file. Further lines hold older keys.
+#archive-key-file:
+
+# How often the leader adds the newest changes to the archive. 100ms to 1m.
+#archive-interval: 10s
+
 # etcd's feature gates. InitialCorruptCheck and LeaseCheckpoint are always on. CompactHashCheck
 # replaces a corrupt-check-time of 0 by the default. The other gates have no effect.
 #feature-gates:

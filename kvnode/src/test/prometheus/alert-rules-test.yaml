@@ -160,3 +160,16 @@ tests:
             exp_annotations:
               summary: "lockstep: the shared prefix carts/ has open conflicts: 3"
               description: "\"kv conflicts list\" names their keys. Look at each with \"kv conflicts show\", and end it with \"kv conflicts resolve\"."
+  - name: an archive that is written, one whose leader lacks the setting, and one that can't delete
+    interval: 1m
+    input_series:
+      - {series: 'lockstep_archive_complete_until_seconds{job="lockstep",instance="n1"}', values: "0+60x70"}
+      - {series: 'lockstep_archive_complete_until_seconds{job="lockstep",instance="n2"}', values: "0x70"}
+      - {series: 'lockstep_archive_complete_until_seconds{job="lockstep-b",instance="n1"}', values: "0+60x10 600x60"}
+      - {series: 'lockstep_archive_undeleted_objects{job="lockstep",instance="n1"}', values: "7x70"}
+    promql_expr_test:
+      - expr: 'count by (alertname, job) (ALERTS{alertstate="firing",alertname=~"LockstepArchive.*"})'
+        eval_time: 65m
+        exp_samples:
+          - {labels: '{alertname="LockstepArchiveLags",job="lockstep-b"}', value: 1}
+          - {labels: '{alertname="LockstepArchiveKeepsExpired",job="lockstep"}', value: 1}

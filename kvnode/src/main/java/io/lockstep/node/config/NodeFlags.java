@@ -149,7 +149,18 @@ public final class NodeFlags {
                 flags.given(Settings.MIN_FREE_BYTES).map(OptionalLong::of).orElse(OptionalLong.empty()),
                 CompactionRule.of(
                         flags.value(Settings.AUTO_COMPACTION_MODE), flags.value(Settings.AUTO_COMPACTION_RETENTION)),
-                corruptCheckInterval());
+                corruptCheckInterval(),
+                archive());
+    }
+
+    private Optional<ArchiveSettings> archive() {
+        return flags.given(Settings.ARCHIVE)
+                .filter(url -> !url.isBlank())
+                .map(url -> new ArchiveSettings(
+                        url,
+                        flags.value(Settings.ARCHIVE_RETENTION),
+                        flags.given(Settings.ARCHIVE_KEY_FILE),
+                        flags.value(Settings.ARCHIVE_INTERVAL)));
     }
 
     private Duration corruptCheckInterval() {

@@ -239,6 +239,31 @@ public final class Settings {
             "How often the leader compares the members' states to detect corruption. With 0, they are"
                     + " compared only when a member starts.");
 
+    static final Setting<String> ARCHIVE = addWithout(
+            "archive",
+            ValueKind.text("URL"),
+            null,
+            "Where the leader archives all changes, so that the cluster can be restored to any time: a folder that all"
+                    + " members share, or s3://BUCKET/PREFIX. Set it on all members.");
+
+    static final Setting<Duration> ARCHIVE_RETENTION = add(
+            "archive-retention",
+            ValueKind.time("1h", "36500d"),
+            "14d",
+            "How far back the archive can be restored. Older objects are deleted.");
+
+    static final Setting<Path> ARCHIVE_KEY_FILE = addWithout(
+            "archive-key-file",
+            ValueKind.file("FILE"),
+            null,
+            "Encrypts the archive with the first key in this file. Further lines hold older keys.");
+
+    static final Setting<Duration> ARCHIVE_INTERVAL = add(
+            "archive-interval",
+            ValueKind.time("100ms", "1m"),
+            "10s",
+            "How often the leader adds the newest changes to the archive.");
+
     static final Setting<FeatureGates> FEATURE_GATES = addWithout(
             "feature-gates",
             ValueKind.of("NAME=true|false[,...]", FeatureGates::parse),

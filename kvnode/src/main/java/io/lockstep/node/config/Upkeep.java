@@ -1,20 +1,26 @@
 package io.lockstep.node.config;
 
 import java.time.Duration;
+import java.util.Optional;
 import java.util.OptionalLong;
 
 /**
- * The settings for a node's automatic maintenance: limits on space, compaction and the check for corruption. Start from
- * {@link #DEFAULT}.
+ * The settings for a node's automatic maintenance: limits on space, compaction, the check for corruption and the
+ * archive. Start from {@link #DEFAULT}.
  *
  * @param quotaBytes the maximum size of the state on disk and in memory, above which writes are refused. Here 0 means
  *     unlimited, whereas {@code --quota-backend-bytes 0} means the default of 8 GiB
  * @param minFreeBytes the free space that the disk of the data directory must keep; 0 turns the check off. If empty,
  *     the smaller of 256 MiB and a twentieth of the disk
  * @param corruptCheckInterval how often the leader compares the members' states; zero for never
+ * @param archive where the leader archives all changes; empty for nowhere
  */
 public record Upkeep(
-        long quotaBytes, OptionalLong minFreeBytes, CompactionRule compaction, Duration corruptCheckInterval) {
+        long quotaBytes,
+        OptionalLong minFreeBytes,
+        CompactionRule compaction,
+        Duration corruptCheckInterval,
+        Optional<ArchiveSettings> archive) {
     public static final Upkeep DEFAULT = new Upkeep(
             Settings.QUOTA_BACKEND_BYTES.standard(),
             OptionalLong.empty(),
@@ -29,6 +35,12 @@ public record Upkeep(
         Settings.MIN_FREE_BYTES.check(minFreeBytes.orElse(0));
     }
 
+    /** The settings without an archive. */
+    public Upkeep(
+            long quotaBytes, OptionalLong minFreeBytes, CompactionRule compaction, Duration corruptCheckInterval) {
+        this(quotaBytes, minFreeBytes, compaction, corruptCheckInterval, Optional.empty());
+    }
+
     /** Returns the free space that a disk of the given size must keep. */
     public long minFreeBytes(long diskBytes) {
         return minFreeBytes.orElse(Math.min(DEFAULT_FREE_BYTES, diskBytes / DEFAULT_FREE_PART));
@@ -36,18 +48,22 @@ public record Upkeep(
 
     /** Returns a copy with another quota. 0 means unlimited, unlike in {@code --quota-backend-bytes}. */
     public Upkeep withQuotaBytes(long bytes) {
-        return new Upkeep(bytes, minFreeBytes, compaction, corruptCheckInterval);
+        return new Upkeep(bytes, minFreeBytes, compaction, corruptCheckInterval, archive);
     }
 
     public Upkeep withMinFreeBytes(long bytes) {
-        return new Upkeep(quotaBytes, OptionalLong.of(bytes), compaction, corruptCheckInterval);
+        return new Upkeep(quotaBytes, OptionalLong.of(bytes), compaction, corruptCheckInterval, archive);
     }
 
     public Upkeep withCompaction(CompactionRule rule) {
-        return new Upkeep(quotaBytes, minFreeBytes, rule, corruptCheckInterval);
+        return new Upkeep(quotaBytes, minFreeBytes, rule, corruptCheckInterval, archive);
     }
 
     public Upkeep withCorruptCheckInterval(Duration interval) {
-        return new Upkeep(quotaBytes, minFreeBytes, compaction, interval);
+        return new Upkeep(quotaBytes, minFreeBytes, compaction, interval, archive);
+    }
+
+    public Upkeep withArchive(ArchiveSettings settings) {
+        return new Upkeep(quotaBytes, minFreeBytes, compaction, corruptCheckInterval, Optional.of(settings));
     }
 }

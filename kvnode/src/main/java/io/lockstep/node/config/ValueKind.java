@@ -173,9 +173,9 @@ record ValueKind<T>(
         return of("TIME", ValueKind::duration);
     }
 
-    /** Parses a duration in Go's format, such as 1h30m, 10s or 250ms. */
+    /** Parses a duration in Go's format, such as 1h30m, 10s or 250ms, or one with days, such as 14d. */
     static Duration duration(String setting, String given) {
-        return GoDuration.parse(given)
+        return GoDuration.parseWithDays(given)
                 .filter(time -> time.compareTo(GoDuration.LONGEST) < 0)
                 .map(time -> time.plusNanos(500_000).truncatedTo(ChronoUnit.MILLIS)) // rounds to milliseconds
                 .orElseThrow(() -> ConfigException.of(setting, given, "is not a time such as 30m or 1h30m"));

@@ -219,4 +219,9 @@ public final class StoppedMember implements AutoCloseable {
         state.abandon();
         DurableFiles.delete(scratch);
     }
+
+    /** Returns the copy of the state, to read it or to apply more entries to it. */
+    public ReplicatedState state() {
+        return state;
+    }
 }

@@ -13,6 +13,7 @@ import io.lockstep.proto.peer.JoinReply;
 import io.lockstep.proto.peer.JoinRequest;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -278,6 +279,11 @@ public final class RaftGroup implements AutoCloseable {
     public void members(GroupMembers next) {
         view.members(next);
         transport.update(next);
+    }
+
+    /** Returns a reader of this member's log; empty before the group has started, and after it has stopped. */
+    public Optional<LogReader> log() {
+        return Optional.ofNullable(life.running()).map(node -> new LogReader(node.log()));
     }
 
     public Membership membership() {

@@ -62,6 +62,10 @@ final class RaftNode {
         return requests;
     }
 
+    GuardedLogStorage log() {
+        return log;
+    }
+
     Activity logWrites() {
         return log.writes();
     }

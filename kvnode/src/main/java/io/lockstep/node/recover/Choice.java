@@ -161,9 +161,11 @@ final class Choice {
         if (best.getTerm() == 0 ? able > 0 && able == voters() : able > voters() / 2) {
             throw new Refused(
                     voters() == 1
-                            ? "the only member has its data: start it, and nothing is lost. To discard its data, name it with --lost"
+                            ? "the only member has its data: start it, and nothing is lost. To discard its data,"
+                                    + " as after a start with an empty disk, name it with --lost"
                             : able + " of the " + voters() + " voting members have their data, which is a majority:"
-                                    + " start them, and nothing is lost. To discard the data of some, name them with --lost");
+                                    + " start them, and nothing is lost. To discard the data of some,"
+                                    + " as after a start with empty disks, name them with --lost");
         }
     }
 

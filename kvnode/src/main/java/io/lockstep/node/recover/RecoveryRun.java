@@ -41,6 +41,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One run of {@code kv recover} on stopped members. The machine with the best copy makes a plan with a random token,
@@ -75,6 +76,8 @@ public final class RecoveryRun implements AutoCloseable {
     private final Path scratch;
     private final Operator operator;
     private final List<DataCopy> copies = new ArrayList<>();
+    private @Nullable DataCopy archive;
+    private String archiveOptions = "";
 
     /** @param folder has space for a copy of the data; {@link #close} deletes what is written there */
     public RecoveryRun(Path folder, Operator operator) throws IOException {
@@ -109,6 +112,26 @@ public final class RecoveryRun implements AutoCloseable {
         return DataCopy.isReport(file);
     }
 
+    /** Writes a backup into a file. */
+    @FunctionalInterface
+    public interface Backup {
+        void saveAs(Path file) throws IOException;
+    }
+
+    /**
+     * Makes a state from an archive one of the copies that {@link #run} chooses from.
+     *
+     * @param options name it on a command line
+     */
+    public void addArchive(String options, Backup backup) throws IOException {
+        Path file = scratch.resolve("archive.db");
+        backup.saveAs(file);
+        DataCopy copy = DataCopy.of(file, scratch);
+        Files.delete(file);
+        archive = new DataCopy(copy.report().toBuilder().setName("the archive").build(), copy.place(), copy.data());
+        archiveOptions = " " + options;
+    }
+
     /**
      * Recovers the members in these places, of which there is at least one.
      *
@@ -125,6 +148,9 @@ public final class RecoveryRun implements AutoCloseable {
             }
             for (Path file : files) {
                 add(DataCopy.of(file, scratch));
+            }
+            if (archive != null) {
+                add(archive);
             }
             Choice choice = new Choice(copies.stream().map(DataCopy::report).toList(), lost, RecoveryRun::answers);
             choice.story().forEach(operator::say);
@@ -157,6 +183,7 @@ public final class RecoveryRun implements AutoCloseable {
 
     private StoppedMember bestData(Choice choice, List<Path> files, Set<String> lost) {
         String same = files.stream().map(ShellWord::of).collect(Collectors.joining(" "))
+                + archiveOptions
                 + (lost.isEmpty() ? "" : " --lost " + ShellWord.of(String.join(",", new TreeSet<>(lost))));
         return copies.stream()
                 .filter(copy -> copy.report().equals(choice.best()))
@@ -307,6 +334,9 @@ public final class RecoveryRun implements AutoCloseable {
 
     @Override
     public void close() throws IOException {
+        if (archive != null && !copies.contains(archive)) {
+            copies.add(archive);
+        }
         for (DataCopy copy : copies) {
             if (copy.data().isPresent()) {
                 copy.data().get().close();

@@ -239,9 +239,10 @@ public class BackupCommands {
                         Objects.requireNonNull(file),
                         Objects.requireNonNull(parent).listener(),
                         flags.value(Settings.QUOTA_BACKEND_BYTES));
-                System.out.println("restored revision " + (manifest.getRevision() + bump) + " with "
-                        + manifest.getKeys() + " keys for member " + name + " in " + target
-                        + (source.isEmpty() ? "" : ", to follow " + String.join(",", source)));
+                System.out.println(
+                        "restored revision " + (manifest.getRevision() + restore.skipped(manifest)) + " with "
+                                + manifest.getKeys() + " keys for member " + name + " in " + target
+                                + (source.isEmpty() ? "" : ", to follow " + String.join(",", source)));
                 return 0;
             } catch (UncheckedIOException | StorageException e) {
                 throw new IOException("the backup can't be restored into " + target, e);

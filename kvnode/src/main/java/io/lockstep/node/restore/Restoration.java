@@ -113,22 +113,30 @@ public record Restoration(
             throw new BackupException(String.valueOf(e.getMessage()));
         }
         NativeCode.load(directory);
-        found(backup.digest(), database -> BackupTables.unpack(file, database, skipDigest, listener));
+        found(
+                backup.digest(),
+                skipped(backup.manifest()),
+                database -> BackupTables.unpack(file, database, skipDigest, listener));
         return backup.manifest();
     }
 
     private BackupManifest convert(EtcdStore store, ReadListener listener) throws IOException {
         Path scratch = directory.resolve("backup");
         EtcdImport converted = EtcdImport.of(store, scratch, listener);
-        found(converted.digest(), converted::moveInto);
+        found(converted.digest(), bumpRevisions, converted::moveInto);
         DurableFiles.delete(scratch);
         return converted.manifest();
     }
 
+    /** Returns how many revisions the restore skips. A backup from an archive asks for that, but a standby must not. */
+    long skipped(BackupManifest manifest) {
+        return source.isEmpty() ? Math.max(bumpRevisions, manifest.getSkippedRevisions()) : 0;
+    }
+
     /** Unpacks the state, and gives it the id and the member list of the new cluster. */
-    private void found(byte[] digest, RestoredState.Unpacking unpacking) throws IOException {
+    private void found(byte[] digest, long skipped, RestoredState.Unpacking unpacking) throws IOException {
         List<String> sourceUrls = source.stream().map(HostPort::url).toList();
-        String origin = HexFormat.of().formatHex(digest) + "+" + bumpRevisions
+        String origin = HexFormat.of().formatHex(digest) + "+" + skipped
                 + (source.isEmpty() ? "" : "+" + String.join(",", sourceUrls));
         // The cluster id depends on the backup. So the new cluster refuses sessions of the old cluster, and members
         // that were restored from other data.
@@ -137,11 +145,7 @@ public record Restoration(
                 directory.resolve(DataDirectory.STATE),
                 unpacking,
                 new RestoredState.Changes(
-                        founders.clusterId(),
-                        FirstIdentity.recordsOf(founders),
-                        bumpRevisions,
-                        markCompacted,
-                        sourceUrls));
+                        founders.clusterId(), FirstIdentity.recordsOf(founders), skipped, skipped > 0, sourceUrls));
         RestoreMark.write(directory, origin);
     }
 }

@@ -31,7 +31,13 @@ final class NodeBackground {
                 new StateComparison(storage, replication, config.upkeep().corruptCheckInterval()));
         LeaderMoves moves = new LeaderMoves(replication.group);
         OpenBackups backups = new OpenBackups(storage.directory, storage.identity, storage.state::freeze);
-        maintenance = new NodeMaintenance(upkeep, moves, backups, replication.gate, setup.logLevel());
+        maintenance = new NodeMaintenance(
+                upkeep,
+                moves,
+                backups,
+                replication.gate,
+                setup.logLevel(),
+                NodeArchive.start(setup, storage, replication));
         members = new NodeMembers(storage, replication, config.limits().maxLearners());
         parts.opened(new MemberKeeper(members)).start();
         replication.group.answerJoins(new NodeJoins(config, storage, replication)::answer);

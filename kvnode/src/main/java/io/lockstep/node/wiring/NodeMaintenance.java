@@ -1,16 +1,24 @@
 package io.lockstep.node.wiring;
 
+import io.lockstep.api.StatusResponse;
+import io.lockstep.node.archive.write.Archiver;
 import io.lockstep.node.members.LeaderMoves;
 import io.lockstep.node.read.ReadGate;
 import io.lockstep.node.rpc.Backup;
 import io.lockstep.node.rpc.MemberCare;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /** The maintenance requests of operators, passed on to the parts that serve them. */
 record NodeMaintenance(
-        NodeUpkeep upkeep, LeaderMoves moves, OpenBackups backups, ReadGate gate, Consumer<String> logLevel)
+        NodeUpkeep upkeep,
+        LeaderMoves moves,
+        OpenBackups backups,
+        ReadGate gate,
+        Consumer<String> logLevel,
+        Optional<Archiver> archiver)
         implements MemberCare {
     /** How long a backup waits until this member is known to be up to date. Without a majority it is made anyway. */
     private static final long CATCH_UP_NANOS = TimeUnit.SECONDS.toNanos(3);
@@ -35,5 +43,12 @@ record NodeMaintenance(
     @Override
     public void setLogLevel(String level) {
         logLevel.accept(level);
+    }
+
+    @Override
+    public StatusResponse archiveStatus() {
+        StatusResponse.Builder status = StatusResponse.newBuilder();
+        archiver.ifPresent(own -> status.setArchiveLagMillis(own.lagMillis()).setArchiveProblem(own.problem()));
+        return status.build();
     }
 }

@@ -43,6 +43,7 @@ final class NodeStorage {
     NodeStorage(NodeSetup setup) throws IOException, RaftStartException {
         NodeConfig config = setup.config();
         OpenParts parts = setup.parts();
+        NodeArchive.check(config);
         UnfinishedRestore.refuse(config.dataDirectory());
         directory = parts.opened(DataDirectory.open(config.dataDirectory())).path();
         FreePorts.require(config);

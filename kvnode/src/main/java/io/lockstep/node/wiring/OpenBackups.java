@@ -30,6 +30,7 @@ import org.slf4j.LoggerFactory;
 final class OpenBackups {
     private static final Logger LOG = LoggerFactory.getLogger(OpenBackups.class);
     private static final int MAX_OPEN = 2;
+    static final String FOLDER = "backup";
 
     private final Path directory;
     private final NodeIdentity identity;
@@ -42,7 +43,7 @@ final class OpenBackups {
 
     OpenBackups(Path dataDirectory, NodeIdentity identity, Function<Path, ReplicatedState.Frozen> freeze)
             throws IOException {
-        this.directory = dataDirectory.resolve("backup");
+        this.directory = dataDirectory.resolve(FOLDER);
         this.identity = identity;
         this.freeze = freeze;
         DurableFiles.delete(directory);

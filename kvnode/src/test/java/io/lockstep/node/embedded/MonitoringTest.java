@@ -8,6 +8,8 @@ import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import com.google.gson.JsonPrimitive;
+import io.lockstep.node.config.ArchiveSettings;
+import io.lockstep.node.config.Upkeep;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -22,6 +24,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /** The dashboard and the alerts ask for nothing that a node does not tell. */
 @Tag("cluster")
@@ -76,7 +79,7 @@ class MonitoringTest {
     }
 
     @Test
-    void everyMetricOfDashboardAndAlerts_isToldByALeader() throws Exception {
+    void everyMetricOfDashboardAndAlerts_isToldByALeader(@TempDir Path archive) throws Exception {
         Set<String> asked = asked();
         assertThat(asked)
                 .hasSizeGreaterThan(30)
@@ -84,7 +87,9 @@ class MonitoringTest {
         asked.remove(OF_CERTIFICATES);
         asked.removeIf(name -> name.startsWith(OF_SHARES));
         HttpClient http = HttpClient.newHttpClient();
-        try (EmbeddedCluster cluster = EmbeddedCluster.start(3)) {
+        Upkeep archiving = Upkeep.DEFAULT.withArchive(ArchiveSettings.at(archive.toString()));
+        try (EmbeddedCluster cluster =
+                EmbeddedCluster.builder(3).upkeep(archiving).start()) {
             int leader = cluster.awaitLeader();
             Calls.put(cluster.channel(leader), "k", "v");
             assertThat(Calls.get(cluster.channel(leader), "k")).isEqualTo("v");

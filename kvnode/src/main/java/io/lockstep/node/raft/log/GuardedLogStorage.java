@@ -191,7 +191,8 @@ public final class GuardedLogStorage implements LogStorage {
         return entry == null ? null : new NewestEntries.IntactEntry(entry);
     }
 
-    private @Nullable LogEntry read(long index) {
+    /** Unlike {@link #getEntry}, this does not stop the node for an entry that it can't read. Any thread. */
+    public @Nullable LogEntry read(long index) {
         try {
             return log.read(index);
         } catch (IOException e) {

@@ -1,0 +1,66 @@
+package io.lockstep.node.archive.read;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.CodedInputStream;
+import com.google.protobuf.InvalidProtocolBufferException;
+import io.lockstep.node.archive.Name;
+import io.lockstep.node.archive.store.DamagedObjectException;
+import io.lockstep.node.archive.store.Vault;
+import io.lockstep.node.loops.DaemonThreads;
+import io.lockstep.proto.archive.LogSegment;
+import io.lockstep.proto.failure.Reason;
+import java.io.IOException;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.Iterator;
+import java.util.List;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+
+/** Reads objects in order, a few ahead: a day has thousands of segments, and each takes a round trip. */
+final class Downloads implements AutoCloseable {
+    private static final int AHEAD = 4;
+
+    private final ExecutorService threads = Executors.newFixedThreadPool(AHEAD, new DaemonThreads("archive-download-"));
+    private final Deque<Future<ByteString>> begun = new ArrayDeque<>();
+    private final Vault vault;
+    private final Iterator<Name> names;
+
+    Downloads(Vault vault, List<Name> names) {
+        this.vault = vault;
+        this.names = names.iterator();
+    }
+
+    ByteString next() throws IOException {
+        while (begun.size() < AHEAD && names.hasNext()) {
+            String name = names.next().toString();
+            begun.add(threads.submit(() -> vault.get(name)));
+        }
+        try {
+            return begun.remove().get();
+        } catch (ExecutionException e) {
+            throw e.getCause() instanceof IOException known ? known : new IOException(Reason.of(e), e);
+        } catch (InterruptedException e) {
+            throw new CancellationException("interrupted");
+        }
+    }
+
+    /** @param name the next object */
+    LogSegment segment(Name name) throws IOException {
+        try {
+            CodedInputStream in = next().newCodedInput();
+            in.enableAliasing(true);
+            return LogSegment.parseFrom(in);
+        } catch (InvalidProtocolBufferException e) {
+            throw new DamagedObjectException(name.toString(), "is no segment");
+        }
+    }
+
+    @Override
+    public void close() {
+        threads.shutdownNow();
+    }
+}

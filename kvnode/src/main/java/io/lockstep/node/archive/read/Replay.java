@@ -1,0 +1,177 @@
+package io.lockstep.node.archive.read;
+
+import com.google.protobuf.ByteString;
+import io.lockstep.api.RangeRequest;
+import io.lockstep.api.mvcc.KeyValue;
+import io.lockstep.node.apply.ApplyException;
+import io.lockstep.node.apply.LogEntry;
+import io.lockstep.node.apply.ReplicatedState;
+import io.lockstep.node.apply.RestoredSite;
+import io.lockstep.node.archive.Name;
+import io.lockstep.node.archive.store.DamagedObjectException;
+import io.lockstep.node.archive.store.Vault;
+import io.lockstep.node.backup.BackupException;
+import io.lockstep.node.backup.BackupReader;
+import io.lockstep.node.backup.ReadListener;
+import io.lockstep.node.directory.NativeCode;
+import io.lockstep.node.directory.StoppedMember;
+import io.lockstep.node.mvcc.ReadView;
+import io.lockstep.node.raft.DurableFiles;
+import io.lockstep.node.version.Version;
+import io.lockstep.proto.archive.ArchivedEntry;
+import io.lockstep.proto.archive.LogPosition;
+import io.lockstep.proto.archive.LogSegment;
+import io.lockstep.proto.backup.BackupManifest;
+import io.lockstep.proto.failure.Reason;
+import java.io.Closeable;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A base, and the entries that were applied to it. They pass no client port, and the state has no clock. So no limit
+ * refuses them, and no lease expires other than by an entry.
+ */
+public final class Replay implements Closeable {
+    private static final int PAGE_BYTES = 4 << 20;
+
+    private final StoppedMember member;
+    private @Nullable LogPosition position;
+
+    private Replay(StoppedMember member) {
+        this.member = member;
+    }
+
+    /** @param parent a folder with space for twice the base; {@link #close} deletes what is written there */
+    static Replay of(Name base, Vault vault, Path parent, ReadListener listener) throws IOException {
+        Path scratch = Files.createTempDirectory(parent, "kv-archive");
+        try {
+            NativeCode.load(scratch);
+            Path file = scratch.resolve("base");
+            download(base, vault, file, listener);
+            Path files = Files.createDirectory(scratch.resolve("unpacked"));
+            BackupManifest manifest =
+                    BackupReader.unpack(file, files, false, listener).manifest();
+            Files.delete(file);
+            ReplicatedState.requireFormat(
+                    manifest.getStateFormat(), "the base of release " + manifest.getProductVersion());
+            return new Replay(StoppedMember.ofBackup(files, manifest.getClusterId(), scratch));
+        } catch (IOException | RuntimeException e) {
+            DurableFiles.delete(scratch);
+            if (e instanceof BackupException) {
+                throw new DamagedObjectException(base.toString(), "is no whole backup");
+            }
+            throw e;
+        }
+    }
+
+    private static void download(Name base, Vault vault, Path file, ReadListener listener) throws IOException {
+        List<Name> pieces = base.pieces().toList();
+        try (Downloads downloads = new Downloads(vault, pieces);
+                OutputStream out = Files.newOutputStream(file)) {
+            long bytes = 0;
+            for (int done = 1; done <= pieces.size(); done++) {
+                ByteString piece = downloads.next();
+                piece.writeTo(out);
+                bytes += piece.size();
+                listener.progress("reading the base", bytes, bytes / done * pieces.size());
+            }
+        }
+    }
+
+    /** Applies the entries of the next segment, and stops before the first one that is stamped later than the time. */
+    boolean apply(Name name, LogSegment segment, long millis) throws IOException {
+        ReplicatedState state = member.state();
+        if (position == null
+                ? segment.getAfter().getIndex() > state.appliedIndex()
+                : !segment.getAfter().equals(position)) {
+            throw new DamagedObjectException(name.toString(), "does not continue the log before it");
+        }
+        position = segment.getLast();
+        try {
+            for (ArchivedEntry entry : segment.getEntriesList()) {
+                ByteBuffer data = entry.getData().asReadOnlyByteBuffer();
+                if (entry.getIndex() > state.appliedIndex()
+                        && LogEntry.decode(data).getTimeMillis() > millis) {
+                    state.endOfBatch();
+                    return false;
+                }
+                state.apply(entry.getIndex(), entry.getTerm(), data);
+            }
+            state.endOfBatch();
+            return true;
+        } catch (ApplyException e) {
+            throw new IOException(
+                    "release " + segment.getProductVersion() + " has written it, and this one (" + Version.TEXT
+                            + ") can't replay it: " + Reason.of(e),
+                    e);
+        }
+    }
+
+    /** Whether the state is exactly that after the last segment. A base may be ahead of its first segments. */
+    boolean isAtEndOfSegment() {
+        try (ReadView view = member.state().acquireView()) {
+            return position != null && view.begunIndex() == position.getIndex();
+        }
+    }
+
+    /** Returns the hash of the keys and their history, with the revisions that it covers. */
+    public ReadView.HashResult hash() {
+        try (ReadView view = member.state().acquireView()) {
+            return view.hashKv(0);
+        }
+    }
+
+    public long revision() {
+        return member.revision();
+    }
+
+    public long clusterId() {
+        return member.clusterId();
+    }
+
+    /** Returns the first keys of a range, which is empty if there are no more. */
+    public List<KeyValue> page(ByteString key, ByteString end) {
+        try (ReadView view = member.state().acquireView()) {
+            RangeRequest request =
+                    RangeRequest.newBuilder().setKey(key).setRangeEnd(end).build();
+            return (end.isEmpty() ? view.range(request) : view.rangeChunk(request, PAGE_BYTES))
+                    .toResponse()
+                    .getKvsList();
+        }
+    }
+
+    /** Says what an operator may not expect of a cluster that goes back to this state. */
+    public List<String> warnings() {
+        List<String> lines = new ArrayList<>();
+        try (ReadView view = member.state().acquireView()) {
+            if (view.permissions().enabled()) {
+                lines.add("users, passwords and permissions are those of that time too");
+            }
+            if (!view.shares().isEmpty()) {
+                lines.add(
+                        "the other sites will send their later changes of shared keys again: take those back with \"kv undo --archive\"");
+            }
+        }
+        return lines;
+    }
+
+    /** Writes a backup. Clients have seen later revisions, so its restore skips as many as a forced start would. */
+    public void writeTo(OutputStream out) throws IOException {
+        long nowMicros = TimeUnit.MILLISECONDS.toMicros(System.currentTimeMillis());
+        long skipped = RestoredSite.skippedByForce(revision(), member.site().getEpoch(), nowMicros);
+        member.writeTo(
+                out, BackupManifest.newBuilder().setSkippedRevisions(skipped).build());
+    }
+
+    @Override
+    public void close() throws IOException {
+        member.close();
+    }
+}

@@ -1,0 +1,40 @@
+package io.lockstep.node.archive.store;
+
+import java.io.Closeable;
+import java.io.IOException;
+import java.net.URI;
+import java.util.Map;
+import java.util.Optional;
+
+/** A place for named objects. A name is a relative path with slashes. Each call ends in bounded time, if the store allows. */
+public interface Store extends Closeable {
+    /** More than any object has: a segment ends with at most one log entry of the largest size. */
+    int MAX_OBJECT_BYTES = 128 << 20;
+
+    /** Stores an object durably, whole or not at all. After a failure, it may be called again with the same bytes. */
+    void put(String name, byte[] content) throws IOException;
+
+    /** Returns the object, or its first {@link #MAX_OBJECT_BYTES}; empty if it does not exist. */
+    Optional<byte[]> get(String name) throws IOException;
+
+    /** Returns the size of each object, by its name. */
+    Map<String, Long> list() throws IOException;
+
+    /** Deletes an object, if it exists. */
+    void delete(String name) throws IOException;
+
+    @Override
+    default void close() {}
+
+    /** Opens the stores of one URL scheme. {@link ServiceLoader} finds it. */
+    interface Provider {
+        String scheme();
+
+        /**
+         * Checks the URL, without any call to the store.
+         *
+         * @throws IOException with a one-line message for a person
+         */
+        Store open(URI url) throws IOException;
+    }
+}

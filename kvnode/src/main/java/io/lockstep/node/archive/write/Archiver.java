@@ -1,0 +1,257 @@
+package io.lockstep.node.archive.write;
+
+import com.google.common.util.concurrent.Uninterruptibles;
+import io.lockstep.node.apply.FeatureLevel;
+import io.lockstep.node.archive.Catalog;
+import io.lockstep.node.archive.Expired;
+import io.lockstep.node.archive.Name;
+import io.lockstep.node.archive.Run;
+import io.lockstep.node.archive.store.Vault;
+import io.lockstep.node.config.ArchiveSettings;
+import io.lockstep.node.loops.DaemonThreads;
+import io.lockstep.proto.failure.Reason;
+import io.lockstep.proto.time.Times;
+import java.io.IOException;
+import java.security.SecureRandom;
+import java.time.Instant;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The thread that writes the archive while this member leads. It is never interrupted, because it reads the log. */
+public final class Archiver implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(Archiver.class);
+
+    private static final long MAX_PAUSE_MILLIS = 250;
+
+    /** How long a store may fail before the base in progress is given up, and how often the log repeats the failure. */
+    private static final long PATIENCE_NANOS = TimeUnit.MINUTES.toNanos(1);
+
+    /** A new cluster needs a moment to reach its feature level, which is no problem to report. */
+    private static final long STARTING_MILLIS = 15_000;
+
+    /** How long a leader that stops waits for its last segment. */
+    private static final long CLOSING_MILLIS = 3_000;
+
+    private final ArchiveSettings settings;
+    private final Vault vault;
+    private final Source source;
+    private final Thread thread = DaemonThreads.newThread(this::work, "lockstep-archive");
+    private final Semaphore closing = new Semaphore(0);
+    private final long startedMillis = System.currentTimeMillis();
+
+    private @Nullable RunWriter writer;
+    private final Deque<Name> expired = new ArrayDeque<>();
+    private boolean isAfterGap;
+    private long reportedNanos;
+
+    // This thread writes the following fields, and those of metrics and status calls read them.
+    private volatile long restorableMillis;
+    private volatile int undeleted;
+    private volatile String problem = "";
+    private final AtomicLong failures = new AtomicLong();
+
+    /** Set by the closing thread once it no longer waits. The state and the log are closed next. */
+    private volatile boolean isAbandoned;
+
+    private Archiver(ArchiveSettings settings, Vault vault, Source source) {
+        this.settings = settings;
+        this.vault = vault;
+        this.source = source;
+    }
+
+    /** Starts the thread, which closes the vault at its end. */
+    public static Archiver start(ArchiveSettings settings, Vault vault, Source source) {
+        Archiver archiver = new Archiver(settings, vault, source);
+        archiver.thread.start();
+        return archiver;
+    }
+
+    /** Returns the newest time to which this member has made the archive restorable; 0 if it never has. */
+    public long restorableMillis() {
+        return restorableMillis;
+    }
+
+    /** Returns the age of {@link #restorableMillis}, or the time since the start if there is none. */
+    public long lagMillis() {
+        return Math.max(0, System.currentTimeMillis() - (restorableMillis == 0 ? startedMillis : restorableMillis));
+    }
+
+    /** Returns why the last step failed; empty if it did not. */
+    public String problem() {
+        return problem;
+    }
+
+    public long failures() {
+        return failures.get();
+    }
+
+    /** Returns how many expired objects the last attempt could not delete. */
+    public int undeleted() {
+        return undeleted;
+    }
+
+    private void work() {
+        long pauseMillis = Math.min(MAX_PAUSE_MILLIS, settings.interval().toMillis());
+        try (vault) {
+            long waitMillis = 0;
+            while (!Uninterruptibles.tryAcquireUninterruptibly(closing, waitMillis, TimeUnit.MILLISECONDS)) {
+                waitMillis = attempt()
+                        ? 0
+                        : problem.isEmpty()
+                                ? pauseMillis
+                                : Math.max(pauseMillis, settings.interval().toMillis() / 2);
+            }
+            expired.clear();
+            if (writer != null) {
+                writer.finish();
+                while (!isAbandoned && attempt()) {
+                    // Store what is left, so that a cluster that is stopped has all its writes in the archive.
+                }
+            }
+            endRun();
+        } catch (IOException e) {
+            LOG.warn("the checkpoint for the archive can't be deleted: {}", Reason.of(e));
+        }
+    }
+
+    /** Returns whether more may be due at once. */
+    private boolean attempt() {
+        try {
+            return step();
+        } catch (IOException | RuntimeException e) {
+            if (!isAbandoned) {
+                onFailure(Reason.of(e));
+            }
+            return false;
+        }
+    }
+
+    private void onFailure(String why) {
+        failures.incrementAndGet();
+        boolean isLasting = !problem.isEmpty() && System.nanoTime() - reportedNanos >= PATIENCE_NANOS;
+        if (problem.isEmpty() || isLasting) {
+            LOG.warn("the archive {} can't be written, so its newest time gets older: {}", settings.url(), why);
+            reportedNanos = System.nanoTime();
+        }
+        problem = why;
+        try {
+            if (isLasting && writer != null) {
+                writer.dropBase();
+            }
+        } catch (IOException e) {
+            LOG.warn("the checkpoint for the archive can't be deleted: {}", Reason.of(e));
+        }
+    }
+
+    private boolean step() throws IOException {
+        long term = source.leadingTerm();
+        if (writer != null && writer.isBroken()) {
+            LOG.warn(
+                    "the archive has a gap after {}: the log was cut before the store had taken it",
+                    Times.of(restorableMillis));
+            isAfterGap = true;
+            endRun();
+        } else if (writer != null && (writer.term != term || writer.run().timeline() != source.timeline())) {
+            endRun();
+        }
+        if (term == 0) {
+            problem = "";
+            undeleted = 0;
+            return false;
+        }
+        RunWriter current = writer == null ? beginRun(term) : writer;
+        writer = current;
+        return current != null && (store(current) || deleteOne());
+    }
+
+    private void endRun() throws IOException {
+        RunWriter ended = writer;
+        writer = null;
+        expired.clear();
+        if (ended != null) {
+            ended.close();
+        }
+    }
+
+    private @Nullable RunWriter beginRun(long term) throws IOException {
+        if (source.state().level().inUse() < FeatureLevel.STAMPS) {
+            if (System.currentTimeMillis() - startedMillis < STARTING_MILLIS) {
+                return null;
+            }
+            throw new IOException("it needs feature level 4: update all members, and run \"kv upgrade finish\"");
+        }
+        Catalog catalog = new Catalog(vault.list());
+        OptionalLong confirmed = source.confirm(term);
+        if (confirmed.isEmpty()) {
+            return null;
+        }
+        Run run = Run.first(source.clusterId(), confirmed.getAsLong(), source.timeline(), new SecureRandom().nextInt());
+        Optional<Segments> resumed = isAfterGap ? Optional.empty() : Segments.resume(source, run, catalog, vault);
+        Segments segments = resumed.isPresent() ? resumed.get() : Segments.begin(source, run);
+        isAfterGap = false;
+        LOG.info(
+                "this member {} the archive {}, in {}",
+                resumed.isPresent() ? "continues" : "begins a new chain of",
+                settings.url(),
+                segments.run.folder());
+        RunWriter begun = new RunWriter(term, source, vault, segments, settings.interval());
+        if (resumed.isPresent()) {
+            begun.continueAfter(catalog);
+        }
+        return begun;
+    }
+
+    private boolean store(RunWriter run) throws IOException {
+        Optional<Name> stored = run.step();
+        boolean isBase = stored.isPresent() && stored.get().kind() == Name.Kind.BASE;
+        if (isBase || (stored.isPresent() && !problem.isEmpty())) {
+            Catalog catalog = new Catalog(vault.list());
+            run.check(catalog);
+            if (isBase) {
+                Instant windowStart = Instant.now().minus(settings.retention());
+                expired.clear();
+                expired.addAll(Expired.of(catalog, run.run(), source.timelines(), windowStart));
+                undeleted = 0;
+            }
+            if (!problem.isEmpty()) {
+                LOG.info("the archive is written again");
+                problem = "";
+            }
+        }
+        if (run.restorableMillis() != 0) {
+            restorableMillis = run.restorableMillis();
+        }
+        return stored.isPresent();
+    }
+
+    /** A store that refuses deletions is asked again after the next base. It must not keep the archive from growing. */
+    private boolean deleteOne() {
+        Name next = expired.peek();
+        try {
+            if (next != null) {
+                vault.delete(next.toString());
+                expired.remove();
+            }
+        } catch (IOException e) {
+            LOG.warn("{} expired objects stay in the archive {}: {}", expired.size(), settings.url(), Reason.of(e));
+            undeleted = expired.size();
+            expired.clear();
+        }
+        return !expired.isEmpty();
+    }
+
+    @Override
+    public void close() {
+        closing.release();
+        Uninterruptibles.joinUninterruptibly(thread, CLOSING_MILLIS, TimeUnit.MILLISECONDS);
+        isAbandoned = true;
+    }
+}

@@ -1,0 +1,106 @@
+package io.lockstep.node.archive.write;
+
+import com.google.protobuf.ByteString;
+import io.lockstep.node.apply.ReplicatedState;
+import io.lockstep.node.archive.Name;
+import io.lockstep.node.archive.Run;
+import io.lockstep.node.backup.BackupSource;
+import io.lockstep.node.backup.CheckpointBackup;
+import io.lockstep.node.loops.DaemonThreads;
+import io.lockstep.node.raft.DurableFiles;
+import io.lockstep.proto.backup.BackupManifest;
+import io.lockstep.proto.failure.Reason;
+import java.io.Closeable;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.atomic.AtomicLong;
+
+/**
+ * A backup on its way into the archive. A thread of its own makes and verifies the checkpoint, which takes long for a
+ * large state, so that the segments keep flowing.
+ */
+final class Base implements Closeable {
+    private final Path checkpoint;
+    private final CompletableFuture<Made> made;
+    private int pieces;
+
+    private record Made(Name name, BackupSource backup, long bytes) {}
+
+    /** One object of the base. */
+    record Piece(Name name, ByteString content) {}
+
+    /**
+     * @param number the next segment, which is written before any piece
+     * @param confirmedMillis the result of {@link Source#confirm}, just now
+     */
+    Base(Source source, Run run, long number, long confirmedMillis) {
+        checkpoint = source.scratch().resolve("archive-" + run.idText() + "-" + number);
+        made = CompletableFuture.supplyAsync(
+                () -> make(source, new Name(run, number, confirmedMillis, 0, 0, Name.Kind.BASE)),
+                task -> DaemonThreads.newThread(task, "lockstep-archive-base").start());
+    }
+
+    /** The base holds no write that was sent after its newest entry's time, and lacks none that was acknowledged before. */
+    private Made make(Source source, Name begun) {
+        try {
+            Files.createDirectories(source.scratch());
+            AtomicLong newestMillis = new AtomicLong();
+            ReplicatedState.Frozen frozen = source.state()
+                    .freeze(
+                            checkpoint,
+                            view -> newestMillis.set(Source.millisOf(
+                                    source.entry(view.begunIndex()).orElseThrow())));
+            BackupManifest manifest = CheckpointBackup.manifest(frozen, checkpoint)
+                    .setClusterId(source.clusterId())
+                    .setMemberId(source.memberId())
+                    .build();
+            BackupSource backup = new BackupSource(checkpoint, manifest);
+            long millis = Math.max(begun.millis(), newestMillis.get());
+            Name name = new Name(begun.run(), begun.number(), millis, frozen.revision(), 0, Name.Kind.BASE);
+            return new Made(name, backup, backup.remainingBytes());
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    /** Whether {@link #next} returns without waiting for the checkpoint. */
+    boolean isReady() {
+        return made.isDone();
+    }
+
+    long bytes() {
+        return made.join().bytes();
+    }
+
+    Piece next(int maxBytes) throws IOException {
+        Made ready;
+        try {
+            ready = made.join();
+        } catch (CompletionException e) {
+            throw new IOException("no backup can be made: " + Reason.of(e), e);
+        }
+        ByteString content = ByteString.EMPTY;
+        ByteString more;
+        do {
+            more = ready.backup().next();
+            content = more == null ? content : content.concat(more);
+        } while (more != null && content.size() < maxBytes);
+        return new Piece(ready.name().piece(pieces++, more == null), content);
+    }
+
+    /** Waits for the checkpoint, and deletes it: its links keep the state's old files on the disk. */
+    @Override
+    public void close() throws IOException {
+        try {
+            made.join().backup().close();
+        } catch (CompletionException notMade) {
+            // A part of it may exist.
+        } finally {
+            DurableFiles.delete(checkpoint);
+        }
+    }
+}

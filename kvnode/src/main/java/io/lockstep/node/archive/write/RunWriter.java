@@ -1,0 +1,222 @@
+package io.lockstep.node.archive.write;
+
+import com.google.protobuf.ByteString;
+import io.lockstep.api.AlarmType;
+import io.lockstep.node.archive.Catalog;
+import io.lockstep.node.archive.Name;
+import io.lockstep.node.archive.Run;
+import io.lockstep.node.archive.store.Vault;
+import java.io.Closeable;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Writes one run, object by object, and decides which comes next. It holds one object in memory, and repeats that until
+ * the store has it. The log is the only buffer: if it is cut meanwhile, the run ends (invariant A4).
+ *
+ * <p>Segments and the pieces of a base take turns, so that neither starves on a slow store.
+ */
+final class RunWriter implements Closeable {
+    private static final Logger LOG = LoggerFactory.getLogger(RunWriter.class);
+
+    /** The size at which an object is closed. The heap holds it three times for a moment. */
+    private static final int OBJECT_BYTES = 8 << 20;
+
+    /** Segments outweigh a smaller base only from this size on. Replaying them takes about a minute. */
+    private static final long MIN_BYTES_BETWEEN_BASES = 256 << 20;
+
+    private static final long BASE_MILLIS = TimeUnit.DAYS.toMillis(1);
+    private static final long BASE_RETRY_NANOS = TimeUnit.MINUTES.toNanos(10);
+
+    /** An idle cluster gets a segment after so many intervals, or after a minute, so that its quiet times can be restored. */
+    private static final int IDLE_INTERVALS = 6;
+
+    final long term;
+    private final Source source;
+    private final Vault vault;
+    private final Segments segments;
+    private final long intervalNanos;
+
+    private @Nullable Upload upload;
+    private @Nullable Base base;
+    private boolean isSegmentOwed = true;
+    private boolean isTurnOfBase;
+    private boolean hasGap;
+    private boolean hasLostObjects;
+    private boolean isFinishing;
+    private long segmentNanos;
+    private long baseAllowedNanos = System.nanoTime();
+
+    /** The time of the newest base that leads up to this run; 0 if there is none. */
+    private long baseMillis;
+
+    private long baseBytes;
+    private long bytesSinceBase;
+    private long storedUntilMillis;
+
+    private record Upload(Name name, Vault.Sealed object) {}
+
+    RunWriter(long term, Source source, Vault vault, Segments segments, Duration interval) {
+        this.term = term;
+        this.source = source;
+        this.vault = vault;
+        this.segments = segments;
+        this.intervalNanos = interval.toNanos();
+    }
+
+    /** Takes over what the earlier runs of the chain have written. */
+    void continueAfter(Catalog catalog) {
+        catalog.stretchTo(segments.newest()).ifPresent(stretch -> {
+            baseMillis = stretch.newestBase().millis();
+            baseBytes = catalog.bytes(stretch.newestBase().pieces());
+            bytesSinceBase = catalog.bytes(stretch.segmentsFrom(stretch.newestBase()).stream());
+            storedUntilMillis = stretch.endMillis();
+        });
+    }
+
+    /** Begins a new base if the store has lost what leads up to the newest segment, as when its disk was replaced. */
+    void check(Catalog catalog) throws IOException {
+        Name newest = segments.newest();
+        boolean isBaseAhead = newest.millis() < baseMillis
+                && catalog.names().contains(newest)
+                && catalog.bases().stream().anyMatch(whole -> whole.millis() == baseMillis);
+        if (baseMillis != 0 && !isBaseAhead && catalog.stretchTo(newest).isEmpty()) {
+            LOG.warn("the archive has lost objects of {}, so it needs a new base", run().chain());
+            baseMillis = 0;
+            baseAllowedNanos = System.nanoTime() + (hasLostObjects ? BASE_RETRY_NANOS : 0);
+            hasLostObjects = true;
+            close();
+        }
+    }
+
+    Run run() {
+        return segments.run;
+    }
+
+    /** Returns the newest time that this chain can restore; 0 if there is none. */
+    long restorableMillis() {
+        return baseMillis == 0 ? 0 : Math.max(baseMillis, storedUntilMillis);
+    }
+
+    /** Whether the log was cut before it was archived, and nothing is left to do for this run. */
+    boolean isBroken() {
+        return hasGap && base == null && upload == null;
+    }
+
+    /** From now on, only what is applied is stored, and at once. No majority is asked, since the others may be stopping too. */
+    void finish() {
+        isFinishing = true;
+    }
+
+    /** Stores the next object, and returns its name; empty if none is due. */
+    Optional<Name> step() throws IOException {
+        Upload next = upload == null ? prepare() : upload;
+        upload = next;
+        if (next == null) {
+            return Optional.empty();
+        }
+        vault.put(next.object());
+        upload = null;
+        isTurnOfBase = next.name().kind() == Name.Kind.SEGMENT;
+        if (next.name().kind() == Name.Kind.SEGMENT) {
+            storedUntilMillis = next.name().millis();
+            bytesSinceBase += next.object().bytes().length;
+        } else if (next.name().kind() == Name.Kind.BASE) {
+            baseMillis = next.name().millis();
+            baseBytes = Objects.requireNonNull(base).bytes();
+            bytesSinceBase = 0;
+            isSegmentOwed = true;
+            close();
+            LOG.info(
+                    "the archive has a new base of {} bytes, at revision {}",
+                    baseBytes,
+                    next.name().revision());
+        }
+        return Optional.of(next.name());
+    }
+
+    private @Nullable Upload prepare() throws IOException {
+        boolean wantsBase = isBaseDue();
+        boolean wantsSegment = !hasGap && (wantsBase || isSegmentDue());
+        if (base != null && base.isReady() && (isTurnOfBase || !wantsSegment)) {
+            return piece(base);
+        }
+        OptionalLong confirmed =
+                !wantsSegment ? OptionalLong.empty() : isFinishing ? source.appliedMillis() : source.confirm(term);
+        if (confirmed.isEmpty()) {
+            return null;
+        }
+        Optional<Segments.Cut> cut = segments.next(confirmed.getAsLong(), OBJECT_BYTES);
+        hasGap = cut.isEmpty();
+        if (cut.isEmpty()) {
+            return null;
+        }
+        if (wantsBase) {
+            base = new Base(source, run(), cut.get().name().number(), confirmed.getAsLong());
+        }
+        isSegmentOwed = cut.get().name().millis() < confirmed.getAsLong();
+        segmentNanos = System.nanoTime();
+        return sealed(cut.get().name(), cut.get().content());
+    }
+
+    private Upload piece(Base ready) throws IOException {
+        try {
+            Base.Piece piece = ready.next(OBJECT_BYTES);
+            return sealed(piece.name(), piece.content());
+        } catch (IOException e) {
+            dropBase();
+            baseAllowedNanos = System.nanoTime() + BASE_RETRY_NANOS;
+            throw e;
+        }
+    }
+
+    private Upload sealed(Name name, ByteString content) {
+        return new Upload(name, vault.seal(name.toString(), content));
+    }
+
+    private boolean isSegmentDue() {
+        long idleNanos = Math.min(IDLE_INTERVALS * intervalNanos, TimeUnit.MINUTES.toNanos(1));
+        if (isFinishing) {
+            return segments.hasNews();
+        }
+        return isSegmentOwed
+                || System.nanoTime() - segmentNanos >= (segments.hasNews() ? intervalNanos : idleNanos)
+                || (segments.hasNews() && segments.waitingBytes() >= OBJECT_BYTES);
+    }
+
+    private boolean isBaseDue() {
+        return base == null
+                && !isFinishing
+                && System.nanoTime() - baseAllowedNanos >= 0
+                && (Math.abs(System.currentTimeMillis() - baseMillis) >= BASE_MILLIS
+                        || bytesSinceBase > Math.max(baseBytes, MIN_BYTES_BETWEEN_BASES))
+                && source.state().alarms().stream().noneMatch(alarm -> alarm.getAlarm() == AlarmType.CORRUPT);
+    }
+
+    /** Gives up the base in progress, so that a store that fails for long pins no files on this member's disk. */
+    void dropBase() throws IOException {
+        if (base != null && baseMillis != 0) {
+            baseAllowedNanos = System.nanoTime() + BASE_RETRY_NANOS;
+        }
+        if (upload != null && upload.name().kind() != Name.Kind.SEGMENT) {
+            upload = null;
+        }
+        close();
+    }
+
+    @Override
+    public void close() throws IOException {
+        Base open = base;
+        base = null;
+        if (open != null) {
+            open.close();
+        }
+    }
+}

@@ -1,0 +1,91 @@
+package io.lockstep.node.archive.write;
+
+import com.google.common.hash.Hashing;
+import com.google.protobuf.ByteString;
+import io.lockstep.node.apply.LogEntry;
+import io.lockstep.node.apply.ReplicatedState;
+import io.lockstep.node.raft.RaftGroup;
+import io.lockstep.node.raft.RaftLeadership;
+import io.lockstep.node.read.ReadBarrier;
+import io.lockstep.proto.archive.ArchivedEntry;
+import io.lockstep.proto.archive.LogPosition;
+import io.lockstep.proto.site.Timeline;
+import io.lockstep.proto.timeline.Timelines;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * The member whose log and state are archived.
+ *
+ * @param scratch a folder on the disk of the state, which the node empties at its start
+ */
+public record Source(
+        long clusterId, long memberId, ReplicatedState state, RaftGroup group, ReadBarrier gate, Path scratch) {
+    private static final long CONFIRMATION_NANOS = TimeUnit.SECONDS.toNanos(5);
+
+    /** Returns the term in which this member leads; 0 if it does not. */
+    long leadingTerm() {
+        RaftLeadership now = group.leadership();
+        return now.self() ? now.term() : 0;
+    }
+
+    List<Long> timelines() {
+        return state.site().getTimelinesList().stream().map(Timeline::getId).toList();
+    }
+
+    long timeline() {
+        return Timelines.newestId(state.site().getTimelinesList());
+    }
+
+    /**
+     * Returns a time before which every acknowledged write is applied here (invariant A2), and no later leader was
+     * elected. Empty if a majority does not confirm that this member leads in the term.
+     */
+    OptionalLong confirm(long term) {
+        long millis = System.currentTimeMillis();
+        boolean isConfirmed = gate.awaitCluster(System.nanoTime() + CONFIRMATION_NANOS)
+                .handle((index, failure) -> failure == null)
+                .completeOnTimeout(false, 2 * CONFIRMATION_NANOS, TimeUnit.NANOSECONDS)
+                .join();
+        return isConfirmed && leadingTerm() == term ? OptionalLong.of(millis) : OptionalLong.empty();
+    }
+
+    /** Returns the time of the newest applied entry. Every write that was acknowledged before it is applied too. */
+    OptionalLong appliedMillis() {
+        return entry(state.appliedIndex()).stream().mapToLong(Source::millisOf).findAny();
+    }
+
+    /** Returns an entry; empty if the log does not have it. The data of Raft's own entries is empty. */
+    Optional<ArchivedEntry> entry(long index) {
+        var unused = Thread.interrupted(); // a store's client may time its calls out by interrupts
+        return group.log()
+                .flatMap(log -> log.entry(index))
+                .map(entry -> ArchivedEntry.newBuilder()
+                        .setIndex(index)
+                        .setTerm(entry.term())
+                        .setData(entry.data())
+                        .build());
+    }
+
+    long bytesAfter(long index) {
+        return group.log().map(log -> log.bytesAfter(index)).orElse(0L);
+    }
+
+    static LogPosition positionOf(ArchivedEntry entry) {
+        byte[] hash = Hashing.sha256()
+                .hashBytes(entry.getData().asReadOnlyByteBuffer())
+                .asBytes();
+        return LogPosition.newBuilder()
+                .setIndex(entry.getIndex())
+                .setTerm(entry.getTerm())
+                .setSha256(ByteString.copyFrom(hash))
+                .build();
+    }
+
+    static long millisOf(ArchivedEntry entry) {
+        return LogEntry.decode(entry.getData().asReadOnlyByteBuffer()).getTimeMillis();
+    }
+}

@@ -1,0 +1,682 @@
+package io.lockstep.node.archive;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import com.google.common.collect.Range;
+import com.google.common.util.concurrent.Uninterruptibles;
+import com.google.protobuf.ByteString;
+import io.lockstep.api.AuthGrpc;
+import io.lockstep.api.AuthUserAddRequest;
+import io.lockstep.api.AuthUserListRequest;
+import io.lockstep.api.CompactionRequest;
+import io.lockstep.api.HashKVRequest;
+import io.lockstep.api.KVGrpc;
+import io.lockstep.api.LeaseGrantRequest;
+import io.lockstep.api.LeaseGrpc;
+import io.lockstep.api.MaintenanceGrpc;
+import io.lockstep.api.PutRequest;
+import io.lockstep.api.StatusRequest;
+import io.lockstep.api.StatusResponse;
+import io.lockstep.node.KvNode;
+import io.lockstep.node.archive.read.Archive;
+import io.lockstep.node.archive.read.AuditTrail;
+import io.lockstep.node.archive.read.Replay;
+import io.lockstep.node.archive.read.Verification;
+import io.lockstep.node.archive.store.Vault;
+import io.lockstep.node.backup.ReadListener;
+import io.lockstep.node.config.ArchiveSettings;
+import io.lockstep.node.config.HostPort;
+import io.lockstep.node.config.NodeConfig;
+import io.lockstep.node.config.NodeLimits;
+import io.lockstep.node.config.Upkeep;
+import io.lockstep.node.embedded.EmbeddedCluster;
+import io.lockstep.node.ports.SparePorts;
+import io.lockstep.node.restore.Restoration;
+import io.lockstep.proto.time.Times;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.Deque;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import java.util.zip.ZipEntry;
+import java.util.zip.ZipInputStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Real nodes write an archive, in the situations that have broken the archives of other systems. */
+@Tag("cluster")
+@Timeout(300)
+final class ArchiveTest {
+    private static final ByteString ALL = ByteString.copyFrom(new byte[1]);
+    private static final Duration PATIENCE = Duration.ofSeconds(90);
+
+    @TempDir
+    Path temp;
+
+    private final MemoryStore store = new MemoryStore();
+    private final Deque<AutoCloseable> started = new ArrayDeque<>();
+    private ArchiveSettings settings = ArchiveSettings.at(store.url).withInterval(Duration.ofMillis(100));
+    private NodeLimits limits = NodeLimits.DEFAULT;
+
+    @AfterEach
+    void stop() throws Exception {
+        store.fails = call -> false;
+        while (!started.isEmpty()) {
+            started.pop().close();
+        }
+        store.forget();
+        assertThat(store.overwritten).as("A5: overwritten objects").isEmpty();
+    }
+
+    private KvNode start(String directory) {
+        return start(directory, Upkeep.DEFAULT.withArchive(settings));
+    }
+
+    private KvNode start(String directory, Upkeep upkeep) {
+        KvNode node = KvNode.start(NodeConfig.embedded(temp.resolve(directory))
+                .upkeep(upkeep)
+                .limits(limits)
+                .build());
+        started.push(node);
+        await().atMost(PATIENCE)
+                .ignoreExceptions()
+                .until(() -> node.isLeader() && status(node).getFeatureLevel() == 4);
+        return node;
+    }
+
+    private KvNode startAndAwaitBase(String directory) {
+        KvNode node = start(directory);
+        archivedNow();
+        return node;
+    }
+
+    private EmbeddedCluster startThree() {
+        EmbeddedCluster cluster = EmbeddedCluster.builder(3)
+                .upkeep(Upkeep.DEFAULT.withArchive(settings))
+                .start();
+        started.push(cluster);
+        archivedNow();
+        return cluster;
+    }
+
+    private static StatusResponse status(KvNode node) {
+        return MaintenanceGrpc.newBlockingStub(node.channel()).status(StatusRequest.getDefaultInstance());
+    }
+
+    private static ByteString bytes(String text) {
+        return ByteString.copyFromUtf8(text);
+    }
+
+    /** Repeats the put until it is acknowledged, and returns its revision. */
+    private static long put(KvNode node, String key, String value) {
+        PutRequest put = PutRequest.newBuilder()
+                .setKey(bytes(key))
+                .setValue(bytes(value))
+                .build();
+        return await().atMost(PATIENCE)
+                .pollDelay(Duration.ZERO)
+                .pollInSameThread()
+                .ignoreExceptions()
+                .until(
+                        () -> KVGrpc.newBlockingStub(node.channel())
+                                .put(put)
+                                .getHeader()
+                                .getRevision(),
+                        revision -> true);
+    }
+
+    /** Returns a time that is later than all earlier calls, and earlier than all later ones. */
+    private static long now() {
+        long millis = System.currentTimeMillis() + 1;
+        while (System.currentTimeMillis() <= millis) {
+            Thread.onSpinWait();
+        }
+        return millis;
+    }
+
+    private long archivedNow() {
+        long millis = now();
+        await().atMost(PATIENCE)
+                .until(() -> store.catalog().stretches().stream().anyMatch(stretch -> stretch.endMillis() >= millis));
+        return store.catalog().waysTo(millis).isEmpty() ? archivedNow() : millis;
+    }
+
+    private Archive open() throws IOException {
+        return Archive.in(Vault.open(store.url, settings.keyFile(), false));
+    }
+
+    private Replay restore(long millis, String run) throws IOException {
+        try (Archive archive = open()) {
+            return archive.restore(millis, run, temp, ReadListener.NONE);
+        }
+    }
+
+    private static List<String> keysOf(Replay replay) {
+        return replay.page(ALL, ALL).stream()
+                .map(key -> key.getKey().toStringUtf8() + "=" + key.getValue().toStringUtf8())
+                .toList();
+    }
+
+    private List<String> keysAt(long millis) throws IOException {
+        try (Replay replay = restore(millis, "")) {
+            return keysOf(replay);
+        }
+    }
+
+    private void verify() throws IOException {
+        try (Archive archive = open()) {
+            assertThat(archive.holes(0)).isEmpty();
+            for (Stretch stretch : archive.stretches()) {
+                Verification.of(archive, stretch, temp, ReadListener.NONE);
+            }
+        }
+    }
+
+    private void copy(String from, String to) throws IOException {
+        try (Stream<Path> files = Files.walk(temp.resolve(from))) {
+            for (Path file : files.toList()) {
+                Files.copy(file, temp.resolve(to).resolve(temp.resolve(from).relativize(file)));
+            }
+        }
+    }
+
+    private static NodeLimits withShortLog() {
+        NodeLimits usual = NodeLimits.DEFAULT;
+        return new NodeLimits(
+                usual.maxRequestBytes(),
+                usual.maxTxnOps(),
+                usual.maxConcurrentStreams(),
+                20,
+                usual.snapshotBytes(),
+                0,
+                usual.watchProgressInterval(),
+                usual.maxLearners());
+    }
+
+    @Test
+    void restore_toEachTime_hasExactlyTheWritesBeforeIt_despiteCompactions() throws IOException {
+        KvNode node = startAndAwaitBase("a");
+        List<Long> times = new ArrayList<>();
+        for (int i = 0; i < 4; i++) {
+            long revision = put(node, "k", "v" + i);
+            times.add(now());
+            var unused = KVGrpc.newBlockingStub(node.channel())
+                    .compact(
+                            CompactionRequest.newBuilder().setRevision(revision).build());
+        }
+        archivedNow();
+
+        for (int i = 0; i < times.size(); i++) {
+            assertThat(keysAt(times.get(i))).as("A2").containsExactly("k=v" + i);
+        }
+    }
+
+    @Test
+    void restore_ofManySegmentsAfterAnOutage_hasEveryAcknowledgedWrite() throws IOException {
+        KvNode node = startAndAwaitBase("a");
+        store.fails = call -> true;
+        await().atMost(PATIENCE).until(() -> !status(node).getArchiveProblem().isEmpty());
+        long revision = 0;
+        for (int i = 0; i < 20; i++) {
+            revision = put(node, "k", "v".repeat(1 << 20));
+        }
+        long millis = now();
+        store.fails = call -> false;
+        archivedNow();
+
+        try (Replay replay = restore(millis, "")) {
+            assertThat(replay.revision()).as("A2").isEqualTo(revision);
+        }
+        await().atMost(PATIENCE).until(() -> status(node).getArchiveProblem().isEmpty());
+    }
+
+    @Test
+    void store_hangsUntilTheLogIsCut_costsNoWrite_andGetsANewBaseAfterAGap() throws IOException {
+        limits = withShortLog();
+        KvNode node = startAndAwaitBase("a");
+        long before = archivedNow();
+        long term = node.term();
+        CountDownLatch back = new CountDownLatch(1);
+        store.fails = call -> {
+            Uninterruptibles.awaitUninterruptibly(back);
+            return false;
+        };
+        long inGap;
+        try {
+            IntStream.range(0, 400).forEach(i -> put(node, "k", "v" + i));
+            inGap = now();
+            IntStream.range(0, 2000).forEach(i -> put(node, "k", "last"));
+        } finally {
+            back.countDown();
+        }
+
+        assertThat(keysAt(archivedNow())).containsExactly("k=last");
+        assertThat(node.term()).as("A4").isEqualTo(term);
+        assertThat(store.catalog().stretches()).hasSize(2);
+        assertThat(keysAt(before)).isEmpty();
+        assertThatThrownBy(() -> keysAt(inGap))
+                .hasMessageContainingAll("can't restore", "the last good time before it is", "the first after it is");
+        await().atMost(PATIENCE)
+                .untilAsserted(
+                        () -> assertThat(temp.resolve("a/backup")).as("A4").isEmptyDirectory());
+        try (Archive archive = open()) {
+            assertThat(archive.latest()).as("one history, despite the gap").isGreaterThan(inGap);
+        }
+    }
+
+    @Test
+    void store_losesAnswers_getsTheSameBytesAgain() throws IOException {
+        settings = settings.withKeyFile(
+                Files.writeString(temp.resolve("key"), "ab".repeat(32) + "\r\n", StandardCharsets.UTF_16));
+        Set<String> seen = ConcurrentHashMap.newKeySet();
+        store.fails = call -> call.startsWith("answer") && seen.add(call);
+        put(startAndAwaitBase("a"), "k", "v");
+
+        assertThat(keysAt(archivedNow())).containsExactly("k=v");
+        verify();
+    }
+
+    @Test
+    void leader_withoutTheSetting_reportsNoLag_andALaterOneCatchesUp() throws IOException {
+        startAndAwaitBase("a").close();
+        KvNode without = start("a", Upkeep.DEFAULT);
+        put(without, "k", "unarchived");
+        long millis = now();
+        assertThat(status(without).hasArchiveLagMillis()).isFalse();
+        without.close();
+
+        KvNode node = startAndAwaitBase("a");
+
+        assertThat(keysAt(millis)).containsExactly("k=unarchived");
+        assertThat(status(node).hasArchiveLagMillis()).isTrue();
+    }
+
+    @Test
+    void leaders_overlapAndDie_leaveOneStretchWithEachWriteOnce() throws IOException {
+        EmbeddedCluster cluster = startThree();
+        int first = cluster.awaitLeader();
+        CountDownLatch deposed = new CountDownLatch(1);
+        AtomicInteger held = new AtomicInteger();
+        store.fails = call -> {
+            if (call.startsWith("put") && held.incrementAndGet() == 1) {
+                Uninterruptibles.awaitUninterruptibly(deposed);
+            }
+            return false;
+        };
+        long between;
+        try {
+            put(cluster.node(first), "a", "1");
+            await().atMost(PATIENCE).until(() -> held.get() > 0);
+            cluster.isolate(first);
+            between = now();
+            put(cluster.node((first + 1) % 3), "b", "2");
+            archivedNow();
+        } finally {
+            deposed.countDown();
+        }
+        await().atMost(PATIENCE).until(() -> store.catalog().tips().size() > 1);
+        cluster.heal();
+        cluster.recover();
+        int second = cluster.awaitLeader();
+        cluster.kill(second);
+        long revision = put(cluster.node((second + 1) % 3), "c", "3");
+
+        try (Replay replay = restore(archivedNow(), "")) {
+            assertThat(keysOf(replay)).containsExactly("a=1", "b=2", "c=3");
+            assertThat(replay.revision()).isEqualTo(revision);
+        }
+        assertThat(keysAt(between)).containsExactly("a=1");
+        assertThat(store.catalog().stretches())
+                .singleElement()
+                .satisfies(all -> assertThat(all.bases()).hasSize(1));
+        assertThat(requests()).containsOnlyOnce("put a");
+        verify();
+    }
+
+    private List<String> requests() throws IOException {
+        List<String> lines = new ArrayList<>();
+        try (Archive archive = open()) {
+            AuditTrail.read(
+                    archive,
+                    Range.closed(0L, Long.MAX_VALUE),
+                    request -> lines.add(request.action() + " " + request.key().toStringUtf8() + request.subject()),
+                    ReadListener.NONE);
+        }
+        return lines;
+    }
+
+    @Test
+    void lease_expiredLongAgo_stillHasItsKeyInTheReplay() throws IOException {
+        KvNode node = startAndAwaitBase("a");
+        var unused = LeaseGrpc.newBlockingStub(node.channel())
+                .leaseGrant(LeaseGrantRequest.newBuilder().setID(7).setTTL(5).build());
+        var ignored = KVGrpc.newBlockingStub(node.channel())
+                .put(PutRequest.newBuilder().setKey(bytes("k")).setLease(7).build());
+        long alive = now();
+        await().atMost(PATIENCE).until(() -> requests().contains("expire lease 7"));
+
+        assertThat(keysAt(alive)).containsExactly("k=");
+        assertThat(keysAt(archivedNow())).isEmpty();
+    }
+
+    @Test
+    void change_aboveTheUsualLimits_isRestoredWithUsersAndTheSameHash() throws IOException {
+        NodeLimits usual = NodeLimits.DEFAULT;
+        limits = new NodeLimits(
+                16 << 20,
+                usual.maxTxnOps(),
+                usual.maxConcurrentStreams(),
+                usual.snapshotEntries(),
+                usual.snapshotBytes(),
+                usual.logMarginEntries(),
+                usual.watchProgressInterval(),
+                usual.maxLearners());
+        KvNode node = startAndAwaitBase("a");
+        long revision = put(node, "k", "v".repeat(10 << 20));
+        var unused = AuthGrpc.newBlockingStub(node.channel())
+                .userAdd(AuthUserAddRequest.newBuilder()
+                        .setName("ada")
+                        .setPassword("secret")
+                        .build());
+        int hash = MaintenanceGrpc.newBlockingStub(node.channel())
+                .hashKV(HashKVRequest.getDefaultInstance())
+                .getHash();
+        Path backup = temp.resolve("at.db");
+        try (Replay replay = restore(archivedNow(), "");
+                OutputStream out = Files.newOutputStream(backup)) {
+            assertThat(replay.hash().hash()).as("A1").isEqualTo(hash);
+            replay.writeTo(out);
+        }
+
+        HostPort peer = new HostPort("127.0.0.1", SparePorts.take(), false);
+        new Restoration("n", temp.resolve("b"), Map.of("n", peer), "t", 0, false, false).from(backup);
+        KvNode restored = KvNode.start(NodeConfig.embedded(temp.resolve("b"))
+                .memberOf("n", Map.of("n", peer.url()), "t")
+                .build());
+        started.push(restored);
+
+        assertThat(put(restored, "next", "")).as("no revision is used twice").isGreaterThan(revision + 100_000_000);
+        assertThat(AuthGrpc.newBlockingStub(restored.channel())
+                        .userList(AuthUserListRequest.getDefaultInstance())
+                        .getUsersList())
+                .containsExactly("ada");
+        assertThat(requests()).contains("user add ada").noneMatch(line -> line.contains("secret"));
+    }
+
+    @Test
+    void disk_setBack_beginsANewChain_evenWithAnEntryOfTheSameIndexAndTerm() throws IOException {
+        startAndAwaitBase("a").close();
+        copy("a", "image");
+        KvNode node = start("a");
+        put(node, "k", "lost");
+        long before = archivedNow();
+        node.close();
+        store.fails = call -> true;
+        KvNode setBack = start("image");
+        IntStream.range(0, 3).forEach(i -> put(setBack, "other", "" + i));
+        store.fails = call -> false;
+
+        assertThat(keysAt(archivedNow())).as("A1").containsExactly("other=2");
+        assertThat(keysAt(before)).containsExactly("k=lost");
+    }
+
+    @Test
+    void cluster_bootstrappedAgain_isNotTakenForTheLatestState() throws IOException {
+        KvNode node = startAndAwaitBase("a");
+        put(node, "k", "v");
+        long before = now();
+        node.close();
+        Files.createDirectory(temp.resolve("wiped"));
+        Files.copy(temp.resolve("a/EMBEDDED"), temp.resolve("wiped/EMBEDDED"));
+        startAndAwaitBase("wiped");
+
+        try (Archive archive = open()) {
+            assertThatThrownBy(archive::latest)
+                    .hasMessageContainingAll("several histories", "(revision 2)", "(revision 1)");
+            assertThat(keysAt(Math.min(before, archive.stretches().get(0).endMillis())))
+                    .as("a stop archives the last write")
+                    .containsExactly("k=v");
+        }
+    }
+
+    @Test
+    void twoClusters_writeAtOnce_areListedUntilARunIsChosen() throws IOException {
+        put(startAndAwaitBase("a"), "k", "a");
+        put(start("b"), "k", "b");
+        await().atMost(PATIENCE)
+                .until(() -> store.catalog().stretches().stream()
+                                .map(each -> each.first().run().chain())
+                                .distinct()
+                                .count()
+                        == 2);
+        long millis = now();
+        await().atMost(PATIENCE).until(() -> store.catalog().waysTo(millis).size() == 2);
+        List<String> runs = store.catalog().waysTo(millis).stream()
+                .map(way -> way.last().run().idText())
+                .toList();
+
+        assertThatThrownBy(() -> keysAt(millis))
+                .hasMessageContainingAll("--run " + runs.get(0), "--run " + runs.get(1));
+        try (Replay replay = restore(millis, runs.get(1))) {
+            assertThat(keysOf(replay)).containsExactly("k=b");
+        }
+    }
+
+    @Test
+    void quietTime_canBeRestored_andCostsNoListing() throws IOException {
+        put(startAndAwaitBase("a"), "k", "v");
+        archivedNow();
+        int listings = store.listings.get();
+        archivedNow();
+        long quiet = archivedNow();
+
+        assertThat(store.listings).hasValue(listings);
+        assertThat(keysAt(quiet)).containsExactly("k=v");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void segment_missingOrDamaged_failsTheRestore_whichNamesTheLastGoodTime(boolean isMissing) throws IOException {
+        KvNode node = startAndAwaitBase("a");
+        put(node, "k", "good");
+        long goodMillis = archivedNow();
+        Name good = store.catalog().waysTo(goodMillis).get(0).last();
+        put(node, "k", "later");
+        archivedNow();
+        long end = archivedNow();
+        node.close();
+        Name next = store.catalog().segments().stream()
+                .filter(name -> name.number() == good.number() + 1)
+                .findAny()
+                .orElseThrow();
+        if (isMissing) {
+            store.objects.remove(next.toString());
+        } else {
+            store.objects.get(next.toString())[20] ^= 1;
+        }
+
+        assertThatThrownBy(() -> keysAt(end), "A3")
+                .hasMessageContaining("the last good time before it is " + Times.of(good.millis()));
+        assertThatThrownBy(this::verify).hasMessageContaining(Times.of(good.millis()));
+        assertThat(keysAt(good.millis())).containsExactly("k=good");
+        try (Archive archive = open()) {
+            assertThatThrownBy(() -> keysAt(archive.latest())).hasMessageContaining(Times.of(good.millis()));
+        }
+    }
+
+    @Test
+    void base_ofTheNewestChainMissing_isReported_andNoOlderChainIsTheLatest() throws IOException {
+        startAndAwaitBase("a").close();
+        Set<String> older = Set.copyOf(store.objects.keySet());
+        startAndAwaitBase("b").close();
+        store.objects.keySet().removeIf(name -> name.endsWith(".base") && !older.contains(name));
+
+        try (Archive archive = open()) {
+            assertThat(archive.stranded()).isPresent();
+            assertThatThrownBy(archive::latest).hasMessageContaining("a base or a segment for that is missing");
+        }
+    }
+
+    @Test
+    void store_comesBackEmpty_getsANewBase() throws IOException {
+        KvNode node = startAndAwaitBase("a");
+        put(node, "k", "v");
+        store.fails = call -> true;
+        await().atMost(PATIENCE).until(() -> !status(node).getArchiveProblem().isEmpty());
+        store.objects.clear();
+        store.fails = call -> false;
+
+        assertThat(keysAt(archivedNow())).containsExactly("k=v");
+    }
+
+    @Test
+    void bucketRule_removesTheLog_baseRestoresAlone_andTheNextLeaderMakesANewOne() throws IOException {
+        KvNode first = start("a", Upkeep.DEFAULT);
+        put(first, "k", "v");
+        first.close();
+        startAndAwaitBase("a").close();
+        store.objects.keySet().removeIf(name -> name.endsWith(".segment"));
+
+        try (Archive archive = open()) {
+            assertThat(keysAt(archive.latest())).containsExactly("k=v");
+        }
+        put(start("a"), "k", "w");
+        assertThat(keysAt(archivedNow())).containsExactly("k=w");
+    }
+
+    @Test
+    void retention_deletesOnlyOwnExpiredObjects_andARefusalStopsNoArchiving() throws IOException {
+        KvNode node = startAndAwaitBase("a");
+        node.close();
+        Run own = store.catalog().tips().get(0).run();
+        long longAgo = Instant.now().minus(Duration.ofDays(30)).toEpochMilli();
+        Name expired =
+                new Name(Run.first(own.clusterId(), longAgo, own.timeline(), 1), 1, longAgo, 1, 0, Name.Kind.BASE);
+        Name needed = new Name(expired.run(), 2, longAgo + 1, 1, 0, Name.Kind.BASE);
+        Name foreign =
+                new Name(Run.first(own.clusterId(), longAgo, own.timeline() + 1, 2), 1, longAgo, 1, 0, Name.Kind.BASE);
+        Stream.of(expired, needed, foreign).forEach(name -> store.objects.put(name.toString(), new byte[0]));
+
+        for (boolean refuses : List.of(true, false)) {
+            AtomicInteger asked = new AtomicInteger();
+            store.fails = call -> call.startsWith("delete") && asked.incrementAndGet() > 0 && refuses;
+            store.objects.keySet().removeIf(name -> name.endsWith(".segment")); // so that a base is due
+            KvNode again = start("a");
+            await().atMost(PATIENCE).until(() -> asked.get() > 0);
+            archivedNow();
+            again.close();
+            assertThat(store.objects.containsKey(expired.toString())).isEqualTo(refuses);
+        }
+        assertThat(store.objects).as("A5").containsKeys(needed.toString(), foreign.toString());
+    }
+
+    @Test
+    void key_replaced_oldObjectsNeedTheOldKey_andNothingIsReadable() throws IOException {
+        Path keys = Files.writeString(temp.resolve("keys"), "01".repeat(32) + "\n");
+        settings = settings.withKeyFile(keys);
+        KvNode node = startAndAwaitBase("a");
+        put(node, "password", "swordfish");
+        archivedNow();
+        node.close();
+        Files.writeString(
+                keys, "\ufeff# new\r\n" + Base64.getEncoder().encodeToString(new byte[32]) + "\r\n" + "01".repeat(32));
+        put(start("a"), "other", "1");
+        long millis = archivedNow();
+
+        assertThat(keysAt(millis)).containsExactly("other=1", "password=swordfish");
+        assertThat(store.objects.values())
+                .noneMatch(object -> new String(object, StandardCharsets.ISO_8859_1).contains("swordfish"));
+        Files.writeString(keys, "00".repeat(32));
+        assertThatThrownBy(() -> keysAt(millis))
+                .hasMessageContaining("encrypted with the key 72cd6e8422c407fb: add that key");
+    }
+
+    @Test
+    void laterBase_isComparedWithTheLog_andAnOlderOneStandsInIfItIsDamaged() throws IOException {
+        KvNode node = startAndAwaitBase("a");
+        put(node, "k", "1");
+        archivedNow();
+        node.close();
+        Name first = store.catalog().bases().get(0);
+        byte[] hidden = store.objects.remove(first.toString());
+        KvNode again = startAndAwaitBase("a");
+        store.objects.put(first.toString(), hidden);
+        put(again, "k", "2");
+        long millis = archivedNow();
+        verify();
+        Name second = store.catalog().bases().get(1);
+
+        store.objects.get(second.toString())[20] ^= 1;
+        assertThat(keysAt(millis)).containsExactly("k=2");
+
+        again.close();
+        MemoryStore other = new MemoryStore();
+        KvNode stranger = start("b", Upkeep.DEFAULT.withArchive(ArchiveSettings.at(other.url)));
+        await().atMost(PATIENCE).until(() -> !other.catalog().bases().isEmpty());
+        stranger.close();
+        try (Vault from = Vault.open(other.url, Optional.empty(), false);
+                Vault to = Vault.open(store.url, Optional.empty(), false)) {
+            store.objects.remove(second.toString());
+            to.put(to.seal(
+                    second.toString(), from.get(other.catalog().bases().get(0).toString())));
+        }
+        assertThatThrownBy(this::verify)
+                .as("A1")
+                .hasMessageMatching(".*(differs from what the log|does not continue).*");
+    }
+
+    /** Each release adds an archive: see CONTRIBUTING.md. Later ones must execute its commands alike. */
+    @Test
+    void archiveOfRelease040_isReplayedToTheSameState() throws IOException {
+        try (ZipInputStream in = new ZipInputStream(getClass().getResourceAsStream("/archived-by-0.4.0.zip"))) {
+            for (ZipEntry entry = in.getNextEntry(); entry != null; entry = in.getNextEntry()) {
+                store.objects.put(entry.getName(), in.readAllBytes());
+            }
+        }
+
+        try (Archive archive = open();
+                Replay replay = archive.restore(archive.latest(), "", temp, ReadListener.NONE)) {
+            assertThat(replay.hash().hash()).as("as its member answered").isEqualTo(2_031_564_222);
+            assertThat(replay.warnings()).singleElement().asString().contains("passwords");
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "https://example.invalid/b | add ?endpoint=",
+                "s3://key:secret@bucket/p | must not hold credentials",
+                "s3://bucket/p | lockstep-s3",
+                "~/archive | neither a folder",
+                "DATA/archive | inside the data directory"
+            })
+    void start_wrongUrl_isRefusedInOneLine(String url, String why) {
+        settings = ArchiveSettings.at(url.replace("DATA", temp.resolve("a").toString()));
+
+        assertThatThrownBy(() -> start("a")).hasMessageContaining(why).hasMessageNotContaining("secret");
+    }
+}

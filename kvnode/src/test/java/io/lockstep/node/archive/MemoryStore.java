@@ -1,0 +1,89 @@
+package io.lockstep.node.archive;
+
+import io.lockstep.node.archive.store.Store;
+import java.io.IOException;
+import java.net.URI;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+
+/** A store in this JVM that fails on demand, and notices if an object is overwritten. */
+public final class MemoryStore implements Store {
+    private static final Map<String, MemoryStore> BY_URL = new ConcurrentHashMap<>();
+
+    final String url = "memory://" + UUID.randomUUID();
+    final Map<String, byte[]> objects = new ConcurrentSkipListMap<>();
+    final List<String> overwritten = new CopyOnWriteArrayList<>();
+    final AtomicInteger listings = new AtomicInteger();
+
+    /** Whether a call such as "put NAME" fails. It may also block. */
+    volatile Predicate<String> fails = call -> false;
+
+    public static final class Urls implements Store.Provider {
+        @Override
+        public String scheme() {
+            return "memory";
+        }
+
+        @Override
+        public Store open(URI url) {
+            return BY_URL.get(url.toString());
+        }
+    }
+
+    MemoryStore() {
+        BY_URL.put(url, this);
+    }
+
+    void forget() {
+        BY_URL.remove(url);
+    }
+
+    private void call(String what) throws IOException {
+        if (fails.test(what)) {
+            throw new IOException("the store is away");
+        }
+    }
+
+    @Override
+    public void put(String name, byte[] content) throws IOException {
+        call("put " + name);
+        byte[] before = objects.put(name, content);
+        if (before != null && !Arrays.equals(before, content)) {
+            overwritten.add(name);
+        }
+        call("answer " + name);
+    }
+
+    @Override
+    public Optional<byte[]> get(String name) throws IOException {
+        call("get " + name);
+        return Optional.ofNullable(objects.get(name));
+    }
+
+    @Override
+    public Map<String, Long> list() throws IOException {
+        call("list");
+        listings.incrementAndGet();
+        return objects.entrySet().stream()
+                .collect(Collectors.toMap(Map.Entry::getKey, object -> (long) object.getValue().length));
+    }
+
+    @Override
+    public void delete(String name) throws IOException {
+        call("delete " + name);
+        objects.remove(name);
+    }
+
+    Catalog catalog() {
+        return new Catalog(objects.keySet().stream().collect(Collectors.toMap(name -> name, name -> 1L)));
+    }
+}

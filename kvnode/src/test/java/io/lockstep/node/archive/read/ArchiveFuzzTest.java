@@ -1,0 +1,75 @@
+package io.lockstep.node.archive.read;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.google.common.collect.Range;
+import com.google.protobuf.ByteString;
+import io.lockstep.api.PutRequest;
+import io.lockstep.node.FuzzFolder;
+import io.lockstep.node.archive.Catalog;
+import io.lockstep.node.archive.Name;
+import io.lockstep.node.archive.Run;
+import io.lockstep.node.archive.store.DamagedObjectException;
+import io.lockstep.node.archive.store.Vault;
+import io.lockstep.node.backup.ReadListener;
+import io.lockstep.proto.archive.ArchivedEntry;
+import io.lockstep.proto.archive.LogSegment;
+import io.lockstep.proto.log.Command;
+import io.lockstep.proto.log.CommandBatch;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+
+/** Any bytes, as a name, as an object or as the content of a segment, are refused in one line or read. */
+public final class ArchiveFuzzTest {
+    private static final Name NAME = new Name(Run.first(1, 0, 1, 1), 1, 1, 1, 0, Name.Kind.SEGMENT);
+
+    public static List<byte[]> samples() {
+        CommandBatch batch = CommandBatch.newBuilder()
+                .setTimeMillis(1)
+                .addCommands(Command.newBuilder()
+                        .setUser("ada")
+                        .setPut(PutRequest.newBuilder().setKey(ByteString.copyFromUtf8("k"))))
+                .build();
+        ArchivedEntry.Builder entry = ArchivedEntry.newBuilder()
+                .setData(ByteString.copyFrom(new byte[] {1}).concat(batch.toByteString()));
+        return List.of(
+                LogSegment.newBuilder().addEntries(entry).build().toByteArray(),
+                NAME.toString().getBytes(StandardCharsets.UTF_8));
+    }
+
+    public static void fuzzerTestOneInput(byte[] input) throws IOException {
+        var unused = requestsIn(input);
+    }
+
+    /** Returns -1 if the segment is refused. */
+    private static int requestsIn(byte[] input) throws IOException {
+        var unused = new Catalog(Map.of(new String(input, StandardCharsets.UTF_8), 1L)).stretches();
+        try (FuzzFolder folder = new FuzzFolder();
+                Vault vault = Vault.open(folder.path().toString(), Optional.empty(), false)) {
+            Files.write(folder.path().resolve("raw"), input);
+            assertThatThrownBy(() -> vault.get("raw")).isInstanceOf(DamagedObjectException.class);
+            vault.put(vault.seal(NAME.toString(), ByteString.copyFrom(input)));
+            List<Request> requests = new ArrayList<>();
+            try {
+                AuditTrail.read(Archive.in(vault), Range.closed(0L, Long.MAX_VALUE), requests::add, ReadListener.NONE);
+                return requests.size();
+            } catch (IOException refused) {
+                return -1;
+            }
+        }
+    }
+
+    @Test
+    void sample_isRead_andRefusedOnceItIsCut() throws IOException {
+        assertThat(requestsIn(samples().get(0))).isEqualTo(1);
+        assertThat(requestsIn(Arrays.copyOf(samples().get(0), 9))).isEqualTo(-1);
+    }
+}
