@@ -20,6 +20,7 @@
     <module>bom</module>
     <module>proto</module>
     <module>kvnode</module>
+    <module>kvnode/s3</module>
     <module>kvnode/testing</module>
     <module>kvclient</module>
     <module>kvclient/examples</module>

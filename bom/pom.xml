@@ -54,6 +54,11 @@
       </dependency>
       <dependency>
         <groupId>io.lockstep</groupId>
+        <artifactId>lockstep-s3</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.lockstep</groupId>
         <artifactId>lockstep-kvnode</artifactId>
         <version>${project.version}</version>
       </dependency>

@@ -36,6 +36,11 @@
     </dependency>
     <dependency>
       <groupId>io.lockstep</groupId>
+      <artifactId>lockstep-s3</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.lockstep</groupId>
       <artifactId>lockstep-server</artifactId>
     </dependency>
     <dependency>
