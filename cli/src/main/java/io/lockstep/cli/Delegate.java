@@ -27,6 +27,10 @@ public final class Delegate {
         return Delegate.class.getClassLoader().getResource(command.type().replace('.', '/') + ".class") != null;
     }
 
+    static boolean hasServer() {
+        return Delegate.class.getClassLoader().getResource("io/lockstep/node/Main.class") != null;
+    }
+
     static int run(Commands.Row command, List<String> arguments, Console console) {
         String[] words = arguments.stream().map(Bytes::text).toArray(String[]::new);
         // The help of all these commands offers --version, but only the node implements it, so answer it here for the

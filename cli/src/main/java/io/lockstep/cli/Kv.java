@@ -4,6 +4,7 @@ import io.lockstep.cli.command.ClientCommand;
 import io.lockstep.cli.command.Connection;
 import io.lockstep.cli.command.Console;
 import io.lockstep.cli.command.ErrorLine;
+import io.lockstep.cli.command.ShellSession;
 import io.lockstep.cli.command.StandardStreams;
 import io.lockstep.cli.command.Variables;
 import io.lockstep.cli.keys.PlainCommand;
@@ -85,6 +86,15 @@ public final class Kv {
         if (command.needsServer() && console.shared().isPresent() && Subprocess.isPossible()) {
             return Subprocess.run(words, console, console.shared().get().options());
         }
+        if (named.get(0).equals("archive")) {
+            arguments = arguments.withoutConnection();
+        }
+        if (readsArchive(command, arguments) && !Delegate.hasServer() && Subprocess.isPossible()) {
+            return Subprocess.run(
+                    nameFirst(command, arguments.rest()),
+                    console,
+                    console.shared().map(ShellSession::options).orElseGet(Connection::new));
+        }
         if (command.name().equals("version")
                 || (command.isDelegated() && named.get(0).equals("snapshot"))) {
             if (command.name().equals("snapshot restore") && arguments.namesCluster()) {
@@ -116,11 +126,24 @@ public final class Kv {
      */
     private static int delegate(Commands.Row command, List<String> arguments, boolean first, Console console) {
         if (!first && !Delegate.isHere(command) && Subprocess.isPossible()) {
-            String[] words = Stream.concat(Stream.of(command.name().split(" ")), arguments.stream())
-                    .toArray(String[]::new);
-            return Subprocess.run(words, console, new Connection());
+            return Subprocess.run(nameFirst(command, arguments), console, new Connection());
         }
         return Delegate.run(command, arguments, console);
+    }
+
+    private static String[] nameFirst(Commands.Row command, List<String> arguments) {
+        return Stream.concat(Stream.of(command.name().split(" ")), arguments.stream())
+                .toArray(String[]::new);
+    }
+
+    /** The launcher gives these commands the server's classes, but only if their name is the first argument. */
+    private static boolean readsArchive(Commands.Row command, Arguments arguments) {
+        return switch (command.name()) {
+            case "archive status", "archive verify", "archive log" -> true;
+            case "undo", "snapshot save", "recover" ->
+                arguments.rest().stream().anyMatch(word -> word.matches("--archive(=.*)?"));
+            default -> false;
+        };
     }
 
     private static int withoutCommand(Arguments arguments, Console console) {

@@ -318,8 +318,9 @@ final class KeyToolsTest {
         long again = put("life", "three");
         assertThat(out(kv.run("history", "life"))).isEqualTo(first + rest + again + "\tPUT\tthree\n");
         assertThat(out(kv.run("history", "life", "--limit", "1", "-w", "json")))
-                .isEqualTo("{\"revision\":" + again
-                        + ",\"type\":\"PUT\",\"key\":\"life\",\"value\":\"three\",\"version\":1}\n");
+                .startsWith("{\"revision\":" + again
+                        + ",\"type\":\"PUT\",\"key\":\"life\",\"value\":\"three\",\"version\":1,\"time\":\"20")
+                .endsWith("\",\"author\":\"client 127.0.0.1\"}\n");
 
         client.sync().compact(compacted, true);
         KvRun.Result shortened = kv.run("history", "life", "--rev", "" + (again - 1));

@@ -85,6 +85,25 @@ final class LocalClusterTest {
     }
 
     @Test
+    void archive_isRememberedAcrossStarts_andRecoversALostDisk() throws IOException {
+        assertDone(
+                kv.run("up", "--client-ports", ports.get(0).toString(), "--wait", "120s", "--archive", "my archive"));
+        assertThat(kv.run("up", "--archive", "other").err()).contains("run \"kv down\" first");
+        assertDone(kv.run("down"));
+        assertDone(kv.run("up", "--wait", "120s"));
+        assertDone(kv.run("put", "k", "v"));
+        await().atMost(Duration.ofMinutes(1))
+                .until(() -> kv.run("archive", "status", "my archive").out().contains("(revision 2)"));
+        assertDone(kv.run("down"));
+        Files.move(folder.resolve(".lockstep/node1/data"), folder.resolve("lost"));
+
+        assertDone(kv.run("recover", "--archive", "my archive", "--at", "latest", "--yes"));
+
+        assertDone(kv.run("up", "--wait", "120s"));
+        assertThat(kv.run("get", "k").out()).isEqualTo("k\nv\n");
+    }
+
+    @Test
     void cluster_upWriteKillStartDownUpWipe_keepsWhatWasWritten() throws IOException {
         KvRun.Result first = up();
         assertDone(first);

@@ -7,16 +7,19 @@ import io.lockstep.api.RangeResponse;
 import io.lockstep.cli.command.ClientCommand;
 import io.lockstep.cli.command.Console;
 import io.lockstep.cli.command.Explain;
+import io.lockstep.cli.command.Moments;
 import io.lockstep.cli.output.Format;
 import io.lockstep.cli.output.Text;
 import io.lockstep.cli.usage.Bytes;
 import io.lockstep.cli.usage.CommandFailed;
 import io.lockstep.cli.usage.ConsistencyConverter;
 import io.lockstep.cli.usage.RangeOptions;
+import io.lockstep.cli.usage.When;
 import io.lockstep.client.ClientException;
 import io.lockstep.client.Consistency;
 import io.lockstep.client.GetOptions;
 import io.lockstep.client.KvClient;
+import java.time.Instant;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -35,6 +38,7 @@ import picocli.CommandLine.Parameters;
             "  kv get user/ --prefix --keys-only      all keys with the prefix user/",
             "  kv get a c                             the keys from a up to c, excluding c",
             "  kv get greeting --rev 7 -w json        as it was at revision 7",
+            "  kv get greeting --at '10 minutes ago'  as it was then",
             "  kv get greeting --consistency stale    needs no quorum, but may be out of date",
             "  kv get greeting --consistency bounded:500ms --show-staleness"
         })
@@ -66,6 +70,10 @@ final class GetCommand extends ClientCommand {
 
     @Option(names = "--rev", paramLabel = "N", description = "Read at this revision. Default: the newest.")
     long revision;
+
+    @Option(names = "--at", paramLabel = "TIME", description = "Read as of this time, such as " + When.EXAMPLES + ".")
+    @Nullable
+    String at;
 
     @Option(names = "--limit", paramLabel = "N", description = "Return at most N keys. Default: all.")
     long limit;
@@ -104,6 +112,8 @@ final class GetCommand extends ClientCommand {
             description = "Print on standard error how stale the result may be, and how it was served.")
     boolean showStaleness;
 
+    private @Nullable Instant time;
+
     GetCommand(Console console) {
         super(console);
     }
@@ -120,6 +130,10 @@ final class GetCommand extends ClientCommand {
             throw CommandFailed.usage("--print-value-only is only for -w simple, not "
                     + output.format.name().toLowerCase(Locale.ROOT));
         }
+        if (at != null && revision != 0) {
+            throw CommandFailed.usage("--at and --rev both say when: choose one");
+        }
+        time = at == null ? null : When.of("--at", at);
         if (limit < 0) {
             throw CommandFailed.usage("--limit is " + limit + "; it must be 0 (no limit) or more");
         }
@@ -127,6 +141,9 @@ final class GetCommand extends ClientCommand {
 
     @Override
     public int run(KvClient client, Text out) {
+        if (time != null) {
+            revision = Moments.revisionAt(time, client, console(), "only a backup or an archive has older values");
+        }
         RangeResponse answer;
         try {
             answer = read(client);

@@ -1,7 +1,7 @@
 package io.lockstep.cli.keys;
 
+import io.grpc.Status;
 import io.lockstep.api.RangeResponse;
-import io.lockstep.api.mvcc.Event;
 import io.lockstep.cli.command.ClientCommand;
 import io.lockstep.cli.command.Console;
 import io.lockstep.cli.command.Progress;
@@ -11,12 +11,17 @@ import io.lockstep.cli.output.KeyLines;
 import io.lockstep.cli.output.Text;
 import io.lockstep.cli.usage.Bytes;
 import io.lockstep.cli.usage.CommandFailed;
+import io.lockstep.cli.usage.RangeOptions;
+import io.lockstep.cli.usage.When;
+import io.lockstep.client.Change;
 import io.lockstep.client.ClientException;
 import io.lockstep.client.KeyRange;
 import io.lockstep.client.KvClient;
-import java.time.Duration;
+import io.lockstep.proto.time.Times;
+import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -24,22 +29,39 @@ import picocli.CommandLine.Parameters;
 
 @Command(
         name = "history",
-        description = "Lists the changes of a key since the last compaction, oldest first.",
+        description = "Lists the changes of keys since the last compaction, with who made them and when.",
         footer = {
             "",
-            "Each line has the revision, PUT or DELETE, and the value. The key may be one that has been deleted.",
+            "Each line has the revision, the time, the author, PUT or DELETE, the key, and the value. For a single key in a"
+                    + " pipe it has only the revision, PUT or DELETE, and the value, unless you add --long. The oldest"
+                    + " change comes first, and keys may have been deleted.",
             "",
             "Examples:",
             "  kv history greeting",
+            "  kv history config/ --prefix --since 14:00",
             "  kv history greeting --limit 5 -w json  the last five changes, with versions and leases"
         })
 final class HistoryCommand extends ClientCommand {
-    private static final Duration SEARCH_TIME = Duration.ofSeconds(60);
     /** The bound of {@code --limit}, since that many changes are held in memory. */
     private static final int MAX_LIMIT = 100_000;
 
     @Parameters(index = "0", paramLabel = "KEY")
     String key = "";
+
+    @Mixin
+    RangeOptions keys = new RangeOptions();
+
+    @Option(
+            names = "--since",
+            paramLabel = "TIME",
+            description = "Print only changes from this time on, such as " + When.EXAMPLES + ".")
+    @Nullable
+    String since;
+
+    @Option(
+            names = {"-l", "--long"},
+            description = "Print the time, the author and the key, also for a single key in a pipe.")
+    boolean isLong;
 
     @Option(names = "--limit", paramLabel = "N", description = "Print only the last N changes. Default: all.")
     int limit;
@@ -47,8 +69,9 @@ final class HistoryCommand extends ClientCommand {
     @Mixin
     ReadOptions read = new ReadOptions();
 
-    private final Deque<Event> lastChanges = new ArrayDeque<>();
+    private final Deque<Change> lastChanges = new ArrayDeque<>();
     private long changes;
+    private @Nullable Instant start;
 
     HistoryCommand(Console console) {
         super(console);
@@ -67,9 +90,9 @@ final class HistoryCommand extends ClientCommand {
     @Override
     public void check() {
         read.check();
-        if (key.isEmpty()) {
-            throw CommandFailed.usage("the key is empty: give a key of at least one byte");
-        }
+        keys.check(key, null);
+        start = since == null ? null : When.of("--since", since);
+        isLong |= console().terminal() || !keys.isSingle(null);
         if (limit < 0 || limit > MAX_LIMIT) {
             throw CommandFailed.usage("--limit is " + limit + "; it must be 0 (no limit) to " + MAX_LIMIT);
         }
@@ -79,21 +102,30 @@ final class HistoryCommand extends ClientCommand {
     public int run(KvClient client, Text out) {
         KeyLines lines = new KeyLines(output.format, output.hex);
         RangeResponse now = Waiting.on(client.raw()
-                .range(read.first(KeyRange.single(Bytes.of(key)))
+                .range(read.first(KeyRange.single(keys.of(key, null).key()))
                         .setKeysOnly(true)
                         .build()));
-        KeyHistory.End end = new KeyHistory.End(Bytes.of(key), read.revisionOf(now), now);
-        Duration maxSilence = SEARCH_TIME.plus(connection.timeout(console()));
         long compacted;
         try {
-            compacted = new KeyHistory(client, end, maxSilence, change -> take(change, lines)).read();
+            compacted = client.keys()
+                    .history(
+                            keys.of(key, null),
+                            firstRevision(client),
+                            read.revisionOf(now),
+                            change -> take(change, lines));
         } catch (ClientException failed) {
             throw ReadOptions.incomplete(
                     "history", failed, connection.who(console()).isPresent());
         }
         lastChanges.forEach(change -> print(change, lines));
         if (changes == 0) {
-            console().note("the key " + Bytes.quoted(key) + " has no history");
+            String what = (keys.isSingle(null) ? "the key " : keys.prefix ? "the prefix " : "the range from ")
+                    + Bytes.quoted(key);
+            console()
+                    .note(what + " has no history" + (start == null ? "" : " since " + Times.of(start.toEpochMilli()))
+                            + (keys.isSingle(null) && key.endsWith("/")
+                                    ? "; for the keys that begin with it, add --prefix"
+                                    : ""));
         }
         if (compacted > 0 && (limit == 0 || changes < limit)) {
             console().note("what was overwritten or deleted before revision " + compacted + " is compacted");
@@ -101,7 +133,20 @@ final class HistoryCommand extends ClientCommand {
         return CommandFailed.DONE;
     }
 
-    private void take(Event change, KeyLines lines) {
+    /** If the history does not reach back so far, all of it is printed. */
+    private long firstRevision(KvClient client) {
+        try {
+            return start == null ? 0 : client.keys().revisionAt(start.minusMillis(1)) + 1;
+        } catch (ClientException failed) {
+            if (failed.code() != Status.Code.OUT_OF_RANGE) {
+                throw failed;
+            }
+            console().note(failed.reason());
+            return 0;
+        }
+    }
+
+    private void take(Change change, KeyLines lines) {
         changes++;
         if (limit == 0) {
             print(change, lines);
@@ -113,9 +158,9 @@ final class HistoryCommand extends ClientCommand {
         }
     }
 
-    private void print(Event change, KeyLines lines) {
+    private void print(Change change, KeyLines lines) {
         Text line = console().text();
-        lines.change(line, change);
+        lines.change(line, change, isLong);
         print(line);
     }
 }

@@ -239,7 +239,8 @@ public final class LocalCluster implements AutoCloseable {
         for (LocalNode node : nodes()) {
             deleteTree(node.directory());
         }
-        for (String own : List.of("cluster.properties", ".gitignore", LocalPeer.MARK, LOCK_FILE)) {
+        for (String own :
+                List.of("cluster.properties", ".gitignore", LocalPeer.MARK, LocalNode.ARCHIVE_FILE, LOCK_FILE)) {
             Files.deleteIfExists(directory.resolve(own));
         }
         boolean isLast = deleteIfEmpty(directory)

@@ -7,11 +7,13 @@ import io.lockstep.cli.command.Console;
 import io.lockstep.cli.command.LocalSite;
 import io.lockstep.cli.command.Progress;
 import io.lockstep.cli.share.Sharing;
+import io.lockstep.cli.usage.Bytes;
 import io.lockstep.cli.usage.CommandFailed;
 import io.lockstep.cli.usage.DurationConverter;
 import io.lockstep.client.ShareOptions;
 import io.lockstep.client.SharedPrefix.Rule;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
@@ -86,6 +88,14 @@ final class UpCommand implements Callable<Integer> {
     @Nullable
     Rule rule;
 
+    @Option(
+            names = "--archive",
+            paramLabel = "URL",
+            description =
+                    "Archive all changes of this site from now on, in a folder or at s3://BUCKET/PREFIX. \"\" ends that.")
+    @Nullable
+    String archive;
+
     private final Console console;
 
     UpCommand(Console console) {
@@ -105,6 +115,9 @@ final class UpCommand implements Callable<Integer> {
         try (LocalCluster local = LocalCluster.openOrCreate(site, wanted, usual, console)) {
             if (isNew && share != null) {
                 new LocalPeer(site, console).mark();
+            }
+            if (archive != null) {
+                useArchive(Bytes.text(archive), site, local);
             }
             List<LocalNode> started = local.start(local.nodes());
             if (started.isEmpty()) {
@@ -131,6 +144,21 @@ final class UpCommand implements Callable<Integer> {
             console.say("See it in the browser: " + site.typed("console"));
         }
         return CommandFailed.DONE;
+    }
+
+    /** The nodes run in folders of their own, so they need an absolute path. An empty URL ends the archiving. */
+    private void useArchive(String given, LocalSite site, LocalCluster local) throws IOException {
+        String url = given.isEmpty() || given.contains(":/")
+                ? given
+                : console.resolve(given).toAbsolutePath().toString();
+        if (url.equals(LocalNode.archiveIn(site.directory()))) {
+            return;
+        }
+        if (local.nodes().stream().anyMatch(node -> node.pid().isPresent())) {
+            throw new CommandFailed(
+                    "--archive takes effect when the nodes start: run \"" + site.typed("down") + "\" first");
+        }
+        Files.writeString(site.directory().resolve(LocalNode.ARCHIVE_FILE), url);
     }
 
     private void checkShare(LocalSite site) {

@@ -1,8 +1,11 @@
 package io.lockstep.cli.output;
 
 import com.google.protobuf.ByteString;
-import io.lockstep.api.mvcc.Event;
-import io.lockstep.api.mvcc.KeyValue;
+import io.lockstep.client.Change;
+import io.lockstep.client.KeyValue;
+import io.lockstep.proto.text.ShellWord;
+import io.lockstep.proto.time.Times;
+import java.util.Optional;
 
 /** The lines of {@code kv ls} and {@code kv history}: plain, or one JSON object each. */
 public record KeyLines(Format format, boolean hex) {
@@ -25,23 +28,42 @@ public record KeyLines(Format format, boolean hex) {
         }
     }
 
-    public void change(Text out, Event change) {
-        KeyValue key = change.getKv();
-        boolean isPut = change.getType() == Event.EventType.PUT;
-        if (format == Format.simple) {
-            out.add(key.getModRevision() + (isPut ? "\tPUT\t" : "\tDELETE"));
-            out.add(shown(key.getValue())).line("");
-            return;
+    /** @param isLong whether a plain line has the time, the author and the key. Scripts rely on the form without them */
+    public void change(Text out, Change change, boolean isLong) {
+        KeyValue key = change.keyValue();
+        String type = change.deleted() ? "DELETE" : "PUT";
+        Optional<String> time = change.time().map(instant -> Times.of(instant.toEpochMilli()));
+        if (format == Format.json) {
+            Json json = new Json()
+                    .number("revision", change.revision())
+                    .text("type", type)
+                    .textOrBytes("key", key.keyBytes());
+            if (!change.deleted()) {
+                json.textOrBytes("value", key.valueBytes()).number("version", key.version());
+                json.text("lease", key.lease() == 0 ? "" : Go.id(key.lease()));
+            }
+            out.line(json.text("time", time.orElse(""))
+                    .text("author", change.author().orElse(""))
+                    .toString());
+        } else if (isLong) {
+            out.line(change.revision() + "\t" + time.orElse("unknown") + "\t"
+                    + author(change.author().orElse("")) + "\t" + type + "\t" + word(key.keyBytes())
+                    + (change.deleted() ? "" : "\t" + word(key.valueBytes())));
+        } else {
+            out.add(change.revision() + "\t" + type + (change.deleted() ? "" : "\t"));
+            out.add(shown(key.valueBytes())).line("");
         }
-        Json json = new Json()
-                .number("revision", key.getModRevision())
-                .text("type", change.getType().name())
-                .textOrBytes("key", key.getKey());
-        if (isPut) {
-            json.textOrBytes("value", key.getValue()).number("version", key.getVersion());
-            json.text("lease", key.getLease() == 0 ? "" : Go.id(key.getLease()));
-        }
-        out.line(json.toString());
+    }
+
+    /** A name is a user's text, which must not pass for a further column or line. */
+    static String author(String author) {
+        return author.isEmpty()
+                ? "unknown"
+                : author.chars().anyMatch(Character::isISOControl) ? ShellWord.of(author) : author;
+    }
+
+    private String word(ByteString bytes) {
+        return hex ? Go.hex(bytes) : ShellWord.of(bytes);
     }
 
     private ByteString shown(ByteString bytes) {

@@ -1,5 +1,6 @@
 package io.lockstep.cli.recover;
 
+import io.lockstep.cli.archive.ArchiveOptions;
 import io.lockstep.cli.command.ClientCommand;
 import io.lockstep.cli.command.ClusterFile;
 import io.lockstep.cli.command.Console;
@@ -36,6 +37,7 @@ import picocli.CommandLine.Parameters;
             "  kv recover --endpoints 10.0.0.1:2379",
             "  kv recover --config-file lockstep.yaml --report n2.report",
             "  kv recover --config-file lockstep.yaml n2.report --lost n3,n4,n5",
+            "  kv recover --config-file lockstep.yaml --archive s3://backups/prod --at latest --lost n2,n3",
             "  kv recover backup.db                   restores the stopped cluster of \"kv up\""
         })
 final class RecoverCommand extends ClientCommand {
@@ -84,6 +86,13 @@ final class RecoverCommand extends ClientCommand {
     boolean yes;
 
     @Mixin
+    ArchiveOptions archive = new ArchiveOptions();
+
+    @Option(names = "--at", paramLabel = "TIME", description = ArchiveOptions.AT)
+    @Nullable
+    String at;
+
+    @Mixin
     OtherSite other = new OtherSite();
 
     RecoverCommand(Console console) {
@@ -95,7 +104,9 @@ final class RecoverCommand extends ClientCommand {
         if (!Files.isDirectory(folder())) {
             throw CommandFailed.usage("--save needs a folder, and " + folder() + " is none");
         }
-        boolean isOffline = !sources.isEmpty() || !settings().isEmpty() || report != null || !lost.isEmpty();
+        archive.choose("--at", at);
+        boolean isOffline =
+                archive.isGiven() || !sources.isEmpty() || !settings().isEmpty() || report != null || !lost.isEmpty();
         if (!isOffline && !isLocalAndDown()) {
             return super.call();
         }

@@ -1,5 +1,6 @@
 package io.lockstep.cli.recover;
 
+import io.lockstep.cli.archive.ArchivedState;
 import io.lockstep.cli.command.ClusterFile;
 import io.lockstep.cli.command.Console;
 import io.lockstep.cli.command.LocalSite;
@@ -43,9 +44,15 @@ final class StoppedCluster implements RecoveryRun.Operator {
             if (command.report == null) {
                 Set<String> lost = command.lost.stream().map(Bytes::text).collect(Collectors.toSet());
                 try (RecoveryRun recovery = new RecoveryRun(command.folder(), this)) {
+                    if (command.archive.isGiven()) {
+                        recovery.addArchive(
+                                command.archive.words(),
+                                file -> ArchivedState.save(
+                                        command.archive, OutputFile.named(file.toString(), console), console));
+                    }
                     recovery.run(places, files, lost);
                 }
-            } else if (places.size() == 1 && files.isEmpty()) {
+            } else if (places.size() == 1 && files.isEmpty() && !command.archive.isGiven()) {
                 report(places.get(0), command.report);
             } else {
                 throw CommandFailed.usage("--report describes one member: name it with --config-file or --data-dir");

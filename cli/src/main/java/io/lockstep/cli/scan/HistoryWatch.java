@@ -6,21 +6,16 @@ import io.lockstep.cli.command.Waiting;
 import io.lockstep.cli.usage.CommandFailed;
 import io.lockstep.client.KvClient;
 import io.lockstep.client.Watch;
-import io.lockstep.client.WatchListener;
+import io.lockstep.client.internal.stream.WatchAnswers;
 import java.time.Duration;
 import java.util.Optional;
-import java.util.concurrent.ArrayBlockingQueue;
-import java.util.concurrent.BlockingQueue;
-import java.util.concurrent.TimeUnit;
 
 /**
  * A watch whose answers the command fetches one by one. The timeout runs only while the command waits for an
  * answer, so a slow reader of its output can't cause it.
  */
-public final class HistoryWatch implements WatchListener, AutoCloseable {
-    /** Filled by the client's listener thread, emptied by the command. */
-    private final BlockingQueue<WatchResponse> answers = new ArrayBlockingQueue<>(1);
-
+public final class HistoryWatch implements AutoCloseable {
+    private final WatchAnswers answers = new WatchAnswers();
     private final Watch watch;
 
     /** Watches all keys, with their previous values. */
@@ -36,7 +31,7 @@ public final class HistoryWatch implements WatchListener, AutoCloseable {
     }
 
     public HistoryWatch(KvClient site, WatchCreateRequest request) {
-        watch = site.raw().watch(request, this);
+        watch = site.raw().watch(request, answers);
     }
 
     /** Requests a progress notification. A watch that has caught up then gets a response without events. */
@@ -59,7 +54,7 @@ public final class HistoryWatch implements WatchListener, AutoCloseable {
     public Optional<WatchResponse> poll(Duration timeout) {
         WatchResponse answer;
         try {
-            answer = answers.poll(timeout.toNanos(), TimeUnit.NANOSECONDS);
+            answer = answers.poll(timeout).orElse(null);
         } catch (InterruptedException ended) {
             throw Waiting.interrupted();
         }
@@ -71,30 +66,8 @@ public final class HistoryWatch implements WatchListener, AutoCloseable {
     }
 
     @Override
-    public void onAnswer(WatchResponse answer) {
-        try {
-            answers.put(answer);
-        } catch (InterruptedException closed) {
-            Thread.currentThread().interrupt();
-        }
-    }
-
-    @Override
-    public void onCompacted(WatchResponse answer) {
-        onAnswer(answer);
-    }
-
-    @Override
-    public void onRefused(String reason) {
-        onAnswer(WatchResponse.newBuilder()
-                .setCanceled(true)
-                .setCancelReason(reason)
-                .build());
-    }
-
-    @Override
     public void close() {
         watch.close();
-        answers.clear(); // releases a listener that waits for space
+        answers.close();
     }
 }

@@ -5,18 +5,20 @@ import io.lockstep.api.mvcc.KeyValue;
 import java.util.Comparator;
 import java.util.Iterator;
 import java.util.List;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Walks through pages key by key. */
 public final class KeyCursor {
     static final Comparator<ByteString> ORDER = ByteString.unsignedLexicographicalComparator();
 
-    private final KeyPages pages;
+    private final Supplier<List<KeyValue>> pages;
     private Iterator<KeyValue> page = List.<KeyValue>of().iterator();
     private @Nullable KeyValue first;
     private boolean isOver;
 
-    public KeyCursor(KeyPages pages) {
+    /** @param pages returns an empty list at the end */
+    public KeyCursor(Supplier<List<KeyValue>> pages) {
         this.pages = pages;
     }
 
@@ -24,7 +26,7 @@ public final class KeyCursor {
     KeyValue peek() {
         if (first == null && !isOver) {
             if (!page.hasNext()) {
-                page = pages.next().iterator();
+                page = pages.get().iterator();
             }
             isOver = !page.hasNext();
             first = isOver ? null : page.next();

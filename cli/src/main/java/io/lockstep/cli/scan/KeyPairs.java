@@ -10,8 +10,12 @@ public final class KeyPairs {
     private final KeyCursor there;
 
     public KeyPairs(KeyPages here, KeyPages there) {
-        this.here = new KeyCursor(here);
-        this.there = new KeyCursor(there);
+        this(new KeyCursor(here::next), new KeyCursor(there::next));
+    }
+
+    public KeyPairs(KeyCursor here, KeyCursor there) {
+        this.here = here;
+        this.there = there;
     }
 
     /** Returns the next pair, or empty at the end. */

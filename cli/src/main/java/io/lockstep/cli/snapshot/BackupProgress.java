@@ -5,19 +5,21 @@ import io.lockstep.cli.command.Progress;
 import io.lockstep.node.backup.ReadListener;
 import io.lockstep.node.restore.BackupCommands;
 
-/** Runs the server's {@code kv snapshot status} or {@code kv snapshot restore}, and shows its progress. */
+/** Shows the progress and the warnings of the server's code for backups and archives. */
 public final class BackupProgress implements ReadListener {
     private final Progress progress;
+    private final Console console;
     private String step = "";
 
-    private BackupProgress(Progress progress) {
+    public BackupProgress(Progress progress, Console console) {
+        this.console = console;
         this.progress = progress;
     }
 
-    /** Returns the exit code. */
+    /** Runs {@code kv snapshot status} or {@code kv snapshot restore}, and returns the exit code. */
     public static int run(String[] words, Console console) {
         try (Progress progress = Progress.of(console, "opening the backup")) {
-            return BackupCommands.run(new BackupProgress(progress), words);
+            return BackupCommands.run(new BackupProgress(progress, console), words);
         }
     }
 
@@ -30,5 +32,10 @@ public final class BackupProgress implements ReadListener {
         if (totalBytes > 0) {
             progress.bytes(doneBytes, totalBytes);
         }
+    }
+
+    @Override
+    public void warning(String line) {
+        console.note("kv: " + line);
     }
 }

@@ -2,6 +2,8 @@ package io.lockstep.cli.snapshot;
 
 import io.grpc.StatusRuntimeException;
 import io.lockstep.api.StatusResponse;
+import io.lockstep.cli.archive.ArchiveOptions;
+import io.lockstep.cli.archive.ArchivedState;
 import io.lockstep.cli.command.ClientCommand;
 import io.lockstep.cli.command.Console;
 import io.lockstep.cli.command.Explain;
@@ -21,6 +23,7 @@ import java.util.List;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -34,6 +37,7 @@ import picocli.CommandLine.Parameters;
             "Examples:",
             "  kv snapshot save backup.db",
             "  kv snapshot save backup.db --data-dir /var/lib/lockstep",
+            "  kv snapshot save before.db --archive s3://backups/prod --at 14:05",
             "  kv snapshot status backup.db -w table",
             "  kv snapshot save - | ssh elsewhere 'cat > backup.db'"
         })
@@ -55,6 +59,13 @@ final class SnapshotSaveCommand extends ClientCommand {
     @Nullable
     String dataDirectory;
 
+    @Mixin
+    ArchiveOptions archive = new ArchiveOptions();
+
+    @Option(names = "--at", paramLabel = "TIME", description = ArchiveOptions.AT)
+    @Nullable
+    String at;
+
     SnapshotSaveCommand(Console console) {
         super(console);
     }
@@ -67,16 +78,25 @@ final class SnapshotSaveCommand extends ClientCommand {
 
     @Override
     public Integer call() throws IOException {
-        if (dataDirectory == null) {
+        archive.choose("--at", at);
+        if (dataDirectory == null && !archive.isGiven()) {
             return super.call();
+        }
+        if (dataDirectory != null && archive.isGiven()) {
+            throw CommandFailed.usage("--data-dir and --archive both name the data: choose one");
         }
         OutputFile target = OutputFile.named(Bytes.text(file), console());
         try {
-            OfflineBackup.save(console().folder().resolve(Bytes.text(dataDirectory)), target, console());
+            if (dataDirectory == null) {
+                ArchivedState.save(archive, target, console());
+            } else {
+                OfflineBackup.save(console().folder().resolve(Bytes.text(dataDirectory)), target, console());
+            }
         } catch (IOException failed) {
             throw notSaved(failed);
         } catch (NoClassDefFoundError inTheShell) {
-            throw CommandFailed.usage("--data-dir needs the server's code: run \"kv snapshot save\" outside the shell");
+            throw CommandFailed.usage((archive.isGiven() ? "--archive" : "--data-dir")
+                    + " needs the server's code: run \"kv snapshot save\" outside the shell");
         }
         Text out = console().text();
         saved(target, out);

@@ -2,10 +2,14 @@ package io.lockstep.cli.undo;
 
 import com.google.protobuf.ByteString;
 import io.lockstep.api.RangeRequest;
+import io.lockstep.api.ResponseHeader;
 import io.lockstep.api.mvcc.KeyValue;
+import io.lockstep.cli.archive.ArchiveOptions;
+import io.lockstep.cli.archive.ArchivedState;
 import io.lockstep.cli.command.ClientCommand;
 import io.lockstep.cli.command.Console;
 import io.lockstep.cli.command.Explain;
+import io.lockstep.cli.command.Moments;
 import io.lockstep.cli.command.Progress;
 import io.lockstep.cli.command.Question;
 import io.lockstep.cli.command.Waiting;
@@ -19,6 +23,7 @@ import io.lockstep.cli.scan.KeyPairs;
 import io.lockstep.cli.usage.Bytes;
 import io.lockstep.cli.usage.CommandFailed;
 import io.lockstep.cli.usage.RangeOptions;
+import io.lockstep.cli.usage.When;
 import io.lockstep.client.ClientException;
 import io.lockstep.client.KeyRange;
 import io.lockstep.client.KvClient;
@@ -26,8 +31,10 @@ import io.lockstep.client.UnknownOutcome;
 import io.lockstep.proto.failure.Reason;
 import io.lockstep.proto.text.ShellWord;
 import java.io.IOException;
+import java.time.Instant;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.CancellationException;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -37,7 +44,7 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "undo",
         description =
-                "Gives keys the values that they had at an earlier revision. It shows the changes, and asks first.",
+                "Gives keys the values that they had at an earlier time or revision. It shows the changes, and asks first.",
         footer = {
             "",
             "A key that changes after it was shown is not overwritten, and the exit code is then 1. Keys with a lease are"
@@ -46,7 +53,8 @@ import picocli.CommandLine.Parameters;
             "",
             "Examples:",
             "  kv undo --revision 42                  takes back what revision 42 did, and keeps later changes",
-            "  kv undo app/ --prefix --to 41          all keys with the prefix app/, as they were at revision 41",
+            "  kv undo app/ --prefix --to 14:05       all keys with the prefix app/, as they were at 14:05",
+            "  kv undo app/ --prefix --to 14:05 --archive s3://backups/prod",
             "  kv undo greeting --to 7 --dry-run      only shows what would change"
         })
 final class UndoCommand extends ClientCommand {
@@ -65,9 +73,12 @@ final class UndoCommand extends ClientCommand {
     @Mixin
     RangeOptions keys = new RangeOptions();
 
-    @Option(names = "--to", paramLabel = "N", description = "Take back all changes after this revision.")
+    @Option(
+            names = "--to",
+            paramLabel = "N|TIME",
+            description = "Take back all changes after this revision, or after a time such as " + When.EXAMPLES + ".")
     @Nullable
-    Long to;
+    String to;
 
     @Option(names = "--revision", paramLabel = "N", description = "Take back only this revision.")
     @Nullable
@@ -79,8 +90,16 @@ final class UndoCommand extends ClientCommand {
     @Option(names = "--yes", description = "Don't ask for confirmation. It is required without a terminal.")
     boolean yes;
 
+    @Mixin
+    ArchiveOptions archive = new ArchiveOptions();
+
+    /** The revision to go back to, once it is known. */
+    private long before;
+
+    private @Nullable Instant time;
     private long skipped;
     private long kept;
+    private boolean hasKeys;
 
     UndoCommand(Console console) {
         super(console);
@@ -94,12 +113,24 @@ final class UndoCommand extends ClientCommand {
     @Override
     public void check() {
         if ((to == null) == (revision == null)) {
-            throw CommandFailed.usage("give either --revision N, which takes back that revision, or --to N, which takes"
-                    + " back all after it; \"kv history KEY\" shows the revisions");
+            throw CommandFailed.usage(
+                    "give either --revision N, which takes back that revision, or --to N|TIME, which takes"
+                            + " back all after it; \"kv history KEY\" shows the revisions");
         }
-        if (before() < 1) {
-            throw CommandFailed.usage("an empty store has revision 1: give --to 1 or more, or --revision 2 or more");
+        if (to == null || to.matches("-?\\d{1,18}")) {
+            before = to != null ? Long.parseLong(to) : Math.max(0, Objects.requireNonNull(revision)) - 1;
+            if (before < 1) {
+                throw CommandFailed.usage(
+                        "an empty store has revision 1: give --to 1 or more, or --revision 2 or more");
+            }
+            if (archive.isGiven()) {
+                throw CommandFailed.usage(
+                        "--archive needs --to TIME, not a revision: \"kv archive log URL KEY\" shows the times");
+            }
+        } else if (!archive.isGiven()) {
+            time = When.of("--to", to);
         }
+        archive.choose("--to", archive.isGiven() ? to : null);
         if (key != null) {
             keys.check(key, end);
         } else if (to != null) {
@@ -107,23 +138,15 @@ final class UndoCommand extends ClientCommand {
         }
     }
 
-    private long before() {
-        return to != null ? to : Math.max(0, Objects.requireNonNull(revision)) - 1;
-    }
-
     @Override
     public int run(KvClient client, Text out) {
         KeyRange range = key == null ? KeyRange.from(KeyPages.ZERO) : keys.of(key, end);
-        RangeRequest first =
-                RangeRequest.newBuilder().setKey(range.key()).setCountOnly(true).build();
-        long now = Waiting.on(client.raw().range(first)).getHeader().getRevision();
-        long named = revision == null ? before() : revision;
-        if (named > now) {
-            throw new CommandFailed(
-                    "nothing was written: the store is at revision " + now + ", and has not reached " + named);
+        if (time != null) {
+            before = Moments.revisionAt(
+                    time, client, console(), "nothing was written. If there is an archive, add --archive URL");
         }
         try (Writes writes = new Writes(client)) {
-            show(client, range, now, writes);
+            long now = archive.isGiven() ? showArchived(client, range, writes) : showHistory(client, range, writes);
             if (writes.total() > 0 && !dryRun) {
                 confirm(writes.total());
                 write(writes, now);
@@ -139,10 +162,49 @@ final class UndoCommand extends ClientCommand {
         return kept == 0 ? CommandFailed.DONE : CommandFailed.FAILED;
     }
 
-    private void show(KvClient client, KeyRange range, long now, Writes writes) throws IOException {
+    private static ResponseHeader newest(KvClient client, KeyRange range) {
+        RangeRequest first =
+                RangeRequest.newBuilder().setKey(range.key()).setCountOnly(true).build();
+        return Waiting.on(client.raw().range(first)).getHeader();
+    }
+
+    private static KeyCursor keysAt(long revision, KvClient client, KeyRange range) {
+        return new KeyCursor(new KeyPages(client, revision, range)::next);
+    }
+
+    /** Returns the revision whose keys were shown, like the next method. */
+    private long showHistory(KvClient client, KeyRange range, Writes writes) throws IOException {
+        long now = newest(client, range).getRevision();
         long after = revision == null ? now : revision;
-        KeyPairs pairs = new KeyPairs(new KeyPages(client, before(), range), new KeyPages(client, after, range));
-        KeyCursor present = after == now ? null : new KeyCursor(new KeyPages(client, now, range));
+        if (Math.max(before, after) > now) {
+            throw new CommandFailed("nothing was written: the store is at revision " + now + ", and has not reached "
+                    + Math.max(before, after));
+        }
+        KeyPairs pairs = new KeyPairs(keysAt(before, client, range), keysAt(after, client, range));
+        show(pairs, after == now ? null : keysAt(now, client, range), writes);
+        return now;
+    }
+
+    /** The replay takes long, so the cluster is asked before it, to fail early, and again after it. */
+    private long showArchived(KvClient client, KeyRange range, Writes writes) throws IOException {
+        long clusterId = newest(client, range).getClusterId();
+        try (ArchivedState state = ArchivedState.of(archive, console())) {
+            if (state.clusterId() != clusterId) {
+                console()
+                        .note("kv: this is another cluster, " + Long.toHexString(clusterId)
+                                + ", as after a restore or a switch: make sure that it is the right archive");
+            }
+            before = state.revision();
+            long now = newest(client, range).getRevision();
+            show(new KeyPairs(new KeyCursor(state.pages(range)), keysAt(now, client, range)), null, writes);
+            return now;
+        } catch (NoClassDefFoundError inTheShell) {
+            throw CommandFailed.usage("--archive needs the server's code: run \"kv undo\" outside the shell");
+        }
+    }
+
+    /** @param present the newest keys; null if those are the second of each pair */
+    private void show(KeyPairs pairs, @Nullable KeyCursor present, Writes writes) throws IOException {
         try (Progress unused = Progress.of(console(), "comparing the revisions")) {
             for (Optional<Compared.Pair> next = pairs.next(); next.isPresent(); next = pairs.next()) {
                 KeyValue old = next.get().here();
@@ -154,12 +216,17 @@ final class UndoCommand extends ClientCommand {
         } catch (ClientException failed) {
             throw new CommandFailed("nothing was written: "
                     + (Explain.isCompacted(failed)
-                            ? "revision " + before() + " has been compacted, so only a backup has its values"
+                            ? archive.isGiven()
+                                    ? "the cluster compacted its history while it was read; run the command again"
+                                    : "revision " + before
+                                            + " has been compacted, so only a backup or an archive has its values:"
+                                            + " with an archive, run \"kv undo KEY --to TIME --archive URL\""
                             : Explain.midway(failed, connection.who(console()).isPresent())));
         }
     }
 
     private void take(Step step, Writes writes) throws IOException {
+        hasKeys = true;
         switch (step.verdict()) {
             case NOTHING -> {
                 return;
@@ -183,6 +250,11 @@ final class UndoCommand extends ClientCommand {
 
     private void write(Writes writes, long shown) throws IOException {
         long keptBefore = kept;
+        Runnable interrupted = () -> console()
+                .error("the undo was interrupted, and may be half done: run it again. The values from before it are"
+                        + " those of revision " + shown);
+        Thread atExit = new Thread(interrupted);
+        Runtime.getRuntime().addShutdownHook(atExit);
         try (Progress progress = Progress.of(console(), "writing")) {
             writes.send(progress, changed -> {
                 kept++;
@@ -194,6 +266,11 @@ final class UndoCommand extends ClientCommand {
                     + (failed instanceof UnknownOutcome
                             ? failed.reason() + "; run the command again, which finds out what was written"
                             : Explain.midway(failed, connection.who(console()).isPresent())));
+        } catch (CancellationException inTheShell) {
+            interrupted.run();
+            throw inTheShell;
+        } finally {
+            Waiting.removeShutdownHook(atExit);
         }
         if (writes.written() == 0 && kept == keptBefore) {
             throw new CommandFailed("nothing was written: a client has changed a key after revision " + shown
@@ -202,15 +279,20 @@ final class UndoCommand extends ClientCommand {
     }
 
     private void explain(Writes writes, long shown) {
+        if (skipped > 0 && !archive.isGiven()) {
+            console().note("to bring back a key without its lease: kv export KEY --rev " + before + " | kv import");
+        }
         if (writes.written() > 0) {
             console().note("the values from before this undo are those of revision " + shown);
         } else if (writes.total() + skipped + kept == 0) {
             console()
-                    .note("nothing differs from revision " + before()
+                    .note("nothing differs from revision " + before
                             + (key != null && keys.isSingle(end)
                                     ? " in the key " + Bytes.quoted(key)
                                             + "; for the keys that begin with it, add --prefix"
-                                    : revision == null ? " in these keys" : " because of revision " + revision));
+                                    : revision == null
+                                            ? (hasKeys ? " in these keys" : ": there are no such keys, then or now")
+                                            : " because of revision " + revision));
         }
     }
 

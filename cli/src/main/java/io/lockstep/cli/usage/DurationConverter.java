@@ -1,11 +1,8 @@
 package io.lockstep.cli.usage;
 
 import io.lockstep.proto.time.GoDuration;
-import java.math.BigDecimal;
 import java.time.Duration;
 import java.util.Optional;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;
 
@@ -31,15 +28,8 @@ public final class DurationConverter implements ITypeConverter<Duration> {
         return duration;
     }
 
-    /** Go's durations have no days, but people write them. A day has 24 hours. */
     static Optional<Duration> withDays(String argument) {
-        String text = Bytes.text(argument).strip();
-        Matcher days = Pattern.compile("(\\d{1,12}(?:\\.\\d{1,12})?)d").matcher(text);
-        if (!days.lookingAt()) {
-            return GoDuration.parse(text);
-        }
-        BigDecimal hours = new BigDecimal(days.group(1)).multiply(BigDecimal.valueOf(24));
-        return GoDuration.parse(hours.toPlainString() + "h" + text.substring(days.end()));
+        return GoDuration.parseWithDays(Bytes.text(argument));
     }
 
     private static Duration parse(String argument) {

@@ -1,0 +1,70 @@
+package io.lockstep.cli.archive;
+
+import io.lockstep.cli.usage.Bytes;
+import io.lockstep.cli.usage.CommandFailed;
+import io.lockstep.cli.usage.When;
+import io.lockstep.proto.text.ShellWord;
+import io.lockstep.proto.time.Times;
+import java.time.Instant;
+import java.util.Objects;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
+
+/** The options of a command that can take an earlier state from an archive. */
+public final class ArchiveOptions {
+    static final String KEY_FILE = "The keys of an encrypted archive. Default: the variable LOCKSTEP_ARCHIVE_KEY_FILE.";
+    public static final String AT = "The time to take from --archive, such as " + When.EXAMPLES + "; or latest.";
+
+    @Option(
+            names = "--archive",
+            paramLabel = "URL",
+            description = "Take the data from this archive: a folder, or s3://BUCKET/PREFIX.")
+    @Nullable
+    String url;
+
+    @Option(names = "--archive-key-file", paramLabel = "FILE", description = KEY_FILE)
+    @Nullable
+    String keyFile;
+
+    @Option(
+            names = "--run",
+            paramLabel = "ID",
+            description = "The run to use, if several clusters wrote the archive at that time.")
+    String run = "";
+
+    /** Empty for the newest time. */
+    Optional<Instant> time = Optional.empty();
+
+    public boolean isGiven() {
+        return url != null;
+    }
+
+    /**
+     * Checks these options together with the command's own option for the time.
+     *
+     * @throws CommandFailed if only one of them is given
+     */
+    public void choose(String option, @Nullable String argument) {
+        if (url == null) {
+            if (argument != null || keyFile != null || !run.isEmpty()) {
+                throw CommandFailed.usage((argument != null ? option : keyFile != null ? "--archive-key-file" : "--run")
+                        + " needs --archive URL");
+            }
+            return;
+        }
+        if (argument == null) {
+            throw CommandFailed.usage("--archive needs " + option + " TIME, or " + option
+                    + " latest: \"kv archive status URL\" shows the times");
+        }
+        time = argument.strip().equalsIgnoreCase("latest") ? Optional.empty() : Optional.of(When.of(option, argument));
+    }
+
+    /** Returns the options as they can be typed again, on another machine and later. */
+    public String words() {
+        return "--archive " + ShellWord.of(Bytes.text(Objects.requireNonNull(url))) + " --at "
+                + time.map(instant -> Times.of(instant.toEpochMilli())).orElse("latest")
+                + (run.isEmpty() ? "" : " --run " + ShellWord.of(run))
+                + (keyFile == null ? "" : " --archive-key-file " + ShellWord.of(Bytes.text(keyFile)));
+    }
+}

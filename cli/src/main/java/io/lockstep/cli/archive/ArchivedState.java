@@ -1,0 +1,89 @@
+package io.lockstep.cli.archive;
+
+import com.google.protobuf.ByteString;
+import io.lockstep.api.mvcc.KeyValue;
+import io.lockstep.cli.command.Console;
+import io.lockstep.cli.command.OutputFile;
+import io.lockstep.cli.command.Progress;
+import io.lockstep.cli.scan.KeyPages;
+import io.lockstep.client.KeyRange;
+import io.lockstep.node.archive.read.Replay;
+import io.lockstep.proto.time.Times;
+import java.io.Closeable;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** The state of one time, rebuilt from an archive in a temporary folder. */
+public final class ArchivedState implements Closeable {
+    private final Scratch scratch;
+    private final Replay replay;
+
+    private ArchivedState(Scratch scratch, Replay replay) {
+        this.scratch = scratch;
+        this.replay = replay;
+    }
+
+    public static ArchivedState of(ArchiveOptions options, Console console) {
+        return of(options, Scratch.standardParent(console), console);
+    }
+
+    private static ArchivedState of(ArchiveOptions options, Path parent, Console console) {
+        Scratch scratch = new Scratch(parent, console);
+        try {
+            return Archives.use(Objects.requireNonNull(options.url), options.keyFile, console, (archive, listener) -> {
+                long millis = options.time.isPresent() ? options.time.get().toEpochMilli() : archive.latest();
+                Replay replay = archive.restore(millis, options.run, scratch.path, listener);
+                console.note("at " + Times.of(millis) + " the cluster " + Long.toHexString(replay.clusterId())
+                        + " had revision " + replay.revision());
+                return new ArchivedState(scratch, replay);
+            });
+        } catch (RuntimeException failed) {
+            scratch.close();
+            throw failed;
+        }
+    }
+
+    /** Writes the state as a backup. */
+    public static void save(ArchiveOptions options, OutputFile target, Console console) throws IOException {
+        try (ArchivedState state = of(options, target.workFolder(), console);
+                Progress progress = Progress.of(console, "saving the backup")) {
+            target.write(out -> state.replay.writeTo(progress.counting(out)));
+            state.replay.warnings().forEach(console::note);
+        }
+    }
+
+    public long revision() {
+        return replay.revision();
+    }
+
+    public long clusterId() {
+        return replay.clusterId();
+    }
+
+    /** Returns the keys of a range page by page, and then an empty list. */
+    public Supplier<List<KeyValue>> pages(KeyRange range) {
+        return new Supplier<>() {
+            private @Nullable ByteString from = range.key();
+
+            @Override
+            public List<KeyValue> get() {
+                List<KeyValue> page = from == null ? List.of() : replay.page(from, range.end());
+                from = page.isEmpty() || range.end().isEmpty()
+                        ? null
+                        : page.get(page.size() - 1).getKey().concat(KeyPages.ZERO);
+                return page;
+            }
+        };
+    }
+
+    @Override
+    public void close() throws IOException {
+        try (scratch) {
+            replay.close();
+        }
+    }
+}
