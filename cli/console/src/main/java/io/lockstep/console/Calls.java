@@ -56,6 +56,7 @@ final class Calls implements PageServer.Handler {
         reads("load", in -> SteadyLoad.run(member(in), in.text("key"), in.text("consistency")));
         changes("write", in -> new Dial(member(in), in.text("key")).write(in.text("value")));
         changes("save", in -> key(in).save(in.bytes("value"), seen(in)));
+        changes("back", in -> key(in).goBack(in.number("to"), seen(in)));
         changes("delete", in -> key(in).delete(seen(in)));
         changes(
                 "resolve",

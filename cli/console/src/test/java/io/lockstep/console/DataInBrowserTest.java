@@ -228,6 +228,28 @@ final class DataInBrowserTest {
     }
 
     @Test
+    void history_namesTheAuthor_andGoesBackOnlyFromTheVersionThatWasSeen() throws IOException {
+        keys.put("limit", "good");
+        keys.put("limit", "bad");
+        data().click("limit")
+                .sees("client 127.0.0.1")
+                .click("Go back to this version")
+                .sees("Replace version 2");
+        page.photograph("history");
+        keys.put("limit", "unseen");
+        page.click("Write it").sees("nothing was written").click("Cancel");
+        assertThat(keys.get("limit")).contains("unseen");
+
+        keys.delete("limit");
+        page.sees("This key does not exist", "Deleted")
+                .click("Go back to this version")
+                .click("Write it");
+
+        page.seesIn(VALUE, "unseen");
+        assertThat(keys.get("limit")).contains("unseen");
+    }
+
+    @Test
     void leases_countDown_andLocksNameTheirHolders() throws IOException {
         try (Lease first = keys.openLease(Duration.ofMinutes(10));
                 Lease second = keys.openLease(Duration.ofMinutes(10))) {

@@ -49,7 +49,7 @@ final class Painter {
         for (int i = 0; i < sites.size(); i++) {
             List<Link> incoming = links(rosters.get(i).speaker(), sites.get(i));
             links.addAll(incoming);
-            problems.addAll(Problems.of(sites.get(i), rosters.get(i).speaker(), incoming));
+            problems.addAll(Problems.of(sites.get(i), rosters.get(i), incoming));
         }
         problems.sort(Comparator.comparing(problem -> !problem.critical()));
         return new Picture(sites, links, problems);

@@ -1,5 +1,6 @@
 package io.lockstep.console.cluster;
 
+import io.lockstep.api.StatusResponse;
 import io.lockstep.client.SharedPrefix;
 import io.lockstep.client.SiteStatus;
 import io.lockstep.console.cluster.Picture.Figures;
@@ -17,6 +18,7 @@ final class Problems {
     private static final double MAX_SHARE_OF_QUOTA = 0.8;
     private static final double MAX_STALENESS_MILLIS = 10_000;
     private static final double MAX_LINK_MILLIS = 60_000;
+    private static final long MAX_ARCHIVE_MILLIS = 300_000;
 
     private final SiteView site;
     private final List<Problem> found = new ArrayList<>();
@@ -25,7 +27,8 @@ final class Problems {
         this.site = site;
     }
 
-    static List<Problem> of(SiteView site, Sighting speaker, List<Link> incoming) {
+    static List<Problem> of(SiteView site, Roster roster, List<Link> incoming) {
+        Sighting speaker = roster.speaker();
         Problems problems = new Problems(site);
         if (site.members().stream().allMatch(member -> member.state() == State.SILENT)) {
             problems.critical(
@@ -39,6 +42,10 @@ final class Problems {
         }
         if (site.hasLeader()) {
             incoming.forEach(problems::link);
+            problems.archive(roster.sightings()
+                    .filter(Sighting::answers)
+                    .map(Sighting::status)
+                    .toList());
         }
         return problems.found;
     }
@@ -105,6 +112,24 @@ final class Problems {
                         "conflicts",
                         "Open conflicts below " + share.prefix().toStringUtf8() + ": " + share.conflicts());
             }
+        }
+    }
+
+    /** Only the leader's lag stays small, so all are large if it has no archive. */
+    private void archive(List<StatusResponse> members) {
+        Optional<String> problem = members.stream()
+                .map(StatusResponse::getArchiveProblem)
+                .filter(text -> !text.isEmpty())
+                .findAny();
+        long lagMillis = members.stream()
+                .filter(StatusResponse::hasArchiveLagMillis)
+                .mapToLong(StatusResponse::getArchiveLagMillis)
+                .min()
+                .orElse(0);
+        if (problem.isPresent()) {
+            warning("archive", "The archive can't be written: " + problem.get());
+        } else if (lagMillis > MAX_ARCHIVE_MILLIS) {
+            warning("archive", "The archive is more than 5 minutes behind");
         }
     }
 

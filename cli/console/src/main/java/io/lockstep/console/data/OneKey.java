@@ -15,14 +15,19 @@ import io.lockstep.client.KvClient;
 import io.lockstep.client.Op;
 import io.lockstep.client.PutOptions;
 import io.lockstep.client.Txn;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /** Reads and changes one key. A change takes effect only if the key is still as the person saw it. */
 public final class OneKey {
     private static final int VERSIONS_ON_A_PAGE = 10;
+    private static final Duration STAMPS_TIME = Duration.ofSeconds(3);
+    private static final Duration SEARCH_TIME = Duration.ofSeconds(8);
 
     private final KvClient client;
     private final ByteString key;
@@ -53,8 +58,19 @@ public final class OneKey {
     /** @param current the key after the call, whether it was changed or not */
     public record Outcome(boolean changed, Details current) {}
 
-    /** @param lines how the version differs from the one before; see {@link Difference} */
-    public record Change(long revision, long version, int size, List<String> lines) {}
+    /**
+     * @param version 0 for a deletion
+     * @param lines how the version differs from the one before; see {@link Difference}
+     * @param stamp who made the change, and when; null if that is unknown
+     */
+    public record Change(
+            long revision,
+            long version,
+            int size,
+            List<String> lines,
+            @Nullable Stamp stamp) {}
+
+    public record Stamp(long millis, String author) {}
 
     /**
      * @param older the revision at which the following page starts; null at the end
@@ -85,6 +101,19 @@ public final class OneKey {
         return change(Op.delete(key), seen);
     }
 
+    /** Writes the value that the key had at a revision. Like {@code kv undo}, it brings back no key that had a lease. */
+    public Outcome goBack(long revision, Seen seen) {
+        KeyValue old = at(revision);
+        if (old.getModRevision() != revision) {
+            throw new CommandFailed("revision " + revision + " did not write this key: load the page again");
+        }
+        if (old.getLease() != 0 && seen.revision() == 0) {
+            throw new CommandFailed(
+                    "that version had a lease, so it belonged to a process: a copy would have no owner");
+        }
+        return save(old.getValue(), seen);
+    }
+
     private Outcome change(Op change, Seen seen) {
         KeyValue stored = at(0);
         if (seen.revision() != 0
@@ -102,7 +131,7 @@ public final class OneKey {
 
     /**
      * Returns the versions from this revision back to the key's creation. Each takes one read, whereas a watch would
-     * search the history of all keys.
+     * search the history of all keys. Only the deletion of a missing key needs that search.
      *
      * @param revision 0 for the newest
      */
@@ -110,23 +139,62 @@ public final class OneKey {
         List<Change> changes = new ArrayList<>();
         KeyValue version = at(revision);
         long older = revision;
+        if (version.getVersion() == 0) {
+            Optional<Change> deletion = lastChange(0, revision, SEARCH_TIME).filter(last -> last.version() == 0);
+            if (deletion.isEmpty()) {
+                return new Versions(changes, null, false);
+            }
+            changes.add(deletion.get());
+            Optional<KeyValue> deleted = unlessCompacted(deletion.get().revision() - 1);
+            if (deleted.isEmpty()) {
+                return new Versions(changes, null, true);
+            }
+            version = deleted.get();
+        }
+        long stampsNanos = System.nanoTime() + STAMPS_TIME.toNanos();
         while (version.getVersion() > 0 && changes.size() < VERSIONS_ON_A_PAGE) {
-            older = version.getModRevision() - 1;
+            long written = version.getModRevision();
+            older = written - 1;
             Optional<KeyValue> before =
                     version.getVersion() == 1 ? Optional.of(KeyValue.getDefaultInstance()) : unlessCompacted(older);
             List<String> lines =
                     Difference.between(before.map(KeyValue::getValue).orElse(ByteString.EMPTY), version.getValue());
-            changes.add(new Change(
-                    version.getModRevision(),
-                    version.getVersion(),
-                    version.getValue().size(),
-                    lines));
+            Stamp stamp = lastChange(written, written, Duration.ofNanos(stampsNanos - System.nanoTime()))
+                    .map(Change::stamp)
+                    .orElse(null);
+            changes.add(
+                    new Change(written, version.getVersion(), version.getValue().size(), lines, stamp));
             if (before.isEmpty()) {
                 return new Versions(changes, null, true);
             }
             version = before.get();
         }
         return new Versions(changes, version.getVersion() > 0 ? older : null, false);
+    }
+
+    /** Returns empty if the search fails or takes too long, as it does without a leader. The versions are shown anyway. */
+    private Optional<Change> lastChange(long from, long to, Duration timeout) {
+        AtomicReference<Change> last = new AtomicReference<>();
+        return client.keys()
+                .async()
+                .history(
+                        KeyRange.single(key),
+                        from,
+                        to,
+                        change -> last.set(new Change(
+                                change.revision(),
+                                change.keyValue().version(),
+                                0,
+                                List.of(),
+                                change.time()
+                                        .map(time -> new Stamp(
+                                                time.toEpochMilli(),
+                                                change.author().orElse("")))
+                                        .orElse(null))))
+                .orTimeout(timeout.toNanos(), TimeUnit.NANOSECONDS)
+                .handle((compacted, failure) ->
+                        failure == null ? Optional.ofNullable(last.get()) : Optional.<Change>empty())
+                .join();
     }
 
     private Optional<KeyValue> unlessCompacted(long revision) {

@@ -37,6 +37,15 @@ export const ADVICE = {
     ],
     manual: 'docs/operate/recovery.md#a-site-is-lost',
   },
+  archive: {
+    title: 'The archive lags',
+    steps: [
+      { text: 'The cluster works, but its newest writes would be lost with its disks. See up to which time the archive reaches.', command: 'kv archive status URL' },
+      { text: "The leader's log says why it can't write. If it says nothing, check that every member has --archive." },
+      { text: 'Once the store works again, the leader catches up by itself.' },
+    ],
+    manual: 'docs/operate/archive.md#monitoring',
+  },
   link: {
     title: 'The sites are out of step',
     steps: [

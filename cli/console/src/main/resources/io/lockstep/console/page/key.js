@@ -9,21 +9,54 @@ import { html, useEffect, useMemo, useRef, useState } from './preact.js';
 /** @type {Record<string, string>} */
 const LINES = { '+': 'added', '-': 'removed', '…': 'muted' };
 
-/** @param {{place: Place, newest: string}} props */
-function History({ place: { site, key }, newest }) {
+/** @param {{site: string, seen: Details, to: string, done: () => void}} props */
+function Return({ site, seen, to, done }) {
+  const action = useAction();
+  const write = async () => {
+    const { changed } = await call('back', { site, key: seen.key.base64, to, revision: seen.modRevision, hash: seen.hash });
+    if (!changed) throw new Error('Somebody else has changed this key, so nothing was written. Cancel, and look at it again.');
+    done();
+  };
+  return html`
+    <p class="row">
+      ${seen.value ? `Replace version ${grouped(seen.version)} by this value?` : 'Create the key again with this value?'}
+      <button class="danger" aria-disabled=${action.busy} onClick=${() => action.run(write)}>Write it</button>
+      <button onClick=${done}>Cancel</button>
+    </p>
+    <${Notice} text=${action.error} />`;
+}
+
+/** @param {{millis: string, author: string} | undefined} stamp */
+const whoAndWhen = (stamp) => (stamp ? `${new Date(Number(stamp.millis)).toLocaleString()} · ${stamp.author || 'author unknown'}` : 'time and author unknown');
+
+/** @param {{place: Place, details: Details, readOnly: boolean, changed: () => void}} props */
+function History({ place: { site, key }, details, readOnly, changed }) {
   const pages = usePages('0');
   const history = useResult('history', { site, key, revision: pages.from });
+  const [back, setBack] = useState(/** @type {{to: string, seen: Details} | undefined} */ (undefined));
   useEffect(() => {
     if (history.result && pages.from === '0') history.reload();
-  }, [newest]);
+  }, [details.modRevision]);
+  const done = () => {
+    setBack(undefined);
+    changed();
+  };
+  const offer = (revision = '') => (back?.to === revision
+    ? html`<${Return} site=${site} seen=${back.seen} to=${revision} done=${done} />`
+    : html`<p class="row"><button onClick=${() => setBack({ to: revision, seen: details })}>Go back to this version</button></p>`);
   return html`
-    <${Card} title="History" hint="What each write changed, since the key was last created.">
+    <${Card} title="History" hint="What each write changed, who made it and when, since the key was last created.">
       <${Pending} of=${history} />
-      ${history.result?.changes.map(({ version, revision, size, lines }) => html`
+      ${history.result?.changes.map(({ version, revision, size, lines, stamp }) => html`
         <div class="version">
-          <h3>Version ${grouped(version)} <span class="muted">revision ${grouped(revision)} · ${figure(size, 'B')}</span></h3>
-          <pre class="value diff" tabindex="0">${lines.map((line) => html`<span class=${LINES[line[0]]}>${line}</span>`)}</pre>
+          <h3>
+            ${version === '0' ? 'Deleted' : `Version ${grouped(version)}`}${' '}
+            <span class="muted">revision ${grouped(revision)} · ${version === '0' ? '' : `${figure(size, 'B')} · `}${whoAndWhen(stamp)}</span>
+          </h3>
+          ${version !== '0' && html`<pre class="value diff" tabindex="0">${lines.map((line) => html`<span class=${LINES[line[0]]}>${line}</span>`)}</pre>`}
+          ${version !== '0' && !readOnly && revision !== details.modRevision && offer(revision)}
         </div>`)}
+      ${history.result?.changes.length === 0 && html`<p class="muted">No change was found. <code>kv history KEY</code> searches for longer.</p>`}
       ${history.result?.compacted && html`<p class="muted">Older versions were compacted, so the last one here is shown whole.</p>`}
       ${pages.buttons(history.result?.older)}
     <//>`;
@@ -59,7 +92,7 @@ function Contents({ details: { value, json, version, modRevision, createRevision
         ${lease && html`<${Badge}>Lease ${lease}<//>`}
       </p>
       <${Value} value=${value} json=${json} />`
-    : html`<p class="empty">This key does not exist. If it was deleted, <code>kv history KEY</code> shows its values.</p>`;
+    : html`<p class="empty">This key does not exist.</p>`;
 }
 
 /** @param {{place: Place, readOnly: boolean, focus: () => void}} props */
@@ -84,7 +117,7 @@ function StoredKey({ place, readOnly, focus }) {
       ${task.remove && html`<${Deletion} site=${place.site} seen=${task.remove} done=${done} />`}
       ${task.edit ? html`<${Editor} place=${place} seen=${task.edit} done=${done} />` : html`<${Contents} details=${details} />`}
     <//>
-    ${details.value && html`<${History} place=${place} newest=${details.modRevision} />`}`;
+    <${History} place=${place} details=${details} readOnly=${readOnly} changed=${done} />`;
 }
 
 /** @param {{place: Place, readOnly: boolean}} props */

@@ -44,7 +44,7 @@ type Results = {
   search: Listing;
   space: SpaceRow[];
   key: Details;
-  history: { changes: { revision: string; version: string; size: number; lines: string[] }[]; older?: string; compacted: boolean };
+  history: { changes: { revision: string; version: string; size: number; lines: string[]; stamp?: { millis: string; author: string } }[]; older?: string; compacted: boolean };
   leases: { total: number; next?: number; leases: Lease[]; locks: HeldLock[] };
   watch: { events: Change[]; count: number; next: string; gap: boolean };
   conflicts: { prefixes: string[]; conflicts: Conflict[]; next?: string };
@@ -52,6 +52,7 @@ type Results = {
   load: Second[];
   write: Answer;
   save: { changed: boolean; current: Details };
+  back: { changed: boolean; current: Details };
   delete: { changed: boolean; current: Details };
   resolve: boolean;
   fault: Update['buttons'];

@@ -67,6 +67,17 @@ final class PainterTest {
     }
 
     @Test
+    void archive_isAProblem_onlyIfNoMemberKeepsItNew() {
+        answers("n1", status(1, 1, 4).setArchiveLagMillis(1_000));
+        answers("n2", status(2, 1, 4).setArchiveLagMillis(900_000));
+        answers("n3", status(3, 1, 4));
+        assertThat(from("n1").problems()).isEmpty();
+
+        answers("n1", status(1, 1, 4));
+        assertThat(from("n1").problems()).extracting(Problem::advice).containsExactly("archive");
+    }
+
+    @Test
     void member_behindATunnel_keepsTheAddressThatTheUserGave() {
         answers("tunnel", status(2, 2, 1));
 
