@@ -16,6 +16,12 @@ enum Action {
     FILL(Where.ANY, Needs.RUNNING, (w, at) -> w.disks().fill(at)),
     DISARM(Where.ANY, Needs.RUNNING, (w, at) -> w.disks().disarm(at)),
     MEND_NETWORK(Where.ANY, Needs.ONCE, (w, at) -> w.disks().mendNetwork()),
+    /** recovery.md, "Keys were deleted by mistake". */
+    UNDO(Where.ANY, Needs.LEADING, (w, at) -> w.past().undo(at, false)),
+    /** The same after a compaction. */
+    UNDO_FROM_ARCHIVE(Where.ARCHIVE, Needs.LEADING, (w, at) -> w.past().undo(at, true)),
+    /** recovery.md, "All disks are lost". */
+    RECOVER_FROM_ARCHIVE(Where.ARCHIVE, Needs.RUNNING, (w, at) -> w.past().recover(at)),
 
     ISOLATE(Where.CLUSTER, Needs.RUNNING, (w, at) -> w.members().isolate(at)),
     /** recovery.md, "A disk is lost". */
@@ -74,7 +80,8 @@ enum Action {
         CLUSTER,
         SITES,
         STANDBYS,
-        SHARING
+        SHARING,
+        ARCHIVE
     }
 
     private enum Needs {
@@ -106,6 +113,7 @@ enum Action {
                     case SITES -> !setup.isCluster();
                     case STANDBYS -> !setup.standbys().isEmpty();
                     case SHARING -> setup.shares();
+                    case ARCHIVE -> setup.archive();
                 };
     }
 

@@ -131,7 +131,7 @@ record DiskActions(World world, Operator operator, Oracles oracles) {
         return restored(at, List.of(at), at.backup);
     }
 
-    private Outcome restored(Place at, List<Place> members, Place.Backup backup) {
+    Outcome restored(Place at, List<Place> members, Place.Backup backup) {
         // sites.md: "A cluster that is restored from a backup knows no standbys, so no lease holds it back".
         at.history = new Object();
         world.leaveLease();

@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.Locale;
 
 /** What runs when a walk begins. Its text is such as "standby" or "both+users+lease". */
-record Setup(Shape shape, boolean users, boolean lease) {
+record Setup(Shape shape, boolean users, boolean lease, boolean archive) {
     enum Shape {
         /** One cluster of the members a, b and c. */
         CLUSTER,
@@ -22,11 +22,12 @@ record Setup(Shape shape, boolean users, boolean lease) {
 
     static Setup parse(String text) {
         List<String> parts = List.of(text.strip().split("\\+"));
-        if (!List.of("users", "lease").containsAll(parts.subList(1, parts.size()))) {
-            throw new IllegalArgumentException("\"" + text + "\" is no set-up: only +users and +lease can be added");
+        if (!List.of("users", "lease", "archive").containsAll(parts.subList(1, parts.size()))) {
+            throw new IllegalArgumentException(
+                    "\"" + text + "\" is no set-up: only +users, +lease and +archive can be added");
         }
         Shape shape = Shape.valueOf(parts.get(0).toUpperCase(Locale.ROOT));
-        return new Setup(shape, parts.contains("users"), parts.contains("lease"));
+        return new Setup(shape, parts.contains("users"), parts.contains("lease"), parts.contains("archive"));
     }
 
     List<String> names() {
@@ -70,6 +71,9 @@ record Setup(Shape shape, boolean users, boolean lease) {
 
     @Override
     public String toString() {
-        return shape.name().toLowerCase(Locale.ROOT) + (users ? "+users" : "") + (lease ? "+lease" : "");
+        return shape.name().toLowerCase(Locale.ROOT)
+                + (users ? "+users" : "")
+                + (lease ? "+lease" : "")
+                + (archive ? "+archive" : "");
     }
 }

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("soak")
 @Timeout(value = 1, unit = TimeUnit.DAYS)
 final class WalkSoakTest {
-    private static final String SETUPS = "cluster,standby,standby+users+lease,shared,standbys,both";
+    private static final String SETUPS = "cluster,standby,standby+users+lease,shared,standbys,both,both+archive";
 
     @TempDir
     Path temp;

@@ -26,6 +26,8 @@ final class WalkStoriesTest {
             both: switch c, switch a, fail-over c, merge c;
             both: switch c, switch a, fail-over c, rejoin a;
             both: switch c, copy c;
+            both+users+archive: undo a, switch c, undo-from-archive c, recover-from-archive c, heal c;
+            both+users+archive: recover-from-archive c, set-back a, undo-from-archive a, recover-from-archive b;
             cluster: force b, crash a;
             cluster: compact a, isolate b, crash b, start b;
             cluster: isolate a, restore a, wipe c;

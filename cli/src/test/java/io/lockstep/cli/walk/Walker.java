@@ -47,6 +47,10 @@ final class Walker implements AutoCloseable {
         return new DiskActions(world, operator, oracles);
     }
 
+    PastActions past() {
+        return new PastActions(world, operator, disks());
+    }
+
     MemberActions members() {
         return new MemberActions(world, operator, oracles);
     }

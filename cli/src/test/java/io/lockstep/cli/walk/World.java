@@ -62,10 +62,12 @@ final class World implements AutoCloseable {
         }
         List<Machine> all = new ArrayList<>();
         for (int site = 0; all.size() < setup.names().size(); site++) {
+            List<String> own = new ArrayList<>(settings);
+            if (setup.archive()) {
+                own.addAll(List.of("archive: " + folder.resolve("archive-" + site), "archive-interval: 200ms"));
+            }
             all.addAll(machines.installed(
-                    "10." + site + ".0",
-                    setup.isCluster() ? setup.names().size() : 1,
-                    settings.toArray(String[]::new)));
+                    "10." + site + ".0", setup.isCluster() ? setup.names().size() : 1, own.toArray(String[]::new)));
         }
         for (String name : setup.names()) {
             places.add(new Place(name, all.get(places.size()), setup.users()));
@@ -75,6 +77,10 @@ final class World implements AutoCloseable {
     /** The operator's working folder. Each walk begins with an empty one. */
     Path desk() {
         return folder.resolve("desk");
+    }
+
+    Path archiveOf(Place place) {
+        return folder.resolve("archive-" + (setup.isCluster() ? 0 : places.indexOf(place)));
     }
 
     /** Returns an unused name on the desk. */
@@ -107,6 +113,7 @@ final class World implements AutoCloseable {
         transcript.clear();
         mendNetwork();
         Folders.delete(desk());
+        places.forEach(place -> Folders.delete(archiveOf(place)));
         Files.createDirectory(desk());
     }
 
