@@ -22,7 +22,7 @@ public final class Machine {
         require(missing.isEmpty(), String.join("; ", missing));
     }
 
-    static void require(boolean present, String otherwise) {
+    public static void require(boolean present, String otherwise) {
         if (present) {
             return;
         }
