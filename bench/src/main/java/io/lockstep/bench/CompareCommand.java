@@ -64,7 +64,7 @@ final class CompareCommand extends Measurement {
             names = "--subject",
             paramLabel = "SYSTEM",
             description = "System to measure: lockstep, lockstep=OPTIONS (with more JVM options; -cp selects another"
-                    + " build), patched=FILE (Lockstep with a patch of its sources), etcd, etcd=BINARY, zookeeper or"
+                    + " build), patched=FILE (Lockstep with a patch of its sources), archiving (Lockstep with an archive in a folder), etcd, etcd=BINARY, zookeeper or"
                     + " null.")
     String subject = "lockstep";
 

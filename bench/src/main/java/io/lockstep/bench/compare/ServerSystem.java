@@ -286,6 +286,9 @@ public sealed interface ServerSystem extends LoopbackCluster.Servers {
             return new Lockstep("lockstep*", all);
         } else if (word.startsWith(PATCHED)) {
             return new Patched(Path.of(word.substring(PATCHED.length())), javaOptions);
+        } else if (word.equals("archiving")) {
+            // The members run in their cluster's folder, so they share this one.
+            return new Wrapped(List.of(), new Lockstep(word, javaOptions), List.of("--archive=archive"));
         } else if (word.equals("null")) {
             return new Null();
         } else if (word.equals("zookeeper")) {
@@ -295,8 +298,9 @@ public sealed interface ServerSystem extends LoopbackCluster.Servers {
         } else if (word.startsWith("etcd=")) {
             return Etcd.of(Path.of(word.substring("etcd=".length())));
         }
-        throw new IllegalArgumentException("unknown system " + word
-                + ": choose from lockstep, lockstep=OPTIONS, patched=FILE, etcd, etcd=BINARY, zookeeper and" + " null");
+        throw new IllegalArgumentException(
+                "unknown system " + word
+                        + ": choose from lockstep, lockstep=OPTIONS, patched=FILE, archiving, etcd, etcd=BINARY, zookeeper and null");
     }
 
     private static Path etcdBinary() {
