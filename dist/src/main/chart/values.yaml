@@ -38,6 +38,10 @@ tls:
   peer: ""
 # More secrets, each a folder /etc/lockstep/NAME: for the keys of auth-token, for example.
 secrets: []
+# A secret whose entries become variables of the members: AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY for the setting archive.
+variablesFrom: ""
+# The members' service account, if that gives them a role with access to the archive.
+serviceAccountName: ""
 
 # true: a member waits until there is a machine for it alone, so that no machine takes the majority with it. false: if possible.
 oneMemberPerNode: true

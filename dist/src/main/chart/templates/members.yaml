@@ -41,6 +41,9 @@ spec:
       labels: {{- include "lockstep.labels" . | nindent 8 }}
     spec:
       automountServiceAccountToken: false
+      {{- with .Values.serviceAccountName }}
+      serviceAccountName: {{ quote . }}
+      {{- end }}
       enableServiceLinks: false
       # Leadership is handed over and calls are finished first, which takes seconds.
       terminationGracePeriodSeconds: 60
@@ -139,6 +142,9 @@ spec:
             {{- with .Values.jvmOptions }}
             - {name: LOCKSTEP_JVM_OPTIONS, value: {{ quote . }}}
             {{- end }}
+          {{- with .Values.variablesFrom }}
+          envFrom: [{secretRef: {name: {{ quote . }} }}]
+          {{- end }}
           ports:
             - {name: client, containerPort: 2379}
             - {name: peer, containerPort: 2380}
