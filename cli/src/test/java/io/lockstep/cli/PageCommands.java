@@ -147,4 +147,9 @@ final class PageCommands {
             return e.getStatus().getCode() == Status.Code.INVALID_ARGUMENT && node.leaderId() != 0;
         }
     }
+
+    /** Puts a value of this run in the place of an example on the page. */
+    void fill(String example, String actual) {
+        blocks.replaceAll((name, script) -> script.replace(example, actual));
+    }
 }

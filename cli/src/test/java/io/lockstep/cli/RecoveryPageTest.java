@@ -12,6 +12,7 @@ import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.time.Instant;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.concurrent.ThreadLocalRandom;
@@ -161,6 +162,28 @@ final class RecoveryPageTest {
         assertThat(value(n3, "k")).isEqualTo("last\n");
     }
 
+    @Test
+    void allDisks_lost_clusterReturnsFromTheArchive() throws Exception {
+        Path archive = temp.resolve("10.0.0.1/var/backups/archive");
+        List<Machine> cluster = machines.cluster("10.0.0", 3, "archive: " + archive, "archive-interval: 100ms");
+        Machine n1 = cluster.get(0);
+        n1.done("put", "k", "v");
+        await().atMost(Machines.PATIENCE)
+                .pollInSameThread()
+                .until(() ->
+                        n1.kv("archive", "status", archive.toString()).out().contains("(revision 2)"));
+        cluster.forEach(Machine::powerOff);
+        for (Machine machine : cluster) {
+            page.run("move the data away", machine);
+        }
+
+        assertThat(page.attempt("recover from the archive", n1, "y\n").out()).contains("The best copy is the archive");
+        page.run("add the member", cluster.get(2));
+
+        n1.awaitMembers(2);
+        assertThat(value(cluster.get(2), "k")).isEqualTo("v\n");
+    }
+
     /** Copies the files that the first machine has made. */
     private static void copy(String glob, Machine from, Machine to) throws IOException {
         String own = glob.replace("*.report", from.file("/").getFileName() + ".report");
@@ -179,6 +202,8 @@ final class RecoveryPageTest {
         for (int revision = 3; revision <= 41; revision++) {
             n1.done("put", "app/count", Integer.toString(revision));
         }
+        page.fill("14:05", Instant.now().toString());
+        Thread.sleep(2); // the deletion must have a later time
         n1.done("del", "app/", "--prefix");
 
         assertThat(page.attempt("write back", n1, "y\n").out()).contains("2 keys written");
