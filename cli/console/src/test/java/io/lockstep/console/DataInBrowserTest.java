@@ -237,7 +237,7 @@ final class DataInBrowserTest {
                 .sees("Replace version 2");
         page.photograph("history");
         keys.put("limit", "unseen");
-        page.click("Write it").sees("nothing was written").click("Cancel");
+        page.sees("Version 3").click("Write it").sees("nothing was written").click("Cancel");
         assertThat(keys.get("limit")).contains("unseen");
 
         keys.delete("limit");

@@ -48,7 +48,7 @@ function History({ place: { site, key }, details, readOnly, changed }) {
     <${Card} title="History" hint="What each write changed, who made it and when, since the key was last created.">
       <${Pending} of=${history} />
       ${history.result?.changes.map(({ version, revision, size, lines, stamp }) => html`
-        <div class="version">
+        <div class="version" key=${revision}>
           <h3>
             ${version === '0' ? 'Deleted' : `Version ${grouped(version)}`}${' '}
             <span class="muted">revision ${grouped(revision)} · ${version === '0' ? '' : `${figure(size, 'B')} · `}${whoAndWhen(stamp)}</span>
