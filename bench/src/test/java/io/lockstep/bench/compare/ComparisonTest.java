@@ -139,7 +139,7 @@ class ComparisonTest {
         assertThatThrownBy(() -> ServerSystem.named("consul", List.of()))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessage(
-                        "unknown system consul: choose from lockstep, lockstep=OPTIONS, patched=FILE, etcd, etcd=BINARY, zookeeper and null");
+                        "unknown system consul: choose from lockstep, lockstep=OPTIONS, patched=FILE, archiving, etcd, etcd=BINARY, zookeeper and null");
         assertThatThrownBy(() -> ServerSystem.named("etcd=/no/such/file", List.of()))
                 .hasMessage("/no/such/file is not an executable file");
     }
