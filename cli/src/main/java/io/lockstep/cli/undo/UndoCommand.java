@@ -280,7 +280,7 @@ final class UndoCommand extends ClientCommand {
 
     private void explain(Writes writes, long shown) {
         if (skipped > 0 && !archive.isGiven()) {
-            console().note("to bring back a key without its lease: kv export KEY --rev " + before + " | kv import");
+            console().note("to bring back such a key, with a lease: kv export KEY --rev " + before + " | kv import");
         }
         if (writes.written() > 0) {
             console().note("the values from before this undo are those of revision " + shown);
