@@ -111,9 +111,7 @@ public interface ReadView extends ChangeHistory, AutoCloseable {
     }
 
     /** Finds the revision that the store had at this time. The response has no header. */
-    default RevisionAtResponse.Builder revisionAt(long millis) {
-        throw new UnsupportedOperationException("this view has no stamps");
-    }
+    RevisionAtResponse.Builder revisionAt(long millis);
 
     /** Returns the replicated member list, sorted by unsigned member id. */
     List<MemberRecord> members();

@@ -38,6 +38,7 @@ import io.lockstep.node.rpc.auth.Passwords;
 import io.lockstep.node.rpc.auth.SimpleTokens;
 import io.lockstep.node.watch.WatchHub;
 import io.lockstep.node.watch.WatchLimits;
+import io.lockstep.proto.history.RevisionAtResponse;
 import io.lockstep.proto.log.Command;
 import io.lockstep.proto.log.MemberRecord;
 import io.lockstep.proto.site.SiteRecord;
@@ -480,6 +481,11 @@ public final class FakeNode
             this.keys = keys;
             this.revision = revision;
             this.compactRevision = compactRevision;
+        }
+
+        @Override
+        public RevisionAtResponse.Builder revisionAt(long millis) {
+            throw new UnsupportedOperationException("the fake has no stamps");
         }
 
         @Override
