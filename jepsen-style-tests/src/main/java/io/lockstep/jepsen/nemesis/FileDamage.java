@@ -8,7 +8,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 
 /**
- * Damage to one file, with the data that is needed to undo it.
+ * Damage to one file, with the data that is needed to undo it. Both are synced, because the next fault may cut the power.
  *
  * @param original the bytes that the file had from the offset {@code at} on
  */
@@ -36,6 +36,7 @@ record FileDamage(Path file, long at, byte[] original, long sizeAfter) {
             } else {
                 channel.write(ByteBuffer.wrap(new byte[] {(byte) (original.get(0) ^ BIT)}), at);
             }
+            channel.force(true);
             return new FileDamage(file, at, original.array(), channel.size());
         }
     }
@@ -55,6 +56,7 @@ record FileDamage(Path file, long at, byte[] original, long sizeAfter) {
         if (Files.exists(file) && Files.size(file) == sizeAfter) {
             try (FileChannel channel = FileChannel.open(file, StandardOpenOption.WRITE)) {
                 channel.write(ByteBuffer.wrap(original), at);
+                channel.force(true);
             }
         }
     }

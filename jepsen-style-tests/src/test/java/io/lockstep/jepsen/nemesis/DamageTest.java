@@ -2,12 +2,19 @@ package io.lockstep.jepsen.nemesis;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.lockstep.harness.cluster.Capability;
+import io.lockstep.harness.disk.LoopDisk;
+import io.lockstep.harness.process.RunFolder;
+import io.lockstep.jepsen.run.Machine;
+import io.lockstep.node.raft.DurableFiles;
 import java.io.File;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -28,5 +35,35 @@ class DamageTest {
         });
 
         assertThat(seen).containsExactlyInAnyOrderElementsOf(tables);
+    }
+
+    @Test
+    @Tag("full")
+    void damageAndItsRepair_surviveAPowerCut() throws IOException {
+        Machine.require(Capability.DISKS);
+        RunFolder run = RunFolder.claim();
+        try {
+            LoopDisk disk = new LoopDisk(run.path(), "n1");
+            disk.create();
+            Path table = Files.createDirectory(disk.dataFolder()).resolve("1.sst");
+            byte[] rows = "row".repeat(3000).getBytes(StandardCharsets.UTF_8);
+            DurableFiles.write(table, rows);
+
+            FileDamage damage = FileDamage.inflict(table, FileDamage.Way.CUT, 0.5);
+            cutPower(disk);
+            assertThat(table).hasSize(rows.length / 2);
+
+            damage.mend();
+            cutPower(disk);
+            assertThat(table).hasBinaryContent(rows);
+        } finally {
+            run.remove();
+        }
+    }
+
+    private static void cutPower(LoopDisk disk) throws IOException {
+        disk.beforeCut();
+        disk.cutPower();
+        assertThat(disk.restorePower()).isEmpty();
     }
 }
