@@ -8,7 +8,8 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 
 /**
- * Damage to one file, with the data that is needed to undo it. Both are synced, because the next fault may cut the power.
+ * Damage to one file, with the data that is needed to undo it. The damage and its repair are synced, because the
+ * next fault may cut the power.
  *
  * @param original the bytes that the file had from the offset {@code at} on
  */
