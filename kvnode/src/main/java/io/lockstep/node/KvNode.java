@@ -4,6 +4,7 @@ import io.grpc.Channel;
 import io.lockstep.node.config.ConfigException;
 import io.lockstep.node.config.NodeConfig;
 import io.lockstep.node.wiring.Node;
+import io.lockstep.node.wiring.PeerCut;
 import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.Objects;
@@ -24,8 +25,12 @@ public final class KvNode implements AutoCloseable {
      * @see #start(NodeConfig, FatalHandler)
      */
     public static KvNode start(NodeConfig config) {
+        return startBehind(new PeerCut(), config);
+    }
+
+    static KvNode startBehind(PeerCut cut, NodeConfig config) {
         ReportAndClose fatal = new ReportAndClose();
-        KvNode node = start(config, fatal);
+        KvNode node = startBehind(cut, config, fatal);
         fatal.started(node);
         return node;
     }
@@ -39,8 +44,12 @@ public final class KvNode implements AutoCloseable {
      * @throws NodeStartException if the node can't start; the message says why and what to do
      */
     public static KvNode start(NodeConfig config, FatalHandler fatal) {
+        return startBehind(new PeerCut(), config, fatal);
+    }
+
+    private static KvNode startBehind(PeerCut cut, NodeConfig config, FatalHandler fatal) {
         try {
-            return new KvNode(Node.start(config, fatal::onFatal, KvNode::refuseLogLevel));
+            return new KvNode(Node.start(config, fatal::onFatal, KvNode::refuseLogLevel, cut));
         } catch (Node.NotStarted e) {
             throw new NodeStartException(String.valueOf(e.getMessage()), Objects.requireNonNull(e.getCause()));
         }

@@ -1,13 +1,17 @@
 package io.lockstep.node;
 
+import io.lockstep.node.config.NodeConfig;
 import io.lockstep.node.wiring.Node;
+import io.lockstep.proto.fault.LinkFaults;
+import java.time.Duration;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CountDownLatch;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Lets a test pause a node, cut it off from other members, or crash it. Without faults this costs two volatile reads
- * per peer message. Any thread may call; a call may block until the fault has taken effect.
+ * Lets a test pause a node, cut or slow its links to other members, or crash it. Without faults this costs three
+ * volatile reads per peer message. Any thread may call; a call may block until the fault has taken effect.
  */
 public final class NodeFaults {
     private final Node node;
@@ -48,6 +52,25 @@ public final class NodeFaults {
      */
     public void cutOff(Set<Long> memberIds) {
         node.cut().from(memberIds);
+    }
+
+    /**
+     * Delays each message that this node sends to these members, and ends the delays to all others. Messages keep their
+     * order. For a link that is slow in both directions, delay those members' messages too.
+     *
+     * @throws IllegalArgumentException unless each delay is from 1 ms to 10 s
+     */
+    public void delay(Map<Long, Duration> byMemberId) {
+        byMemberId.values().forEach(LinkFaults::checkDelay);
+        node.cut().delay(byMemberId);
+    }
+
+    /**
+     * Starts the successor of this node, which must have ended, as {@link KvNode#start(NodeConfig)} does. It has this
+     * node's cuts and delays from its first message on.
+     */
+    public KvNode restart(NodeConfig config) {
+        return KvNode.startBehind(node.cut().forRestart(), config);
     }
 
     /**

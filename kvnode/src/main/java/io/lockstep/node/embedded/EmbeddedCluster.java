@@ -2,7 +2,9 @@ package io.lockstep.node.embedded;
 
 import io.grpc.Channel;
 import io.lockstep.node.KvNode;
+import io.lockstep.node.NodeFaults;
 import io.lockstep.node.ports.SparePorts;
+import io.lockstep.proto.fault.LinkFaults;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -15,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.OptionalInt;
 import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /**
@@ -25,7 +28,7 @@ import java.util.stream.IntStream;
  * try (EmbeddedCluster cluster = EmbeddedCluster.start(3)) {
  *     Client client = Client.builder().endpoints(cluster.endpoints().toArray(String[]::new)).build();
  *     int leader = cluster.awaitLeader();
- *     cluster.isolate(leader);
+ *     cluster.cut(leader);
  *     ...
  *     cluster.heal();
  * }
@@ -47,8 +50,8 @@ public final class EmbeddedCluster implements AutoCloseable {
     private final Readiness readiness;
     private final Duration startupTime;
 
-    /** For each node, the nodes that it can't reach. Guarded by this. */
-    private final List<Set<Integer>> unreachable = new ArrayList<>();
+    /** Guarded by this. */
+    private LinkFaults faults;
 
     /** The client links by name. Guarded by this, as is {@code closed}. */
     private final Map<String, ClientLink> links = new HashMap<>();
@@ -61,7 +64,7 @@ public final class EmbeddedCluster implements AutoCloseable {
         this.temporary = temporary;
         this.slots = List.copyOf(slots);
         this.readiness = new Readiness(this.slots);
-        slots.forEach(slot -> unreachable.add(new HashSet<>()));
+        this.faults = LinkFaults.none(slots.size());
         try {
             awaitReady(READY_TIMEOUT);
         } catch (RuntimeException e) {
@@ -182,7 +185,6 @@ public final class EmbeddedCluster implements AutoCloseable {
     public synchronized void restart(int node) {
         slot(node).close();
         slot(node).start();
-        applyCut(node);
     }
 
     /**
@@ -198,36 +200,58 @@ public final class EmbeddedCluster implements AutoCloseable {
     }
 
     /**
+     * Cuts these nodes off from the others, as {@code kv cut} does. They still reach each other, and clients still
+     * reach every node. Cuts add up, and last until {@link #heal}, also across a node's restart.
+     *
+     * @throws IllegalArgumentException if no node is named, or all are
+     */
+    public synchronized void cut(int... nodes) {
+        apply(faults.cut(named(nodes)));
+    }
+
+    /**
+     * Like {@link #cut(int...)}, but makes the links slow: each message is late by the delay, so a round trip takes
+     * twice as long as that. A link that is cut stays cut, and one that is slow gets the new delay.
+     *
+     * @param delay from 1 ms to 10 s. From a quarter of the {@linkplain EmbeddedClusterBuilder#timing election timeout}
+     *     on, the nodes begin to give up on each other's answers.
+     */
+    public synchronized void cut(Duration delay, int... nodes) {
+        apply(faults.slow(named(nodes), delay));
+    }
+
+    private Set<Integer> named(int... nodes) {
+        return IntStream.of(nodes).mapToObj(node -> slot(node).number()).collect(Collectors.toSet());
+    }
+
+    /**
      * Partitions the network: each node reaches only the nodes of its own set, and a node that is in no set reaches no
-     * other node. Messages between the sets are dropped. Clients still reach every node. This replaces any earlier
-     * partition.
+     * other node. Messages between the sets are dropped. Clients still reach every node. This replaces all earlier
+     * partitions, cuts and delays.
      */
     @SafeVarargs
     public final synchronized void partition(Set<Integer>... sets) {
-        for (int node = 0; node < size(); node++) {
-            Set<Integer> others = everybody();
-            for (Set<Integer> set : sets) {
-                set.forEach(this::slot);
-                if (set.contains(node)) {
-                    others.removeAll(set);
-                }
-            }
-            others.remove(node);
-            unreachable.set(node, others);
+        List<Set<Integer>> sides = new ArrayList<>();
+        for (Set<Integer> set : sets) {
+            set.forEach(this::slot);
+            sides.add(set);
         }
-        IntStream.range(0, size()).forEach(this::applyCut);
+        apply(LinkFaults.partition(size(), sides));
     }
 
-    /** Cuts this node off from all others, which still reach each other. */
+    /**
+     * Cuts this node off from all others, which reach each other. This replaces all earlier partitions, cuts and
+     * delays, so a node that was isolated before is connected again. To add to them, use {@link #cut(int...)}.
+     */
     public synchronized void isolate(int node) {
         Set<Integer> others = everybody();
         others.remove(node);
         partition(Set.of(node), others);
     }
 
-    /** Ends any partition between the nodes, and heals every {@linkplain #link client link}. */
+    /** Ends all partitions, cuts and delays between the nodes, and heals every {@linkplain #link client link}. */
     public synchronized void heal() {
-        partition(everybody());
+        apply(LinkFaults.none(size()));
         links.values().forEach(ClientLink::heal);
     }
 
@@ -256,21 +280,24 @@ public final class EmbeddedCluster implements AutoCloseable {
         return all;
     }
 
-    private void applyCut(int node) {
-        Set<Long> members = new HashSet<>();
-        unreachable.get(node).forEach(other -> members.add(slot(other).node().memberId()));
-        slot(node).node().faults().cutOff(members);
+    /** A stopped node gets its faults too, and passes them on when it restarts. */
+    private void apply(LinkFaults next) {
+        faults = next;
+        for (NodeSlot slot : slots) {
+            int node = slot.number();
+            NodeFaults own = node(node).faults();
+            own.cutOff(next.cutFrom(node).stream().map(this::memberId).collect(Collectors.toSet()));
+            own.delay(next.slowTo(node).stream()
+                    .collect(Collectors.toMap(this::memberId, other -> next.delay(node, other))));
+        }
+    }
+
+    private long memberId(int node) {
+        return node(node).memberId();
     }
 
     private synchronized List<Integer> inMajority() {
-        return IntStream.range(0, size()).filter(this::reachesMajority).boxed().toList();
-    }
-
-    private boolean reachesMajority(int node) {
-        long reached = IntStream.range(0, size())
-                .filter(other -> slot(other).isUp() && !unreachable.get(node).contains(other))
-                .count();
-        return slot(node).isUp() && reached > size() / 2;
+        return faults.majority(node -> slot(node).isUp());
     }
 
     private NodeSlot slot(int node) {

@@ -61,7 +61,8 @@ final class NodeSlot {
     }
 
     void start() {
-        node = KvNode.start(config);
+        KvNode last = node;
+        node = last == null ? KvNode.start(config) : last.faults().restart(config);
         running = true;
         paused = false;
     }

@@ -11,6 +11,7 @@ import io.lockstep.node.raft.FatalListener;
 import io.lockstep.node.version.ApiLevel;
 import io.lockstep.node.version.Version;
 import io.lockstep.node.wiring.Node;
+import io.lockstep.node.wiring.PeerCut;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -145,7 +146,7 @@ public class NodeProcess implements Callable<Integer> {
                 exitCode.set(EXIT_FATAL);
                 end.countDown();
             };
-            node = Node.start(config, fatal, LogConfigurator::changeLevel);
+            node = Node.start(config, fatal, LogConfigurator::changeLevel, new PeerCut());
         } catch (ConfigException e) {
             return refuse(e.getMessage() + sources.place(e));
         } catch (Node.NotStarted e) {

@@ -14,4 +14,9 @@ public interface PeerLinkGate {
     PeerLinkGate OPEN = memberId -> true;
 
     boolean isOpen(long memberId);
+
+    /** Returns how long each message to this member is held back, to simulate a slow link. */
+    default long delayNanos(long memberId) {
+        return 0;
+    }
 }

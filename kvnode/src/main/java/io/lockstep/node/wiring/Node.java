@@ -39,7 +39,7 @@ public final class Node implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger("io.lockstep.node.KvNode");
 
     private final OpenParts parts = new OpenParts();
-    private final PeerCut cut = new PeerCut();
+    private final PeerCut cut;
     private final NodeConfig config;
     private final FatalListener fatal;
     private final Consumer<String> logLevel;
@@ -58,11 +58,12 @@ public final class Node implements AutoCloseable {
     private record Running(
             NodeStorage storage, NodeReplication replication, NodeBackground background, ClientSide clients) {}
 
-    private Node(NodeConfig config, FatalListener fatal, Consumer<String> logLevel)
+    private Node(NodeConfig config, FatalListener fatal, Consumer<String> logLevel, PeerCut cut)
             throws IOException, RaftStartException {
         this.config = config;
         this.fatal = fatal;
         this.logLevel = logLevel;
+        this.cut = cut;
         try {
             running = open();
         } catch (Throwable e) {
@@ -151,10 +152,12 @@ public final class Node implements AutoCloseable {
      *
      * @param fatal is notified once if the node later can't continue
      * @param logLevel changes the level of the process's log
+     * @param cut the simulated faults of the node's links, in effect from its first message
      */
-    public static Node start(NodeConfig config, FatalListener fatal, Consumer<String> logLevel) throws NotStarted {
+    public static Node start(NodeConfig config, FatalListener fatal, Consumer<String> logLevel, PeerCut cut)
+            throws NotStarted {
         try {
-            return new Node(config, fatal, logLevel);
+            return new Node(config, fatal, logLevel, cut);
         } catch (FileSystemException | UncheckedIOException e) {
             throw new NotStarted(Reason.of(e), e);
         } catch (IOException | RaftStartException | StateOpenException | StorageException e) {

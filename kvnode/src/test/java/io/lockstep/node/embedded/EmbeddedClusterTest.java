@@ -182,6 +182,35 @@ class EmbeddedClusterTest {
     }
 
     @Test
+    void cut_twiceAndThenRestarted_addsUpAndLasts() {
+        Calls.put(cluster.channel(0), "twice", "kept");
+        cluster.cut(0);
+        cluster.cut(1);
+        cluster.kill(0);
+        cluster.restart(0);
+        cluster.restart(1);
+
+        assertThat(cluster.leader()).isEmpty();
+        assertThatThrownBy(() -> Calls.get(cluster.channel(0), "twice")).hasMessageContaining("etcdserver: no leader");
+
+        cluster.isolate(2); // replaces both cuts
+        cluster.awaitReady(PATIENCE);
+        assertThat(Calls.get(cluster.channel(0), "twice")).isEqualTo("kept");
+    }
+
+    @Test
+    void cut_withDelay_aLinearizableReadTakesARoundTrip() {
+        Duration delay = Duration.ofMillis(100);
+        int slow = anotherThan(cluster.awaitLeader());
+        cluster.cut(delay, slow);
+        Calls.put(cluster.channel(slow), "slow", "1");
+
+        long begun = System.nanoTime();
+        assertThat(Calls.get(cluster.channel(slow), "slow")).isEqualTo("1");
+        assertThat(Duration.ofNanos(System.nanoTime() - begun)).isGreaterThanOrEqualTo(delay.multipliedBy(2));
+    }
+
+    @Test
     void partition_minorityAndMajority_onlyTheMajorityWrites() {
         cluster.partition(Set.of(0), Set.of(1, 2));
         cluster.awaitLeader();

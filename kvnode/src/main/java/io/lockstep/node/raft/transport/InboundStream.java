@@ -10,6 +10,7 @@ import io.lockstep.node.raft.PeerMetrics;
 import io.lockstep.node.raft.transport.FrameCodec.Inbound;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
+import java.util.concurrent.ScheduledExecutorService;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -20,17 +21,24 @@ final class InboundStream implements Connection {
     private final PeerMember from;
     private final PeerLinkGate gate;
     private final PeerMetrics metrics;
+    private final DelayLine line;
 
     /** JRaft's data about this connection, used by its threads. */
     private final ConcurrentMap<String, Object> attributes = new ConcurrentHashMap<>();
     /** Guarded by this: many threads send responses. */
     private boolean closed;
 
-    InboundStream(ServerCall<Inbound, byte[]> call, PeerMember from, PeerLinkGate gate, PeerMetrics metrics) {
+    InboundStream(
+            ServerCall<Inbound, byte[]> call,
+            PeerMember from,
+            PeerLinkGate gate,
+            PeerMetrics metrics,
+            ScheduledExecutorService timer) {
         this.call = call;
         this.from = from;
         this.gate = gate;
         this.metrics = metrics;
+        this.line = new DelayLine(this, () -> gate.delayNanos(from.memberId()), timer, call::sendMessage);
     }
 
     PeerMetrics metrics() {
@@ -56,7 +64,7 @@ final class InboundStream implements Connection {
             if (closed || call.isCancelled()) {
                 return;
             }
-            call.sendMessage(frame);
+            line.send(frame);
         }
         metrics.sent(message.getSerializedSize());
     }

@@ -18,6 +18,7 @@ import io.lockstep.proto.peer.Testimony;
 import java.util.ArrayList;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
@@ -41,6 +42,8 @@ final class LaneStream {
         void removed();
 
         PeerMetrics metrics();
+
+        ScheduledExecutorService timer();
     }
 
     private enum State {
@@ -55,6 +58,7 @@ final class LaneStream {
     private final PeerLinkGate gate;
     private final long peer;
     private final ClientCall<byte[], Inbound> call;
+    private final DelayLine line;
 
     /** Requests in flight by id. Callers' threads add them; the event loop and the timer remove them. */
     private final ConcurrentHashMap<Long, Pending> pending = new ConcurrentHashMap<>();
@@ -77,6 +81,7 @@ final class LaneStream {
         this.gate = config.port().gate();
         this.peer = hello.getToMember();
         this.call = channel.newCall(FrameCodec.CONNECT, CallOptions.DEFAULT);
+        this.line = new DelayLine(this, () -> gate.delayNanos(peer), owner.timer(), call::sendMessage);
         call.start(new Listener(), new Metadata());
         call.request(1);
         try {
@@ -107,7 +112,7 @@ final class LaneStream {
                 return; // a simulated partition drops the request: the caller only sees a timeout
             }
             try {
-                call.sendMessage(frame);
+                line.send(frame);
                 owner.metrics().sent(request.getSerializedSize());
                 return;
             } catch (IllegalStateException e) {
@@ -124,7 +129,7 @@ final class LaneStream {
     synchronized void notify(Message notice) {
         try {
             if (state == State.OPEN && gate.isOpen(peer) && call.isReady()) {
-                call.sendMessage(FrameCodec.encode(FrameCodec.NO_RESPONSE, notice));
+                line.send(FrameCodec.encode(FrameCodec.NO_RESPONSE, notice));
                 owner.metrics().sent(notice.getSerializedSize());
             }
         } catch (IllegalStateException cancelled) {

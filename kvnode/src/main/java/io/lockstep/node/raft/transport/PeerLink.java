@@ -14,6 +14,7 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.ScheduledExecutorService;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -36,6 +37,7 @@ final class PeerLink implements LaneStream.Owner {
     private final Greeting greeting;
     private final RaftConfig config;
     private final PeerMetrics metrics;
+    private final ScheduledExecutorService timer;
     /** Two connections: one on the peer port's event loops, and one on the event loops that serve clients. */
     private final List<Connection> connections;
 
@@ -67,6 +69,7 @@ final class PeerLink implements LaneStream.Owner {
             Greeting greeting,
             RaftConfig config,
             PeerMetrics metrics,
+            ScheduledExecutorService timer,
             Dialer forConsensus,
             Dialer forClients,
             Consumer<PeerMember> onReady,
@@ -75,6 +78,7 @@ final class PeerLink implements LaneStream.Owner {
         this.greeting = greeting;
         this.config = config;
         this.metrics = metrics;
+        this.timer = timer;
         this.connections = List.of(
                 new Connection(forConsensus, List.of(Lane.APPEND, Lane.CONTROL, Lane.CALLS)),
                 new Connection(forClients, List.of(Lane.CLIENTS)));
@@ -106,6 +110,11 @@ final class PeerLink implements LaneStream.Owner {
     @Override
     public PeerMetrics metrics() {
         return metrics;
+    }
+
+    @Override
+    public ScheduledExecutorService timer() {
+        return timer;
     }
 
     PeerMember peer() {

@@ -202,7 +202,7 @@ final class PeerServer implements AutoCloseable {
                     return;
                 }
                 call.sendMessage(FrameCodec.encode(0, greeting.accept(hello)));
-                InboundStream accepted = new InboundStream(call, from, gate, requests.metricsOf(from));
+                InboundStream accepted = new InboundStream(call, from, gate, requests.metricsOf(from), timer);
                 stream = accepted;
                 greeted.add(accepted);
                 dropStranger(accepted); // dropStrangers missed this stream if its member was just removed

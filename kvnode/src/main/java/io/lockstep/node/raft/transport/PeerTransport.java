@@ -206,6 +206,7 @@ public final class PeerTransport implements AutoCloseable {
                         greeting,
                         config,
                         metrics.of(member),
+                        timer,
                         plain -> newChannel(member, loops, plain),
                         plain -> newChannel(member, clientLoops, plain),
                         this::onReady,
