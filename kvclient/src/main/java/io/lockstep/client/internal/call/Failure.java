@@ -58,7 +58,7 @@ public record Failure(
         SERVER
     }
 
-    private static final String NO_LEADER = "etcdserver: no leader";
+    static final String NO_LEADER = "etcdserver: no leader";
     private static final String LEARNER = "etcdserver: rpc not supported for learner";
     /** The prefix of the error text when a user's interceptor or channel has thrown. */
     static final String NOT_SENT = "could not be sent";

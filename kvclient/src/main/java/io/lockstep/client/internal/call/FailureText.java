@@ -1,6 +1,7 @@
 package io.lockstep.client.internal.call;
 
 import io.grpc.Status;
+import io.lockstep.api.KVGrpc;
 import io.lockstep.client.ClientException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -63,6 +64,16 @@ public final class FailureText {
             parts.add("no connection to " + String.join(" and ", made.unreachable()));
         }
         return String.join(", ", parts);
+    }
+
+    /** Returns what logs show after the details of a read that needed a majority; empty for any other failure. */
+    public static String advice(String reason, @Nullable Asked asked) {
+        boolean isRead =
+                asked != null && asked.method().equals(KVGrpc.getRangeMethod().getFullMethodName());
+        return isRead && reason.equals(Failure.NO_LEADER)
+                ? ": the member reaches no majority, so it can't rule out newer writes; with Consistency.stale() it"
+                        + " answers from its own copy, which may be old"
+                : "";
     }
 
     private static String time(Duration time) {

@@ -30,6 +30,12 @@ final class RetryPlan {
      */
     private static final int WRITE_RESERVE_DIVISOR = 4;
 
+    /**
+     * A member refuses a read with "no leader" only after it has waited out an election, so it is probably cut off. If it
+     * is the only endpoint, the read is not retried in this last part of its timeout (two thirds at most).
+     */
+    private static final long CUT_OFF_RESERVE_NANOS = TimeUnit.SECONDS.toNanos(3);
+
     private static final long MIN_ATTEMPT_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
     /** The longest first attempt of a numbered write. It doubles with each attempt that times out. */
@@ -116,8 +122,16 @@ final class RetryPlan {
         }
         boolean atOnce = firstRound && failure.retry() == Failure.Retry.NEXT_ENDPOINT;
         long wait = atOnce ? 0 : backoffNanos(waits++, jitter);
-        long reserve = kind == Call.Kind.WRITE && !inDoubt ? timeoutNanos / WRITE_RESERVE_DIVISOR : 0;
-        return leftNanos - wait > reserve ? new TryAgain(wait) : giveUp(attempt);
+        return leftNanos - wait > reserveNanos(failure) ? new TryAgain(wait) : giveUp(attempt);
+    }
+
+    /** Returns the last part of the timeout, in which no attempt starts after this failure. */
+    private long reserveNanos(Failure failure) {
+        if (kind == Call.Kind.WRITE) {
+            return failure.effect() == Failure.Effect.UNKNOWN ? 0 : timeoutNanos / WRITE_RESERVE_DIVISOR;
+        }
+        boolean isCutOff = endpoints == 1 && failure.text().equals(Failure.NO_LEADER);
+        return isCutOff ? Math.min(CUT_OFF_RESERVE_NANOS, timeoutNanos / 3 * 2) : 0;
     }
 
     void insist() {
