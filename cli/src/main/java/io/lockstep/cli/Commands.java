@@ -60,7 +60,9 @@ public final class Commands {
                     command("status", "local.StatusCommand"),
                     command("logs", "local.LogsCommand"),
                     command("kill", "local.KillCommand"),
-                    command("start", "local.StartCommand")),
+                    command("start", "local.StartCommand"),
+                    command("cut", "local.CutCommand"),
+                    command("heal", "local.HealCommand")),
             topic(
                     "In the browser",
                     delegated(

@@ -4,16 +4,22 @@ import io.lockstep.cli.command.ClusterFile;
 import io.lockstep.cli.command.Connection;
 import io.lockstep.cli.command.Console;
 import io.lockstep.cli.command.LocalSite;
+import io.lockstep.cli.command.Progress;
 import io.lockstep.cli.usage.Bytes;
+import io.lockstep.cli.usage.CommandFailed;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalInt;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
 /** The options that select a local cluster. */
 final class ClusterOptions {
+    private static final Duration ELECTION_TIMEOUT = Duration.ofSeconds(10);
+
     @Option(names = "--dir", paramLabel = "FOLDER", description = "The folder of the local cluster. Default: .lockstep")
     @Nullable
     String directory;
@@ -47,11 +53,31 @@ final class ClusterOptions {
         return new LocalSite(directory(console), LocalSite.FIRST, directory == null ? "" : Bytes.text(directory));
     }
 
+    /** Returns the site of {@code --site}, or else all sites. Without any it returns the first, which fails to open. */
+    List<LocalSite> namedOrAll(Console console) throws IOException {
+        List<LocalSite> all = all(console);
+        return named(console).isPresent() || all.isEmpty() ? List.of(site(console)) : all;
+    }
+
     /** Returns all sites that exist in the folder. */
     List<LocalSite> all(Console console) throws IOException {
         return LocalSite.all(directory(console)).stream()
                 .map(site -> first(console).withName(site.name()))
                 .toList();
+    }
+
+    /** Returns the node with this number or name, or the one that leads if the word is {@code leader}. */
+    static LocalNode node(String word, LocalCluster local, Console console) {
+        if (!word.equals("leader")) {
+            return local.node(word);
+        }
+        OptionalInt leader;
+        try (Readiness readiness = readiness(local, console);
+                Progress unused = Progress.of(console, "waiting for a leader")) {
+            leader = readiness.awaitLeader(ELECTION_TIMEOUT);
+        }
+        return local.node(Integer.toString(leader.orElseThrow(
+                () -> new CommandFailed("no node leads: see " + local.site().command("status") + ", or name a node"))));
     }
 
     /** Returns a readiness check that logs in as the user from the environment, if there is one. */

@@ -18,7 +18,7 @@ import picocli.CommandLine.Option;
         description = "Stops the local cluster, and keeps its data.",
         footer = {
             "",
-            "Without --site, all local sites are stopped.",
+            "Without --site, all local sites are stopped. The cuts of \"kv cut\" end.",
             "",
             "Examples:",
             "  kv down",
@@ -40,11 +40,7 @@ final class DownCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException {
-        List<LocalSite> sites =
-                new ArrayList<>(cluster.named(console).map(List::of).orElse(cluster.all(console)));
-        if (sites.isEmpty()) {
-            sites.add(cluster.site(console)); // no site exists: opening this one reports that
-        }
+        List<LocalSite> sites = new ArrayList<>(cluster.namedOrAll(console));
         Collections.reverse(sites); // standbys stop before their source
         if (sites.size() == 1) {
             stopOne(sites.get(0));

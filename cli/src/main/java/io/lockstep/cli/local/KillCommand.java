@@ -1,12 +1,9 @@
 package io.lockstep.cli.local;
 
 import io.lockstep.cli.command.Console;
-import io.lockstep.cli.command.Progress;
 import io.lockstep.cli.usage.CommandFailed;
 import java.io.IOException;
-import java.time.Duration;
 import java.util.Optional;
-import java.util.OptionalInt;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -23,8 +20,6 @@ import picocli.CommandLine.Parameters;
             "  kv start 2                             starts node 2 again"
         })
 final class KillCommand implements Callable<Integer> {
-    private static final Duration ELECTION_TIMEOUT = Duration.ofSeconds(10);
-
     @Mixin
     ClusterOptions cluster = new ClusterOptions();
 
@@ -40,7 +35,7 @@ final class KillCommand implements Callable<Integer> {
     @Override
     public Integer call() throws IOException {
         try (LocalCluster local = LocalCluster.open(cluster.site(console), console)) {
-            LocalNode target = node.equals("leader") ? leader(local) : local.node(node);
+            LocalNode target = ClusterOptions.node(node, local, console);
             Optional<Long> pid = target.kill();
             if (pid.isEmpty()) {
                 throw new CommandFailed(target.name() + " does not run: " + back(local, target) + " starts it");
@@ -52,15 +47,5 @@ final class KillCommand implements Callable<Integer> {
 
     private static String back(LocalCluster local, LocalNode node) {
         return local.site().command("start " + node.number());
-    }
-
-    private LocalNode leader(LocalCluster local) {
-        OptionalInt leader;
-        try (Readiness readiness = ClusterOptions.readiness(local, console);
-                Progress unused = Progress.of(console, "waiting for a leader")) {
-            leader = readiness.awaitLeader(ELECTION_TIMEOUT);
-        }
-        return local.node(Integer.toString(leader.orElseThrow(
-                () -> new CommandFailed("no node leads: see " + local.site().command("status") + ", or name a node"))));
     }
 }

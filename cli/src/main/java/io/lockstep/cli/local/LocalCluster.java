@@ -6,6 +6,8 @@ import io.lockstep.cli.command.LocalSite;
 import io.lockstep.cli.usage.Bytes;
 import io.lockstep.cli.usage.CommandFailed;
 import io.lockstep.proto.failure.Reason;
+import io.lockstep.proto.fault.FaultFiles;
+import io.lockstep.proto.fault.LinkFaults;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
@@ -157,9 +159,13 @@ public final class LocalCluster implements AutoCloseable {
         return nodes;
     }
 
-    /** @param text {@code 2} or {@code node2} */
+    public FaultFiles faults() {
+        return new FaultFiles(directory, file.size());
+    }
+
+    /** @param text {@code 2}, {@code n2} or {@code node2} */
     public LocalNode node(String text) {
-        String digits = text.startsWith("node") ? text.substring(4) : text;
+        String digits = text.replaceFirst("^(node|n)", "");
         for (LocalNode node : nodes()) {
             if (digits.equals(Integer.toString(node.number()))) {
                 return node;
@@ -169,7 +175,7 @@ public final class LocalCluster implements AutoCloseable {
                 "there is no node " + Bytes.quoted(text) + ": the cluster has nodes 1 to " + file.size());
     }
 
-    /** Starts the given nodes that are not running, and returns them. */
+    /** Starts the given nodes that are not running, lets the paused ones continue, and returns both. */
     public List<LocalNode> start(List<LocalNode> nodes) throws IOException {
         List<LocalNode> stopped =
                 nodes.stream().filter(node -> node.pid().isEmpty()).toList();
@@ -186,13 +192,22 @@ public final class LocalCluster implements AutoCloseable {
             if (node.isStale()) {
                 console.say(node.name() + " ended without \"kv down\" or \"kv kill\": starting it again");
             }
+            faults().deleteReceipt(node.index());
             long pid = node.start();
             console.say(node.name() + " starts: pid " + pid + ", client port " + node.clientPort());
         }
-        return stopped;
+        List<LocalNode> started = new ArrayList<>(stopped);
+        for (LocalNode node : nodes) {
+            if (node.isPaused()) {
+                node.setPaused(false);
+                console.say(node.name() + " was paused, and continues");
+                started.add(node);
+            }
+        }
+        return started;
     }
 
-    /** Stops all nodes gracefully and in parallel. Returns how many were running. */
+    /** Stops all nodes gracefully and in parallel, and ends their cuts. Returns how many were running. */
     public int stop() throws IOException {
         List<LocalNode> running =
                 nodes().stream().filter(node -> node.pid().isPresent()).toList();
@@ -214,6 +229,7 @@ public final class LocalCluster implements AutoCloseable {
         for (LocalNode node : nodes()) {
             node.stop(Duration.ZERO);
         }
+        faults().write(LinkFaults.none(file.size()));
         killed.forEach(name -> console.error(
                 name + " did not stop within " + STOP_TIMEOUT.toSeconds() + " s and was killed; its data is safe"));
         return running.size();
@@ -225,7 +241,7 @@ public final class LocalCluster implements AutoCloseable {
                 killed.add(node.name());
             }
         } catch (IOException unwritable) {
-            console.error("cannot remove the pid file of " + node.name() + ": " + Reason.of(unwritable));
+            console.error("cannot stop " + node.name() + " or remove its pid file: " + Reason.of(unwritable));
         }
     }
 

@@ -2,6 +2,8 @@ package io.lockstep.cli.local;
 
 import io.lockstep.cli.command.ClusterFile;
 import io.lockstep.proto.failure.Reason;
+import io.lockstep.proto.fault.FaultFiles;
+import io.lockstep.proto.fault.LinkFaults;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -45,7 +47,7 @@ public final class LocalNode {
 
     LocalNode(int number, Path clusterDirectory, ClusterFile cluster) {
         this.number = number;
-        this.directory = clusterDirectory.resolve("node" + number);
+        this.directory = clusterDirectory.resolve(FaultFiles.name(number - 1));
         this.cluster = cluster;
     }
 
@@ -53,8 +55,13 @@ public final class LocalNode {
         return number;
     }
 
+    /** The number from 0, as {@link LinkFaults} has it. */
+    public int index() {
+        return number - 1;
+    }
+
     public String name() {
-        return "node" + number;
+        return FaultFiles.name(index());
     }
 
     public int clientPort() {
@@ -88,6 +95,31 @@ public final class LocalNode {
         return PidFile.read(pidFile()).filter(PidFile::isAlive).map(PidFile::pid);
     }
 
+    /** Whether the node's process exists, but is frozen. */
+    public boolean isPaused() {
+        return pid().filter(Processes::isPaused).isPresent();
+    }
+
+    /** Whether the node is running and not paused. */
+    public boolean isUp() {
+        return pid().isPresent() && !isPaused();
+    }
+
+    /** Freezes the node's process or lets it continue, if it has one. */
+    public void setPaused(boolean paused) throws IOException {
+        Optional<Long> pid = pid();
+        if (pid.isPresent() && isPaused() != paused) {
+            Processes.setPaused(pid.get(), paused);
+        }
+    }
+
+    /** Whether the node runs a release that does not know {@code kv cut}. */
+    boolean ignoresFaults() {
+        return PidFile.read(pidFile())
+                .filter(file -> file.isAlive() && !file.followsFaults())
+                .isPresent();
+    }
+
     /** Whether the node has died without {@code kv down} or {@code kv kill}. */
     public boolean isStale() {
         return Files.exists(pidFile()) && pid().isEmpty();
@@ -117,7 +149,8 @@ public final class LocalNode {
         Map<String, String> environment = builder.environment();
         String options = environment.getOrDefault(JVM_OPTIONS, "");
         environment.keySet().removeIf(name -> name.startsWith("LOCKSTEP_") || name.startsWith("ETCD_"));
-        environment.put(JVM_OPTIONS, String.join(" ", compiler(Path.of(program())), FILES, options));
+        String self = "-D" + FaultFiles.NODE_PROPERTY + "=" + index();
+        environment.put(JVM_OPTIONS, String.join(" ", compiler(Path.of(program())), FILES, self, options));
         Process process = builder.start();
         PidFile.of(process.pid()).write(pidFile());
         return process.pid();
@@ -168,6 +201,7 @@ public final class LocalNode {
      * @return false if the process had to be killed
      */
     boolean stop(Duration timeout) throws IOException {
+        setPaused(false);
         boolean gone = end(false, timeout);
         if (!gone) {
             end(true, Duration.ofSeconds(10));

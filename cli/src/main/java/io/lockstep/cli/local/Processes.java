@@ -50,14 +50,43 @@ final class Processes {
                     .findAny();
         }
         try {
-            String stat = Files.readString(PROC.resolve(pid + "/stat"), StandardCharsets.ISO_8859_1);
-            // The second field is a name in parentheses that may contain spaces. The start time is field 22.
-            String[] fields = stat.substring(stat.lastIndexOf(')') + 2).split(" ");
+            String[] fields = stat(pid);
             boolean zombie = fields[0].equals("Z") || fields[0].equals("X");
-            return zombie ? OptionalLong.empty() : OptionalLong.of(Long.parseLong(fields[19]));
+            return zombie ? OptionalLong.empty() : OptionalLong.of(Long.parseLong(fields[19])); // field 22
         } catch (IOException | RuntimeException gone) {
             return OptionalLong.empty();
         }
+    }
+
+    /** Returns the fields from the third on. The second is a name in parentheses that may contain spaces. */
+    private static String[] stat(long pid) throws IOException {
+        String stat = Files.readString(PROC.resolve(pid + "/stat"), StandardCharsets.ISO_8859_1);
+        return stat.substring(stat.lastIndexOf(')') + 2).split(" ");
+    }
+
+    /** Whether a signal such as SIGSTOP has frozen the process. */
+    static boolean isPaused(long pid) {
+        try {
+            return (Files.isDirectory(PROC.resolve("self")) ? stat(pid)[0] : shell("ps -o state= -p " + pid))
+                    .startsWith("T");
+        } catch (IOException | RuntimeException gone) {
+            return false;
+        }
+    }
+
+    static void setPaused(long pid, boolean paused) throws IOException {
+        shell("kill -" + (paused ? "STOP " : "CONT ") + pid);
+    }
+
+    private static String shell(String command) throws IOException {
+        Process process = new ProcessBuilder("/bin/sh", "-c", command)
+                .redirectErrorStream(true)
+                .start();
+        String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8).strip();
+        if (process.onExit().join().exitValue() != 0) {
+            throw new IOException("\"" + command + "\" failed: " + output);
+        }
+        return output;
     }
 
     /** Returns the boot id, which changes at each reboot. Start times are comparable only within one boot. */

@@ -1,7 +1,6 @@
 package io.lockstep.cli.local;
 
 import io.lockstep.api.StatusResponse;
-import io.lockstep.cli.command.Console;
 import io.lockstep.cli.usage.CommandFailed;
 import io.lockstep.client.Consistency;
 import io.lockstep.client.Endpoint;
@@ -18,6 +17,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
@@ -30,20 +30,22 @@ public final class Readiness implements AutoCloseable {
 
     private final LocalCluster cluster;
     private final UnaryOperator<KvClientBuilder> who;
-    private final KvClient client;
-    /** A client for each node, connected only to that node. */
-    private final Map<LocalNode, KvClient> clients = new HashMap<>();
+    /** A client for each node, by its endpoint. A shared client would log in at one node, which may be cut off. */
+    private final Map<String, KvClient> clients = new HashMap<>();
 
     /** @param who adds the user's credentials to a client, if there are any */
     public Readiness(LocalCluster cluster, UnaryOperator<KvClientBuilder> who) {
         this.cluster = cluster;
         this.who = who;
-        this.client = client(cluster.file().endpoints());
     }
 
-    private KvClient client(List<String> endpoints) {
+    private KvClient client(LocalNode node) {
+        return clients.computeIfAbsent(node.endpoint(), this::connect);
+    }
+
+    private KvClient connect(String endpoint) {
         return who.apply(KvClient.builder()
-                        .endpoints(endpoints.toArray(String[]::new))
+                        .endpoints(endpoint)
                         .timeout(ATTEMPT)
                         .keepAlive(Duration.ZERO)
                         .nativeTransport(false))
@@ -51,20 +53,17 @@ public final class Readiness implements AutoCloseable {
     }
 
     /** Waits until each node answers a linearizable read. Fails if a node exits, or after the timeout. */
-    public void await(List<LocalNode> nodes, Duration timeout, Console console) {
+    public void await(List<LocalNode> nodes, Duration timeout, Consumer<LocalNode> onServing) {
         long deadline = System.nanoTime() + timeout.toNanos();
         List<LocalNode> missing = new ArrayList<>(nodes);
         String last = "";
         while (!missing.isEmpty()) {
             for (LocalNode node : List.copyOf(missing)) {
-                if (node.pid().isEmpty()) {
-                    throw new CommandFailed(node.name() + " ended: " + node.lastWords() + " (more: "
-                            + cluster.site().command("logs " + node.number()) + ")");
-                }
+                requireRunning(node);
                 last = whyNot(node);
                 if (last.isEmpty()) {
                     missing.remove(node);
-                    console.say(node.name() + " serves");
+                    onServing.accept(node);
                 }
             }
             if (!missing.isEmpty() && System.nanoTime() - deadline > 0) {
@@ -76,16 +75,25 @@ public final class Readiness implements AutoCloseable {
         }
     }
 
+    void requireRunning(LocalNode node) {
+        if (node.pid().isEmpty()) {
+            throw new CommandFailed(node.name() + " ended: " + node.lastWords() + " (more: "
+                    + cluster.site().command("logs " + node.number()) + ")");
+        }
+    }
+
+    /** Makes one attempt to let the node apply all writes that are acknowledged by now. */
+    void catchUp(LocalNode node) {
+        var unused = whyNot(node);
+    }
+
     /**
      * Returns why the node does not serve, or an empty string if it does. It reads the member list rather than a key,
      * because a standby without its source can't answer a linearizable read of keys.
      */
     private String whyNot(LocalNode node) {
         try {
-            clients.computeIfAbsent(node, one -> client(List.of(one.endpoint())))
-                    .cluster()
-                    .members(Consistency.linearizable())
-                    .join();
+            client(node).cluster().members(Consistency.linearizable()).join();
             return "";
         } catch (CompletionException refused) {
             String reason = String.valueOf(
@@ -100,9 +108,10 @@ public final class Readiness implements AutoCloseable {
         List<CompletableFuture<Optional<StatusResponse>>> answers = new ArrayList<>();
         for (LocalNode node : cluster.nodes()) {
             answers.add(
-                    node.pid().isEmpty()
+                    !node.isUp()
                             ? CompletableFuture.completedFuture(Optional.empty())
-                            : client.maintenance()
+                            : client(node)
+                                    .maintenance()
                                     .status(Endpoint.parse(node.endpoint()))
                                     .handle((status, error) -> answer(status, error)));
         }
@@ -157,7 +166,6 @@ public final class Readiness implements AutoCloseable {
 
     @Override
     public void close() {
-        client.close();
         clients.values().forEach(KvClient::close);
     }
 }

@@ -4,6 +4,7 @@ import io.lockstep.cli.command.Console;
 import io.lockstep.cli.command.Progress;
 import io.lockstep.cli.usage.CommandFailed;
 import io.lockstep.cli.usage.DurationConverter;
+import io.lockstep.proto.fault.LinkFaults;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -42,6 +43,7 @@ final class StartCommand implements Callable<Integer> {
     public Integer call() throws IOException {
         try (LocalCluster local = LocalCluster.open(cluster.site(console), console)) {
             List<LocalNode> wanted = node.equals("all") ? local.nodes() : List.of(local.node(node));
+            LinkFaults faults = local.faults().read();
             List<LocalNode> started = local.start(wanted);
             if (started.isEmpty()) {
                 console.say(
@@ -49,16 +51,15 @@ final class StartCommand implements Callable<Integer> {
                                 ? "all nodes run already"
                                 : wanted.get(0).name() + " runs already");
             }
-            long running =
-                    local.nodes().stream().filter(one -> one.pid().isPresent()).count();
+            long running = local.nodes().stream().filter(LocalNode::isUp).count();
             if (running * 2 <= local.nodes().size()) {
                 console.say(running + " of " + local.nodes().size() + " nodes run: no quorum, so only stale reads"
                         + " are answered; " + local.site().command("start all") + " starts the rest");
                 return CommandFailed.DONE;
             }
-            try (Readiness readiness = ClusterOptions.readiness(local, console);
+            try (LocalLinks links = new LocalLinks(local, timeout, console);
                     Progress unused = Progress.of(console, "waiting for the nodes")) {
-                readiness.await(started, timeout, console);
+                links.awaitStarted(started, faults);
             }
         }
         return CommandFailed.DONE;

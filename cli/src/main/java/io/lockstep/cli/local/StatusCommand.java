@@ -9,6 +9,7 @@ import io.lockstep.cli.command.LocalSite;
 import io.lockstep.cli.command.Progress;
 import io.lockstep.cli.output.Shown;
 import io.lockstep.cli.usage.CommandFailed;
+import io.lockstep.proto.fault.LinkFaults;
 import io.lockstep.text.TextTable;
 import java.io.IOException;
 import java.util.List;
@@ -51,15 +52,19 @@ final class StatusCommand implements Callable<Integer> {
                     Progress unused = Progress.of(console, "waiting for the nodes")) {
                 statuses = readiness.statuses();
             }
+            LinkFaults faults = local.faults().read();
             TextTable table =
                     TextTable.ofWords("NODE", "PID", "ENDPOINT", "ROLE", "TERM", "REVISION", "APPLIED", "STATE");
             for (LocalNode node : local.nodes()) {
                 Optional<StatusResponse> status = statuses.get(node.number() - 1);
                 allAnswer &= status.isPresent();
-                table.row(row(site, node, status));
+                table.row(row(site, node, status, faults));
             }
             console.out().print(table);
             console.out().flush();
+            if (!faults.isEmpty()) {
+                console.note(site.command("heal") + " ends the cuts and delays");
+            }
             String upgrade = UpgradeNote.of(statuses);
             if (!upgrade.isEmpty()) {
                 console.note(upgrade);
@@ -77,15 +82,14 @@ final class StatusCommand implements Callable<Integer> {
                 && ClusterFile.read(cluster.directory(console)).isEmpty();
     }
 
-    private Object[] row(LocalSite site, LocalNode node, Optional<StatusResponse> answer) {
+    private Object[] row(LocalSite site, LocalNode node, Optional<StatusResponse> answer, LinkFaults faults) {
+        String fault = FaultText.of(faults, node.index());
+        String links = fault.isEmpty() ? "" : "; " + fault;
         String pid = node.pid().map(String::valueOf).orElse("-");
         if (answer.isEmpty()) {
-            String state = node.pid().isPresent()
-                    ? "does not answer: " + site.typed("logs " + node.number())
-                    : node.isStale()
-                            ? "crashed: " + site.typed("logs " + node.number())
-                            : "stopped: " + site.typed("start " + node.number());
-            return new Object[] {node.name(), pid, node.endpoint(), "-", "-", "-", "-", console.bad(state)};
+            return new Object[] {
+                node.name(), pid, node.endpoint(), "-", "-", "-", "-", console.bad(whySilent(site, node)) + links
+            };
         }
         StatusResponse status = answer.get();
         boolean leads = status.getLeader() == status.getHeader().getMemberId();
@@ -105,7 +109,19 @@ final class StatusCommand implements Callable<Integer> {
             Long.toUnsignedString(status.getRaftTerm()),
             Long.toString(status.getHeader().getRevision()),
             Long.toUnsignedString(status.getRaftAppliedIndex()),
-            state
+            state + links
         };
+    }
+
+    private static String whySilent(LocalSite site, LocalNode node) {
+        if (node.isPaused()) {
+            return "paused: " + site.typed("start " + node.number());
+        }
+        if (node.pid().isPresent()) {
+            return "does not answer: " + site.typed("logs " + node.number());
+        }
+        return node.isStale()
+                ? "crashed: " + site.typed("logs " + node.number())
+                : "stopped: " + site.typed("start " + node.number());
     }
 }

@@ -12,6 +12,7 @@ import io.lockstep.cli.usage.CommandFailed;
 import io.lockstep.cli.usage.DurationConverter;
 import io.lockstep.client.ShareOptions;
 import io.lockstep.client.SharedPrefix.Rule;
+import io.lockstep.proto.fault.LinkFaults;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.time.Duration;
@@ -119,21 +120,21 @@ final class UpCommand implements Callable<Integer> {
             if (archive != null) {
                 useArchive(Bytes.text(archive), site, local);
             }
+            LinkFaults faults = local.faults().read();
             List<LocalNode> started = local.start(local.nodes());
             if (started.isEmpty()) {
                 console.say("the cluster in " + site.directory() + " already runs");
             }
             try (Readiness readiness = ClusterOptions.readiness(local, console);
+                    LocalLinks links = new LocalLinks(local, timeout, console);
                     Progress unused = Progress.of(console, "waiting for the nodes")) {
-                readiness.await(started.isEmpty() ? local.nodes() : started, timeout, console);
+                links.awaitStarted(started.isEmpty() ? local.nodes() : started, faults);
                 if (isNew) {
                     awaitFeatureLevel(readiness, timeout);
                 }
             }
             console.say("");
-            console.say(
-                    (local.file().size() == 1 ? "1 node serves" : local.file().size() + " nodes serve") + " on "
-                            + String.join(", ", local.file().endpoints()) + ".");
+            console.say(summary(local, faults));
             if (site.isFirst()) {
                 console.say("Next: " + site.typedCall("put greeting hello", console) + "; "
                         + site.typedCall("get greeting", console) + "; " + site.typed("status") + "; "
@@ -144,6 +145,15 @@ final class UpCommand implements Callable<Integer> {
             console.say("See it in the browser: " + site.typed("console"));
         }
         return CommandFailed.DONE;
+    }
+
+    private static String summary(LocalCluster local, LinkFaults faults) {
+        int size = local.file().size();
+        String where = " on " + String.join(", ", local.file().endpoints());
+        return faults.isEmpty()
+                ? (size == 1 ? "1 node serves" : size + " nodes serve") + where + "."
+                : size + " nodes run" + where + ", with cut or slow links until "
+                        + local.site().command("heal") + ".";
     }
 
     /** The nodes run in folders of their own, so they need an absolute path. An empty URL ends the archiving. */

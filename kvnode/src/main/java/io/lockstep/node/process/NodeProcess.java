@@ -14,6 +14,7 @@ import io.lockstep.node.wiring.Node;
 import io.lockstep.node.wiring.PeerCut;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CountDownLatch;
@@ -146,7 +147,7 @@ public class NodeProcess implements Callable<Integer> {
                 exitCode.set(EXIT_FATAL);
                 end.countDown();
             };
-            node = Node.start(config, fatal, LogConfigurator::changeLevel, new PeerCut());
+            node = start(config, fatal);
         } catch (ConfigException e) {
             return refuse(e.getMessage() + sources.place(e));
         } catch (Node.NotStarted e) {
@@ -161,6 +162,14 @@ public class NodeProcess implements Callable<Integer> {
         // This is reached only after a fatal error. The node is not closed, because that may hang on the broken part.
         // The data is safe in the Raft log.
         return exitCode.get();
+    }
+
+    private static Node start(NodeConfig config, FatalListener fatal) throws Node.NotStarted {
+        PeerCut cut = new PeerCut();
+        Optional<FaultFollower> faults = FaultFollower.beforeStart(config, cut);
+        Node node = Node.start(config, fatal, LogConfigurator::changeLevel, cut);
+        faults.ifPresent(follower -> follower.follow(node));
+        return node;
     }
 
     private void sayWhereSettingsAreFrom() {

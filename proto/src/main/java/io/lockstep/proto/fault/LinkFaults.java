@@ -79,13 +79,24 @@ public record LinkFaults(int size, Set<Link> cuts, Map<Link, Duration> delays) {
         return new LinkFaults(size, cuts, more);
     }
 
+    /** Returns these faults as they look to somebody who does not wait for links with a longer delay than this. */
+    public LinkFaults cuttingDelaysAbove(Duration limit) {
+        Set<Link> more = new HashSet<>(cuts);
+        delays.forEach((link, delay) -> {
+            if (delay.compareTo(limit) > 0) {
+                more.add(link);
+            }
+        });
+        return new LinkFaults(size, more, delays);
+    }
+
     private List<Link> around(Set<Integer> nodes) {
         List<Integer> others = nodes(node -> !nodes.contains(node));
         if (size == 1) {
             throw new IllegalArgumentException("a cluster of one node has no links to cut: use three or five nodes");
         }
         if (nodes.isEmpty() || others.isEmpty()) {
-            throw new IllegalArgumentException("a cut parts the named nodes from the others, but "
+            throw new IllegalArgumentException("a cut separates the named nodes from the others, but "
                     + (nodes.isEmpty()
                             ? "none is named: name at least one"
                             : "all " + size + " are named: name fewer"));

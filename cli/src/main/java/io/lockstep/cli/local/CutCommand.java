@@ -1,0 +1,118 @@
+package io.lockstep.cli.local;
+
+import io.lockstep.cli.command.Console;
+import io.lockstep.cli.command.LocalSite;
+import io.lockstep.cli.command.Progress;
+import io.lockstep.cli.usage.CommandFailed;
+import io.lockstep.cli.usage.DurationConverter;
+import io.lockstep.proto.fault.FaultFiles;
+import io.lockstep.proto.fault.LinkFaults;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+@Command(
+        name = "cut",
+        description = "Cuts nodes of the local cluster off from the others, to simulate a partition.",
+        footer = {
+            "",
+            "The named nodes still reach each other, and clients reach all nodes. Cuts add up, and last until \"kv heal\" or"
+                    + " \"kv down\". The command returns when the cut is in effect and the majority, if any, has a leader.",
+            "",
+            "Examples:",
+            "  kv cut 3",
+            "  kv cut leader",
+            "  kv cut 4 5                             two of five nodes",
+            "  kv cut 3 --delay 200ms                 slow links: a round trip takes 400 ms",
+            "  kv heal                                ends all cuts and delays"
+        })
+final class CutCommand implements Callable<Integer> {
+    @Mixin
+    ClusterOptions cluster = new ClusterOptions();
+
+    @Parameters(arity = "1..*", paramLabel = "NODE", description = "The number of a node, or \"leader\".")
+    List<String> nodes = new ArrayList<>();
+
+    @Option(
+            names = "--delay",
+            paramLabel = "TIME",
+            converter = DurationConverter.class,
+            description = "Delay each message by this time, from 1ms to 10s, instead of dropping it.")
+    @Nullable
+    Duration delay;
+
+    private final Console console;
+
+    CutCommand(Console console) {
+        this.console = console;
+    }
+
+    @Override
+    public Integer call() throws IOException {
+        try (LocalCluster local = LocalCluster.open(cluster.site(console), console);
+                LocalLinks links = new LocalLinks(local, LocalLinks.CHANGE_TIMEOUT, console)) {
+            requireCuttable(local);
+            Set<Integer> named = new TreeSet<>();
+            nodes.forEach(
+                    word -> named.add(ClusterOptions.node(word, local, console).index()));
+            LinkFaults before = local.faults().read();
+            LinkFaults after = add(named, before, local.site());
+            try (Progress unused = Progress.of(console, "waiting for the nodes")) {
+                links.catchUp(before);
+                links.change(after);
+            }
+            named.forEach(node -> console.say(FaultFiles.name(node) + " is " + FaultText.of(after, node)));
+            console.say(outcome(links.majority(after)) + "; back with "
+                    + local.site().command("heal"));
+        }
+        return CommandFailed.DONE;
+    }
+
+    private static void requireCuttable(LocalCluster local) {
+        LocalSite site = local.site();
+        if (local.nodes().stream().allMatch(node -> node.pid().isEmpty())) {
+            throw new CommandFailed("no node runs, so nothing was cut: " + site.command("up") + " starts the cluster");
+        }
+        for (LocalNode node : local.nodes()) {
+            if (node.ignoresFaults()) {
+                throw new CommandFailed(
+                        node.name() + " runs an older release, so nothing was cut: restart the cluster with "
+                                + site.command("down") + " and " + site.command("up") + ", which keeps its data");
+            }
+        }
+    }
+
+    private LinkFaults add(Set<Integer> named, LinkFaults before, LocalSite site) {
+        try {
+            LinkFaults cut = before.cut(named);
+            if (delay != null && cut.equals(before)) {
+                throw new CommandFailed("the links of " + FaultText.names(List.copyOf(named))
+                        + " are cut, so they can't be slow: run " + site.command("heal") + " first");
+            }
+            return delay == null ? cut : before.slow(named, delay);
+        } catch (IllegalArgumentException impossible) {
+            throw CommandFailed.usage(String.valueOf(impossible.getMessage()));
+        }
+    }
+
+    private String outcome(List<Integer> majority) {
+        if (majority.isEmpty()) {
+            return "no side has a majority, so only stale reads are answered";
+        }
+        if (delay == null) {
+            return FaultText.names(majority) + " have the majority and accept writes";
+        }
+        return delay.compareTo(LocalLinks.RELIABLE_DELAY) > 0
+                ? "links this slow may time out, and then act like a cut"
+                : "writes and linearizable reads wait for these links, stale reads do not";
+    }
+}
