@@ -37,6 +37,11 @@ final class MemberListCommand extends ClientCommand {
     }
 
     @Override
+    public boolean offersStaleReads() {
+        return true;
+    }
+
+    @Override
     public int run(KvClient client, Text out) {
         output.printer().members(out, Waiting.on(client.cluster().members(consistency)));
         return CommandFailed.DONE;

@@ -51,8 +51,9 @@ public abstract class ClientCommand implements Callable<Integer> {
         try (Progress unused = progress()) {
             return run(client, out);
         } catch (ClientException failed) {
+            boolean loggedIn = connection.who(console).isPresent();
             throw new CommandFailed(
-                    Explain.failure(failed, connection.who(console).isPresent()));
+                    offersStaleReads() ? Explain.ofRead(failed, loggedIn) : Explain.failure(failed, loggedIn));
         } finally {
             try {
                 out.writeTo(console.out());
@@ -92,6 +93,11 @@ public abstract class ClientCommand implements Callable<Integer> {
 
     /** Whether the command reads standard input, which then can't supply a password. */
     public boolean readsInput() {
+        return false;
+    }
+
+    /** Whether the command has {@code --consistency stale}. */
+    public boolean offersStaleReads() {
         return false;
     }
 

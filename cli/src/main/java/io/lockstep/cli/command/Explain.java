@@ -8,6 +8,7 @@ import java.util.List;
 
 /** Explains a failed call in one line: what went wrong, whether the call took effect, and what to do. */
 public final class Explain {
+    private static final String NO_LEADER = "etcdserver: no leader";
     private static final String NO_SPACE = "etcdserver: mvcc: database space exceeded";
 
     /** The TLS alerts with which a server rejects a wrong or missing client certificate. */
@@ -40,6 +41,18 @@ public final class Explain {
         String advice = advice(failed, loggedIn);
         String what = text(failed) + away(failed.made());
         return advice.isEmpty() ? what : what + "; " + advice;
+    }
+
+    /** As {@link #failure}, for a command that has the option {@code --consistency}. */
+    static String ofRead(ClientException failed, boolean loggedIn) {
+        if (!text(failed).equals(NO_LEADER)) {
+            return failure(failed, loggedIn);
+        }
+        return NO_LEADER + away(failed.made()) + "; " + failed.endpoint()
+                + " reaches no majority, so it can't rule out newer writes; "
+                + (loggedIn
+                        ? "--consistency stale needs no majority, but a log-in does unless members have --auth-token jwt"
+                        : "--consistency stale reads its own copy, which may be old");
     }
 
     /** Explains a failure that follows successful calls, so that wrong endpoints or certificates can't be the cause. */
@@ -96,7 +109,7 @@ public final class Explain {
     }
 
     private static boolean isWithoutQuorum(String text) {
-        return text.equals("etcdserver: no leader") || text.startsWith("etcdserver: request timed out");
+        return text.equals(NO_LEADER) || text.startsWith("etcdserver: request timed out");
     }
 
     private static String text(ClientException failed) {
@@ -129,7 +142,7 @@ public final class Explain {
                     : "check --endpoints, and TLS (https:// and --cacert) if the cluster uses it";
         }
         if (isWithoutQuorum(text)) {
-            return "nothing was changed: a majority of the members must run (see \"kv endpoint status\");"
+            return "nothing was changed: a majority of the members must run and reach each other (see \"kv endpoint status\");"
                     + (loggedIn
                             ? " \"kv get --consistency stale\" needs none, but a log-in does unless members have"
                                     + " --auth-token jwt"

@@ -4,6 +4,7 @@ import io.lockstep.api.Ack;
 import io.lockstep.api.ResponseHeader;
 import io.lockstep.cli.command.Console;
 import io.lockstep.cli.usage.CommandFailed;
+import io.lockstep.client.KvClient;
 import picocli.CommandLine.Option;
 
 /** The option {@code --ack}, which chooses when a write is acknowledged. */
@@ -37,13 +38,13 @@ final class AckOption {
     }
 
     /** Names the members or sites that have not confirmed the write, and returns the command's exit code. */
-    static int report(ResponseHeader header, Console console) {
+    static int report(ResponseHeader header, KvClient client, Console console) {
         if (header.getAckMissingSitesCount() > 0) {
             console.error("the write is committed at this site, but these sites have not confirmed it: "
                     + String.join(", ", header.getAckMissingSitesList()) + "; it reaches them when their links work");
             return CommandFailed.FAILED;
         }
-        String missing = HeaderNotes.missing(header);
+        String missing = HeaderNotes.missing(header, client);
         if (!missing.isEmpty()) {
             console.error(missing);
         }

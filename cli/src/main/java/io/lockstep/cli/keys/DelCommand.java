@@ -72,7 +72,7 @@ final class DelCommand extends ClientCommand {
             output.printer().delete(out, answer);
             explain(client, answer.getDeleted());
         }
-        return AckOption.report(answer.getHeader(), console());
+        return AckOption.report(answer.getHeader(), client, console());
     }
 
     private void explain(KvClient client, long deleted) {

@@ -82,6 +82,11 @@ final class DuCommand extends ClientCommand {
     }
 
     @Override
+    public boolean offersStaleReads() {
+        return true;
+    }
+
+    @Override
     public int run(KvClient client, Text out) {
         UsageLines lines = new UsageLines(new KeyLines(output.format, output.hex));
         UsageTree tree = new UsageTree(

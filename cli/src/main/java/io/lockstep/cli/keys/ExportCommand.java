@@ -92,6 +92,11 @@ final class ExportCommand extends ClientCommand {
     }
 
     @Override
+    public boolean offersStaleReads() {
+        return true;
+    }
+
+    @Override
     public int run(KvClient client, Text out) {
         KeyRange range = KeyRange.prefix(Bytes.of(prefix));
         RangeResponse counted = Waiting.on(

@@ -140,6 +140,11 @@ final class GetCommand extends ClientCommand {
     }
 
     @Override
+    public boolean offersStaleReads() {
+        return true;
+    }
+
+    @Override
     public int run(KvClient client, Text out) {
         if (time != null) {
             revision = Moments.revisionAt(time, client, console(), "only a backup or an archive has older values");
@@ -173,7 +178,7 @@ final class GetCommand extends ClientCommand {
                             + ": a second word is the end of a range, not another key");
         }
         if (showStaleness) {
-            console().note(HeaderNotes.staleness(answer.getHeader()));
+            console().note(HeaderNotes.staleness(answer.getHeader(), client));
         }
         return CommandFailed.DONE;
     }

@@ -99,6 +99,11 @@ final class HistoryCommand extends ClientCommand {
     }
 
     @Override
+    public boolean offersStaleReads() {
+        return true;
+    }
+
+    @Override
     public int run(KvClient client, Text out) {
         KeyLines lines = new KeyLines(output.format, output.hex);
         RangeResponse now = Waiting.on(client.raw()

@@ -76,6 +76,11 @@ final class LsCommand extends ClientCommand {
     }
 
     @Override
+    public boolean offersStaleReads() {
+        return true;
+    }
+
+    @Override
     public int run(KvClient client, Text out) {
         KeyLines lines = new KeyLines(output.format, output.hex);
         Children children = new Children(Bytes.of(prefix), separator);

@@ -108,7 +108,7 @@ final class PutCommand extends ClientCommand {
         if ("-".equals(value) && console().terminal()) {
             console().note("kv: the value is now \"-\"; to read it from standard input, leave VALUE out");
         }
-        return AckOption.report(answer.getHeader(), console());
+        return AckOption.report(answer.getHeader(), client, console());
     }
 
     PutRequest request() {
