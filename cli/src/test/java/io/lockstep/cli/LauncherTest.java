@@ -6,11 +6,14 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Checks the arguments that the launcher passes to java, with a fake java that prints them. */
@@ -168,6 +171,71 @@ final class LauncherTest {
         Path stored = home.resolve("cache/node.aot");
         write(stored, "");
         assertThat(run(Map.of(), "node")).contains("-XX:AOTCache=" + stored);
+    }
+
+    @Test
+    void rehearsal_onJava25_hasTheOptionsOfALaterStart() throws Exception {
+        Files.delete(home.resolve("runtime/bin/java"));
+        Path jdk = temporary.resolve("my jdk");
+        write(jdk.resolve("release"), "JAVA_RUNTIME_VERSION=\"25+1\"\nJAVA_VERSION=\"25\"\n");
+        write(jdk.resolve("bin/java"), """
+                #!/bin/sh
+                printf '%s\\n' ' AOTCacheOutput ' "$@"
+                for word; do case $word in -XX:AOTCacheOutput=*) : > "${word#*=}" ;; esac; done
+                """);
+        write(home.resolve("lib/tools.jar"), "");
+        Map<String, String> variables = Map.of("JAVA_HOME", jdk.toString());
+
+        List<String> rehearsal = run(Path.of("../dist/src/main/build/rehearse"), variables, home.toString());
+
+        List<String> start = run(variables, "version");
+        List<String> options =
+                start.stream().filter(word -> word.startsWith("--")).toList();
+        assertThat(start).contains("-XX:AOTCache=" + home.resolve("cache/25+1/cli.aot"));
+        assertThat(options).isNotEmpty().isSubsetOf(rehearsal);
+        assertThat(run(variables, "jepsen")).contains("-Dkv.java.options=" + String.join(" ", options));
+    }
+
+    /** Returns the launcher of a built checkout, in which the program only prints "done". */
+    private Path checkout(String rehearsal) throws IOException {
+        write(home.resolve("kv"), Files.readString(Path.of("../kv")));
+        write(home.resolve("pom.xml"), "<modules>\n  <module>old</module>\n  <module>a/new</module>\n</modules>\n");
+        write(home.resolve("dist/src/main/build/rehearse"), "#!/bin/sh\n" + rehearsal);
+        write(home.resolve("dist/target/lockstep/bin/kv"), "#!/bin/sh\necho done\n");
+        write(home.resolve("dist/target/lockstep/lib/client.jar"), "");
+        write(home.resolve("dist/target/built"), "");
+        Files.createDirectory(home.resolve("target"));
+        return home.resolve("kv");
+    }
+
+    @Test
+    @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+    void checkout_whileTheRehearsalRuns_hasClosedItsOutput() throws Exception {
+        Path launcher = checkout("read -r _ < \"$GATE\"");
+        String script = "mkfifo \"$GATE\"; \"$1\" version 2>&1 3>&1 | cat; echo > \"$GATE\"";
+
+        assertThat(run(
+                        Path.of("/bin/sh"),
+                        Map.of("GATE", temporary + "/gate"),
+                        "-c",
+                        script,
+                        "sh",
+                        launcher.toString()))
+                .containsExactly("done");
+    }
+
+    @Test
+    void checkout_changeInAnyModuleOfThePom_startsABuild() throws Exception {
+        Path launcher = checkout("");
+        Files.createDirectory(home.resolve("dist/target/lockstep/cache"));
+        Map<String, String> noJava = Map.of("JAVA_HOME", "/nowhere");
+        assertThat(run(launcher, noJava, "version")).containsExactly("done");
+
+        Path source = home.resolve("a/new/src/main/A.java");
+        write(source, "");
+        Files.setLastModifiedTime(source, FileTime.from(Instant.now().plusSeconds(60)));
+
+        assertThat(run(launcher, noJava, "version")).singleElement().asString().contains("install JDK 17");
     }
 
     @Test
