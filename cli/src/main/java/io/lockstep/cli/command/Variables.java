@@ -11,7 +11,7 @@ import picocli.CommandLine.ITypeConverter;
 /** Reads the environment variables that can replace options. */
 public final class Variables {
     private static final List<String> PREFIXES = List.of("LOCKSTEP_", "ETCDCTL_");
-    private static final List<String> KNOWN = List.of(
+    static final List<String> KNOWN = List.of(
             "ENDPOINTS",
             "USER",
             "PASSWORD",

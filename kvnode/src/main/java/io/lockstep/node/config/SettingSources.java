@@ -38,7 +38,8 @@ public final class SettingSources implements IDefaultValueProvider {
 
     /** The {@code LOCKSTEP_} variables that clients and tests read. They cause no warning. */
     private static final Pattern OF_OTHERS =
-            Pattern.compile("ENDPOINTS|USER|PASSWORD|CACERT|CERT|KEY|VECTORS|USER_NAMESPACE|TEST_.*");
+            Pattern.compile("ENDPOINTS|USER|PASSWORD|CACERT|CERT|KEY|WRITE_OUT|COMMAND_TIMEOUT|DIAL_TIMEOUT"
+                    + "|INSECURE_TRANSPORT|VECTORS|USER_NAMESPACE|TEST_.*");
 
     /**
      * The variables that Kubernetes and Docker set in every container for a service with a name such as lockstep or
