@@ -30,6 +30,9 @@ final class Chromium implements AutoCloseable {
     private static final int NARROW = 400;
     private static final int HEIGHT = 800;
     private static final int MAX_TABS = 100;
+    private static final int LAPTOP = 1_366;
+    /** With and without the browser's own bars. */
+    private static final List<Integer> LAPTOP_HEIGHTS = List.of(620, 768);
 
     final ChromeDriver driver;
 
@@ -153,6 +156,24 @@ final class Chromium implements AutoCloseable {
                         driver.getScreenshotAs(OutputType.BYTES));
             }
         }
+        resize(WIDE, HEIGHT);
+        return this;
+    }
+
+    /** Checks that a laptop's screen shows the whole element without scrolling, and saves that screen. */
+    Chromium showsOnLaptop(String selector, String name) throws IOException {
+        for (int height : LAPTOP_HEIGHTS) {
+            resize(LAPTOP, height);
+            driver.executeAsyncScript(
+                    "scrollTo(0, 0); requestAnimationFrame(() => requestAnimationFrame(arguments[0]))");
+            Number bottom = (Number) driver.executeScript(
+                    "return document.querySelector(arguments[0]).getBoundingClientRect().bottom", selector);
+            assertThat(bottom.intValue())
+                    .as("the bottom of %s in %s", selector, name)
+                    .isBetween(1, height);
+        }
+        Path folder = Files.createDirectories(Path.of("target/screenshots"));
+        Files.write(folder.resolve(name + "-" + LAPTOP + ".png"), driver.getScreenshotAs(OutputType.BYTES));
         resize(WIDE, HEIGHT);
         return this;
     }

@@ -42,42 +42,49 @@ final class TourInBrowserTest {
         return page.text(".step .notice").isEmpty() ? page : page.press(button);
     }
 
+    private static void onward(String button) throws IOException {
+        String step = page.text(".step > .muted").replaceAll("Step (\\d+) .*", "tour-$1");
+        page.showsOnLaptop(".onward .button", step).press(button);
+    }
+
     @Test
     void tour_byKeyboard_runsFromBeginningToEnd() throws IOException {
-        page.open(tour.link())
-                .sees("Replication", "Synchronisation", "Healthy")
-                .photograph("tour-start")
-                .press("Start the tour");
-        step("Write a price, and read it both ways")
-                .sees("Both reads returned the new price", "Newest at this site")
-                .press("Next");
+        page.open(tour.link()).sees("Replication", "Synchronisation", "Healthy").photograph("tour-start");
+        onward("Start the tour");
+        step("Write a price, and read it both ways").sees("Both reads returned the new price", "Newest at this site");
+        onward("Next");
         step("Cut one off, and ask it for the price")
                 .seesIn(".timeline li:last-child", "= 4.00", "s old")
                 .seesIn(".node.warn", "Sees no leader", "cut off")
-                .photograph("tour-stale")
-                .press("Next");
-        step("Ask for the current price")
-                .seesIn(".timeline", "Refused", "no leader")
-                .press("Next");
-        step("Write, and kill the leader")
-                .sees("took over after")
-                .seesIn(".node.bad", "killed")
-                .press("Next");
-        step("Open the shop").sees("had 3 teapots and sold 8").press("Next");
+                .photograph("tour-stale");
+        onward("Next");
+        step("Ask for the current price").seesIn(".timeline", "Refused", "no leader");
+        onward("Next");
+        step("Write, and kill the leader").sees("took over after").seesIn(".node.bad", "killed");
+        onward("Next");
+        step("Open the shop")
+                .seesIn(".lesson.bad", "had 3 teapots and sold 8")
+                .counts(".sales .good", 3)
+                .counts(".sales .bad", 5);
+        onward("Next");
         step("Open the shop again")
                 .sees("had 3 teapots and sold 3", "Customer 4: none left")
-                .press("Next");
+                .counts(".step .bad", 0);
+        onward("Next");
         step("Lose site b")
                 .sees("The jam had not been copied", "link down")
-                .counts(".node.bad", 3)
-                .press("Next");
+                .seesIn(".timeline .bad", "then lost", "jam is missing")
+                .counts(".timeline .good", 1)
+                .counts(".node.bad", 3);
+        onward("Next");
         step("Write at both sites")
                 .seesIn(".sides", "Site b Visible", "tea", "Site a Hidden", "milk")
+                .seesIn(".timeline .warn", "then hidden")
                 .photograph("tour-conflict");
-        page.press("Keep the value of a")
-                .sees("carts/ada is resolved", "No open conflicts")
-                .press("Next");
+        page.press("Keep the value of a").sees("carts/ada is resolved", "No open conflicts");
+        onward("Next");
         page.sees("What to choose for what", "Healthy").photograph("tour-end");
+        onward("Open the dial");
 
         page.press("Data")
                 .press("Site b")

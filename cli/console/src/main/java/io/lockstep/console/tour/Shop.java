@@ -8,6 +8,7 @@ import io.lockstep.client.Op;
 import io.lockstep.client.Txn;
 import io.lockstep.client.TxnResult;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 
 /** Sells a stock that is smaller than the demand. The shop looks at the stock with stale reads at one member. */
@@ -19,19 +20,29 @@ final class Shop {
     private final Keyspace nearby;
     private final Keyspace majority;
 
+    /** What a customer got. */
+    enum Sale {
+        SOLD,
+        /** The shop sold a teapot that it did not have. */
+        OVERSOLD,
+        NONE_LEFT
+    }
+
     Shop(Keyspace nearby, Keyspace majority) {
         this.nearby = nearby;
         this.majority = majority;
     }
 
-    /** Serves all customers, and returns for each whether it was sold a teapot. */
-    List<Boolean> serve(boolean withTransaction) {
-        List<Boolean> sold = new ArrayList<>();
+    /** Serves all customers, one after the other. */
+    List<Sale> serve(boolean withTransaction) {
+        List<Sale> sales = new ArrayList<>();
         for (int customer = 0; customer < CUSTOMERS; customer++) {
             int seen = stock(nearby.read(KEY, Consistency.stale()));
-            sold.add(withTransaction ? sellIfUnchanged(seen) : sell(seen));
+            boolean sold = withTransaction ? sellIfUnchanged(seen) : sell(seen);
+            Sale ifSold = Collections.frequency(sales, Sale.SOLD) < STOCK ? Sale.SOLD : Sale.OVERSOLD;
+            sales.add(sold ? ifSold : Sale.NONE_LEFT);
         }
-        return sold;
+        return sales;
     }
 
     private boolean sell(int seen) {

@@ -34,7 +34,8 @@ public final class Story {
     private final TourSite a;
     private final TourSite b;
     private final List<Answer> answers = new ArrayList<>();
-    private final List<Boolean> sales = new ArrayList<>();
+    private final List<Shop.Sale> sales = new ArrayList<>();
+    private final List<Harm> harms = new ArrayList<>();
 
     /** The steps. The page has their explanations. */
     public enum Step {
@@ -48,8 +49,16 @@ public final class Story {
         CONFLICT
     }
 
-    /** @param sales for each customer of the shop, whether it was sold a teapot */
-    public record Outcome(List<Answer> answers, List<Boolean> sales, String conclusion) {}
+    /** @param sales what each customer of the shop got */
+    public record Outcome(List<Answer> answers, List<Harm> harms, List<Shop.Sale> sales, String conclusion) {}
+
+    /**
+     * What went wrong with a call that succeeded. The page shows it in place of the call's tick.
+     *
+     * @param answer the index of the call's answer
+     * @param lost whether data is missing, and not only hidden
+     */
+    public record Harm(int answer, String text, boolean lost) {}
 
     /** Site {@code a} with one follower cut off. */
     private record Split(Target leader, Target alone) {}
@@ -88,7 +97,7 @@ public final class Story {
             case LOST_SITE -> lostSite();
             case CONFLICT -> conflict();
         };
-        return new Outcome(answers, sales, conclusion);
+        return new Outcome(answers, harms, sales, conclusion);
     }
 
     private String copies() {
@@ -138,7 +147,7 @@ public final class Story {
         Split split = splitAfterWriting(Shop.KEY, stock);
         sales.addAll(
                 new Shop(split.alone().client().keys(), split.leader().client().keys()).serve(withTransaction));
-        int sold = Collections.frequency(sales, true);
+        int sold = sales.size() - Collections.frequency(sales, Shop.Sale.NONE_LEFT);
         read(split.alone(), Shop.KEY, Level.STALE, stock);
         if (withTransaction) {
             read(split.leader(), Shop.KEY, Level.LINEARIZABLE, "0");
@@ -159,8 +168,10 @@ public final class Story {
                 () -> new Dial(atA, cart).read(Level.LINEARIZABLE).has("bread"));
         cutLink();
         write(atB, cart, "bread, jam");
+        markLast("Confirmed, then lost", true);
         playground.apply(Action.KILL, b);
         read(atA, cart, Level.LINEARIZABLE, "bread");
+        markLast("The jam is missing", true);
         return "Site a keeps working, and has the bread. The jam had not been copied yet: it is lost unless site b returns.";
     }
 
@@ -174,6 +185,7 @@ public final class Story {
                 () -> b.client().keys().conflict(CART).isEmpty());
         cutLink();
         write(atA, CART, "milk");
+        markLast("Confirmed, then hidden", false);
         write(atB, CART, "tea");
         playground.heal();
         until(
@@ -182,6 +194,10 @@ public final class Story {
                         && b.client().keys().conflict(CART).isPresent());
         read(atA, CART, Level.LINEARIZABLE, "tea");
         return "Both sites now show the newer write, tea. The milk is not lost: it is kept as a conflict for you to resolve.";
+    }
+
+    private void markLast(String text, boolean lost) {
+        harms.add(new Harm(answers.size() - 1, text, lost));
     }
 
     private void cutLink() {

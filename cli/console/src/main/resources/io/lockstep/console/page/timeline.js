@@ -2,8 +2,9 @@
 import { Badge, bound, figure, grouped } from './parts.js';
 import { html } from './preact.js';
 
-/** @param {{answer: Answer}} props */
-function Proof({ answer: { action, result, failure } }) {
+/** @param {{answer: Answer, harm?: Harm}} props */
+function Proof({ answer: { action, result, failure }, harm }) {
+  if (harm) return html`<${Badge} tone=${harm.lost ? 'bad' : 'warn'}>${harm.text}<//>`;
   if (!result) return html`<${Badge} tone="bad">${failure?.unknown ? 'May have happened' : 'Refused'}<//>`;
   if (action === 'write') return html`<${Badge} tone="good">Stored by a majority<//>`;
   if (result.stalenessMillis === 0 || action === 'linearizable read') return html`<${Badge} tone="good">Newest at this site<//>`;
@@ -23,10 +24,10 @@ function Outcome({ answer: { key, result, failure } }) {
   return html`<span class="outcome"><code>${key}</code> ${result.value ? html`= <samp>${result.value.text}</samp>` : 'does not exist'}</span>`;
 }
 
-/** @param {{answers: Answer[], brief?: boolean}} props */
-export const Timeline = ({ answers, brief }) => html`
+/** @param {{answers: Answer[], harms?: Harm[], brief?: boolean}} props */
+export const Timeline = ({ answers, harms, brief }) => html`
   <ol class="timeline" aria-label="Answers" aria-live="polite">
-    ${answers.map((answer) => html`
+    ${answers.map((answer, i) => html`
       <li key="${answer.timeMillis} ${answer.latencyMillis}">
         <div class="answer">
           <span class="call"><b>${answer.action}</b> at ${answer.member}</span>
@@ -36,7 +37,7 @@ export const Timeline = ({ answers, brief }) => html`
             took ${figure(answer.latencyMillis, 'ms')}
           </span>
           <${Outcome} answer=${answer} />
-          <${Proof} answer=${answer} />
+          <${Proof} answer=${answer} harm=${harms?.find((harm) => harm.answer === i)} />
         </div>
         ${!brief && html`<${Recipe} recipe=${answer.recipe} />`}
       </li>`)}

@@ -27,10 +27,19 @@ const Progress = ({ index }) => html`
       <a href=${stepAt(i)} class=${i <= index ? 'reached' : ''} title=${title} aria-label=${title} aria-current=${i === index && 'step'}></a>`)}
   </nav>`;
 
-/** @param {{sales: boolean[]}} props */
+const SALES = {
+  SOLD: { tone: 'good', text: 'bought one' },
+  OVERSOLD: { tone: 'bad', text: 'paid, gets none' },
+  NONE_LEFT: { tone: '', text: 'none left' },
+};
+
+/** @param {Results['step']} outcome */
+const isHarmful = ({ sales, harms }) => sales.includes('OVERSOLD') || harms.some((harm) => harm.lost);
+
+/** @param {{sales: Results['step']['sales']}} props */
 const Sales = ({ sales }) =>
   sales.length > 0 && html`
-    <p class="row">${sales.map((sold, i) => html`<${Badge} tone=${sold ? 'good' : ''}>Customer ${i + 1}: ${sold ? 'bought one' : 'none left'}<//>`)}</p>`;
+    <p class="sales">${sales.map((sale, i) => html`<${Badge} tone=${SALES[sale].tone}>Customer ${i + 1}: ${SALES[sale].text}<//>`)}</p>`;
 
 /** @param {{index: number, outcome?: Results['step'], setOutcome: (outcome?: Results['step']) => void}} props */
 function Step({ index, outcome, setOutcome }) {
@@ -59,8 +68,8 @@ function Step({ index, outcome, setOutcome }) {
       <${Notice} text=${action.error} />
       ${outcome && html`
         <${Sales} sales=${outcome.sales} />
-        <${Timeline} answers=${outcome.answers} brief />
-        <div class="lesson" role="status"><p><b>${outcome.conclusion}</b></p><p>${lesson}</p></div>`}
+        <${Timeline} answers=${outcome.answers} harms=${outcome.harms} brief />
+        <div class="lesson ${isHarmful(outcome) ? 'bad' : ''}" role="status"><p><b>${outcome.conclusion}</b></p><p>${lesson}</p></div>`}
       <p class="row onward">
         <a class="button ${outcome || !run ? 'primary' : ''}" href=${isLast ? address('dial') : stepAt(index + 1)}>
           ${isLast ? 'Open the dial' : index === 0 ? 'Start the tour' : 'Next'}
@@ -78,7 +87,7 @@ function Scene({ index, view }) {
   const now = view.moments[view.moments.length - 1].time;
   const recent = { ...view, moments: view.moments.filter((moment) => moment.time > now - CHART_SECONDS) };
   return html`
-    <div class="split">
+    <div class="split scene">
       <${Step} index=${index} outcome=${outcome} setOutcome=${setOutcome} />
       <div class="stack">
         ${index === STEPS.length - 1 && html`<${Choices} />`}

@@ -29,6 +29,7 @@ type HeldLock = { name: Bytes; holders: { lease: string; kind: string; value: By
 type Change = { revision: string; key: Bytes; value?: Bytes };
 type Conflict = { key: Bytes; versions: string; sides: { site: string; timeMillis: number; value?: Bytes; json?: string }[] };
 
+type Harm = { answer: number; text: string; lost: boolean };
 type Answer = {
   member: string; action: string; key: string; timeMillis: number; latencyMillis: number;
   result?: { value?: Bytes; revision: string; stalenessMillis?: number };
@@ -56,7 +57,7 @@ type Results = {
   delete: { changed: boolean; current: Details };
   resolve: boolean;
   fault: Update['buttons'];
-  step: { answers: Answer[]; sales: boolean[]; conclusion: string };
+  step: { answers: Answer[]; harms: Harm[]; sales: ('SOLD' | 'OVERSOLD' | 'NONE_LEFT')[]; conclusion: string };
 };
 
 /** What every view gets: the moments so far, the newest picture, the chosen site and the parameters of the address. */
