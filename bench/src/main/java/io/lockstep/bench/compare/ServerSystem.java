@@ -7,6 +7,7 @@ import io.lockstep.bench.load.LoadSpec;
 import io.lockstep.bench.load.Mix;
 import io.lockstep.bench.load.ZooKeeperSessions;
 import io.lockstep.harness.cluster.LoopbackCluster;
+import io.lockstep.harness.process.ChildJava;
 import io.lockstep.harness.server.ClassArchive;
 import io.lockstep.harness.server.EtcdServer;
 import io.lockstep.harness.server.LockstepServer;
@@ -263,7 +264,7 @@ public sealed interface ServerSystem extends LoopbackCluster.Servers {
 
     /** Returns the command that starts a JVM with the class path of this process. */
     private static List<String> java() {
-        return List.of(Path.of(System.getProperty("java.home"), "bin", "java").toString(), "-cp", classPath());
+        return ChildJava.command("-cp", classPath());
     }
 
     /** Surefire starts tests with a jar that only points to the class path, and puts the real one in a property. */

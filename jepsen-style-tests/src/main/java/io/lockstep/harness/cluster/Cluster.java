@@ -7,6 +7,7 @@ import io.lockstep.harness.network.Hosts;
 import io.lockstep.harness.network.Network;
 import io.lockstep.harness.network.Relays;
 import io.lockstep.harness.process.Gear;
+import io.lockstep.harness.process.Janitor;
 import io.lockstep.harness.process.KeptFiles;
 import io.lockstep.harness.process.RunFolder;
 import io.lockstep.harness.process.Tool;
@@ -33,7 +34,7 @@ import org.jspecify.annotations.Nullable;
  * an empty string on success, and otherwise describes the problem.
  *
  * <p>Closing the cluster ends every process and removes every namespace, interface, mount and file. A shutdown hook
- * does the same if the JVM exits first. If the JVM is killed, the next run cleans up.
+ * does the same if the JVM exits first. If the JVM is killed, a {@link Janitor} does.
  */
 public final class Cluster implements AutoCloseable {
     /** The client port, which is the same on every node. */
@@ -68,6 +69,7 @@ public final class Cluster implements AutoCloseable {
     private final Equipment equipment;
     private final Health health;
     private final StepStops stepStops;
+    private final Janitor janitor;
     private final List<Member> members = new ArrayList<>();
     private @Nullable Standby standby;
     /** This field and the next two are written by the thread that injects faults, and read by other threads. */
@@ -77,7 +79,7 @@ public final class Cluster implements AutoCloseable {
     private volatile Set<Hosts.Link> cut = Set.of();
     private final Thread hook = new Thread(this::removeQuietly, "jepsen-cleanup");
 
-    private Cluster(RunFolder run, Spec spec) {
+    private Cluster(RunFolder run, Spec spec) throws IOException {
         this.run = run;
         this.spec = spec;
         this.token = "jepsen-" + run.path().getFileName() + "-" + System.nanoTime();
@@ -89,6 +91,7 @@ public final class Cluster implements AutoCloseable {
         this.equipment = new Equipment(spec.gear(), run);
         this.health = new Health(addresses, this::isAlive);
         this.stepStops = new StepStops(run.path(), members);
+        this.janitor = new Janitor();
     }
 
     /** @throws IOException if programs are missing; the message names the packages to install */
@@ -114,7 +117,8 @@ public final class Cluster implements AutoCloseable {
         return cluster;
     }
 
-    private void build() throws IOException {
+    /** The lock makes the shutdown hook wait, so that it misses no member. */
+    private synchronized void build() throws IOException {
         hosts.up();
         equipment.install(spec.nodes());
         KeptFiles.folder(spec.logFolder());
@@ -475,12 +479,13 @@ public final class Cluster implements AutoCloseable {
             standby.close();
         }
         health.close();
-        members.forEach(Member::kill);
+        members.forEach(Member::retire);
         hosts.close();
         try {
             run.remove();
         } catch (IOException | RuntimeException e) {
             System.err.println("could not clean up " + run.path() + "; the next run will try again: " + e.getMessage());
         }
+        janitor.close();
     }
 }

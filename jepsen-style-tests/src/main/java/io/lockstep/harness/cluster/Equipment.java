@@ -9,6 +9,7 @@ import io.lockstep.harness.network.Links;
 import io.lockstep.harness.process.Gear;
 import io.lockstep.harness.process.Preload;
 import io.lockstep.harness.process.RunFolder;
+import io.lockstep.harness.process.Tool;
 import io.lockstep.harness.process.UserNamespace;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -47,6 +48,9 @@ public final class Equipment {
     static void require(Set<Gear> gear) throws IOException {
         if (gear.contains(Gear.DISKS) && !UserNamespace.suffix().isEmpty()) {
             throw new IOException("disk faults need root, to mount file systems");
+        }
+        if (gear.contains(Gear.STANDBY) || gear.contains(Gear.LINKS)) {
+            Tool.require(Tool.of(List.of())); // their absence may be the reason for relays
         }
         if (gear.containsAll(Set.of(Gear.STANDBY, Gear.RELAYS))) {
             throw new IOException("two sites need network namespaces, not relays: run as root, without --relays");

@@ -145,7 +145,8 @@ public final class LoopbackCluster implements AutoCloseable {
     private ServerProcess startEmpty(ServerKind.Launch launch) throws IOException {
         RunFolder.deleteTree(launch.dataFolder()); // an earlier attempt may have left data with other ports
         return ServerProcess.start(
-                new ProcessBuilder(system.command(launch)).directory(folder.toFile()),
+                ServerProcess.withoutUserSettings(new ProcessBuilder(system.command(launch)))
+                        .directory(folder.toFile()),
                 folder.resolve(launch.member().name() + ".log"));
     }
 

@@ -37,6 +37,7 @@ final class Member {
     private List<String> command;
     private volatile @Nullable ServerProcess server;
     private boolean expectedDown = true;
+    private boolean retired;
     private final List<String> surprises = new ArrayList<>();
     private final List<Life> lives = new ArrayList<>();
 
@@ -85,13 +86,13 @@ final class Member {
      * Starts the process, if it does not run, with other values for some flags. The values apply to this start only.
      */
     synchronized void start(Map<String, String> settings) throws IOException {
-        if (isAlive()) {
+        if (isAlive() || retired) {
             return;
         }
         noteSurprise();
         List<String> full = new ArrayList<>(hostPrefix);
         full.addAll(commandWith(settings));
-        ProcessBuilder builder = Shell.process(full);
+        ProcessBuilder builder = ServerProcess.withoutUserSettings(Shell.process(full));
         builder.environment().remove("JAVA_TOOL_OPTIONS");
         builder.environment().putAll(environment);
         lives.add(Life.since(System.nanoTime()));
@@ -120,6 +121,12 @@ final class Member {
     /** Sends SIGKILL, and waits for the end. Returns false if the process did not run, or does not end. */
     synchronized boolean kill() {
         return end(ProcessHandle::destroyForcibly, ServerProcess::kill);
+    }
+
+    /** Kills the process for good. A fault that is in progress can't start it again. */
+    synchronized void retire() {
+        retired = true;
+        kill();
     }
 
     private boolean end(Consumer<ProcessHandle> signal, Predicate<ServerProcess> way) {

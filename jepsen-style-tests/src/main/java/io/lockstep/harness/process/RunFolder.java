@@ -5,15 +5,16 @@ import static java.nio.file.StandardOpenOption.WRITE;
 
 import java.io.IOException;
 import java.nio.channels.FileChannel;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.stream.Stream;
 
@@ -54,7 +55,7 @@ public final class RunFolder {
     /** Cleans up after dead runs, then claims a free number. */
     public static RunFolder claim() throws IOException {
         Files.createDirectories(ROOT);
-        sweep();
+        sweep(Set.of());
         SplittableRandom random = new SplittableRandom();
         for (int attempt = 0; attempt < MAX_RUNS; attempt++) {
             int number = random.nextInt(MAX_RUNS);
@@ -64,19 +65,26 @@ public final class RunFolder {
             } catch (FileAlreadyExistsException taken) {
                 continue;
             }
-            long self = ProcessHandle.current().pid();
-            Files.writeString(path.resolve("owner"), self + " " + startOf(self));
+            Files.writeString(path.resolve("owner"), self());
             return new RunFolder(number, path);
         }
         throw new IOException("all run numbers under " + ROOT + " are in use: remove the folders of finished runs");
+    }
+
+    /** Returns how a folder names this process as its owner. */
+    static String self() {
+        long pid = ProcessHandle.current().pid();
+        return pid + " " + startOf(pid);
     }
 
     /**
      * Removes what dead runs left. Only one run of this machine sweeps at a time: two would fail on each other's
      * deletions, and the slower one could remove a folder that a third run has just claimed. A file lock excludes only
      * other processes, so the method is also synchronized.
+     *
+     * @param dead owners that are known to be dead, although the kernel may still list them
      */
-    private static synchronized void sweep() throws IOException {
+    static synchronized void sweep(Set<String> dead) throws IOException {
         try (FileChannel lock = FileChannel.open(ROOT.resolve("sweep.lock"), CREATE, WRITE)) {
             var unused = lock.lock(); // closing the channel releases the lock
             List<Path> folders;
@@ -85,7 +93,7 @@ public final class RunFolder {
                         .toList();
             }
             for (Path folder : folders) {
-                if (isAbandoned(folder)) {
+                if (isAbandoned(folder) || dead.contains(ownerOf(folder))) {
                     new RunFolder(Integer.parseInt(folder.getFileName().toString()), folder).remove();
                 }
             }
@@ -184,8 +192,13 @@ public final class RunFolder {
 
     /** A process belongs to this run if one of its arguments is a path in the run's folder. */
     private boolean isOurs(ProcessHandle process) {
-        return Arrays.stream(process.info().arguments().orElse(new String[0]))
-                .anyMatch(argument -> argument.startsWith(path + "/"));
+        try {
+            // ProcessHandle.Info has no arguments if the command line is long.
+            byte[] line = Files.readAllBytes(Path.of("/proc/" + process.pid() + "/cmdline"));
+            return new String(line, StandardCharsets.UTF_8).contains("\0" + path + "/");
+        } catch (IOException ended) {
+            return false;
+        }
     }
 
     private List<String> namespaces() {

@@ -9,6 +9,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
@@ -22,6 +23,8 @@ public final class ServerProcess {
     private static final int LOG_TAIL_LINES = 20;
     private static final Duration KILL = Duration.ofSeconds(20);
     private static final long POLL_MILLIS = 100;
+    /** On some machines, etcd does not start without the variable that is excepted. */
+    private static final Pattern USER_SETTING = Pattern.compile("LOCKSTEP_.*|ETCD_(?!UNSUPPORTED_ARCH).*");
 
     private final ProcessBuilder builder;
     private final Path log;
@@ -44,6 +47,15 @@ public final class ServerProcess {
                         .redirectOutput(ProcessBuilder.Redirect.appendTo(log.toFile()))
                         .redirectInput(new File("/dev/null")),
                 log);
+    }
+
+    /**
+     * Removes the variables that the user has set for {@code kv} or for a real node. A server under test would obey
+     * them, or warn that they have no effect.
+     */
+    public static ProcessBuilder withoutUserSettings(ProcessBuilder builder) {
+        builder.environment().keySet().removeIf(USER_SETTING.asMatchPredicate());
+        return builder;
     }
 
     /** Starts the same command again. This process must have ended. */

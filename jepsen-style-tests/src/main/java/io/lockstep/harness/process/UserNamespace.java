@@ -1,10 +1,12 @@
 package io.lockstep.harness.process;
 
 import java.io.IOException;
+import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalInt;
@@ -12,11 +14,14 @@ import java.util.OptionalInt;
 /**
  * Lets users other than root run fault tests, by running the same program again inside a user namespace with its own
  * network and mounts. There it can create network namespaces, drop packets and stop processes. Only disk faults need
- * the real root. Where user namespaces are forbidden, the tests use relays instead.
+ * the real root. Where user namespaces are forbidden, or a program is missing, the tests
+ * use relays instead.
  */
 public final class UserNamespace {
     private static final String INSIDE = "LOCKSTEP_USER_NAMESPACE";
     private static final List<String> ENTER = List.of("unshare", "--user", "--map-root-user", "--net", "--mount");
+    private static final Duration CLEANUP = Duration.ofMinutes(1);
+    private static final long POLL_MILLIS = 50;
 
     private UserNamespace() {}
 
@@ -27,28 +32,59 @@ public final class UserNamespace {
      * @return the exit code of the inner program, or empty if the caller should continue in this process
      */
     public static OptionalInt runAgain() throws IOException {
+        if (!Files.exists(Path.of("/proc/self"))) {
+            throw new IOException("fault tests need Linux, not " + System.getProperty("os.name")
+                    + ": use \"kv tour\" to see a partition here");
+        }
         if (System.getenv(INSIDE) != null) {
+            new OwnThread().execute(UserNamespace::exitWithOuterProgram);
             // ip needs a writable /run for the names of network namespaces, and the new loopback is still down.
             Shell.must("mount", "-t", "tmpfs", "tmpfs", "/run");
             Shell.must("ip", "link", "set", "lo", "up");
             return OptionalInt.empty();
         }
         int user = user();
-        if (user == 0 || !canEnter()) {
+        if (user == 0 || !hasPrograms() || !canEnter()) {
             return OptionalInt.empty();
         }
-        Tool.require(Tool.of(List.of()));
         List<String> command = new ArrayList<>(ENTER);
         command.addAll(List.of(Files.readString(Path.of("/proc/self/cmdline"), StandardCharsets.UTF_8)
                 .split("\0")));
-        ProcessBuilder again = Shell.process(command).inheritIO();
+        ProcessBuilder again = Shell.process(command).inheritIO().redirectInput(ProcessBuilder.Redirect.PIPE);
         again.environment().put(INSIDE, String.valueOf(user));
+        Process inner = again.start();
+        Runtime.getRuntime().addShutdownHook(new Thread(() -> stop(inner), "jepsen-stop-inner"));
         try {
-            return OptionalInt.of(again.start().waitFor());
+            return OptionalInt.of(inner.waitFor());
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new IOException("interrupted", e);
         }
+    }
+
+    /** Passes a signal on, and waits until the inner program has cleaned up. */
+    private static void stop(Process inner) {
+        inner.destroy();
+        Pause.until(CLEANUP, POLL_MILLIS, () -> !inner.isAlive());
+    }
+
+    /** Standard input is a pipe from the outer program, so it ends even if that is killed. */
+    private static void exitWithOuterProgram() {
+        try {
+            System.in.transferTo(OutputStream.nullOutputStream());
+        } catch (IOException broken) {
+            // A broken pipe means the same as its end.
+        }
+        Runtime.getRuntime().exit(1);
+    }
+
+    /** Returns whether this process can give each node a network namespace. */
+    public static boolean canBuildHosts() {
+        return isRoot() && hasPrograms();
+    }
+
+    private static boolean hasPrograms() {
+        return Tool.of(List.of()).stream().noneMatch(Tool::isMissing);
     }
 
     private static boolean canEnter() {

@@ -1,5 +1,6 @@
 package io.lockstep.harness.server;
 
+import io.lockstep.harness.process.ChildJava;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -40,12 +41,7 @@ public final class ClassArchive {
         }
         String flag = "-XX:SharedArchiveFile=" + file;
         Process java = new ProcessBuilder(
-                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                        "-Xshare:dump",
-                        "-XX:SharedClassListFile=" + classes,
-                        flag,
-                        "-cp",
-                        classPath)
+                        ChildJava.command("-Xshare:dump", "-XX:SharedClassListFile=" + classes, flag, "-cp", classPath))
                 .redirectErrorStream(true)
                 .redirectOutput(ProcessBuilder.Redirect.DISCARD)
                 .start();

@@ -1,5 +1,6 @@
 package io.lockstep.harness.server;
 
+import io.lockstep.harness.process.ChildJava;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -41,9 +42,7 @@ public record LockstepServer(List<String> program, List<String> extraFlags, Stri
      * @param archiveFlags the flags from {@link ClassArchive} for exactly this class path
      */
     public static LockstepServer onClassPath(String classPath, List<String> archiveFlags, List<String> extraFlags) {
-        List<String> program = new ArrayList<>();
-        program.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-        program.addAll(List.of(
+        List<String> program = new ArrayList<>(ChildJava.command(
                 "-Xmx256m",
                 "-XX:MetaspaceSize=128m", // a smaller value causes a full GC during the start
                 "-XX:+UseSerialGC",

@@ -1,5 +1,6 @@
 package io.lockstep.jepsen.mutant;
 
+import io.lockstep.harness.process.ChildJava;
 import io.lockstep.harness.server.LockstepServer;
 import io.lockstep.harness.server.PatchedClasses;
 import io.lockstep.jepsen.JepsenCommand;
@@ -57,8 +58,7 @@ record PatchedClient(Mutant mutant, Path folder, String classPath) {
     }
 
     private String report(long seed) throws IOException {
-        List<String> command = List.of(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+        List<String> command = ChildJava.command(
                 "-XX:TieredStopAtLevel=1",
                 "-D" + LockstepServer.CLASS_PATH_PROPERTY + "=" + LockstepServer.classPath(),
                 "-cp",

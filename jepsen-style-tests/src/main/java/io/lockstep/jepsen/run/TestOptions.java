@@ -85,7 +85,7 @@ public record TestOptions(
         Stream<Gear> ofWorkload = Workloads.hasSites(workload)
                 ? Stream.of(Gear.STANDBY)
                 : Workloads.shares(workload) ? FaultKind.PEERS_APART.gear().stream() : Stream.empty();
-        Stream<Gear> ofMachine = UserNamespace.isRoot() && !relays ? Stream.empty() : Stream.of(Gear.RELAYS);
+        Stream<Gear> ofMachine = UserNamespace.canBuildHosts() && !relays ? Stream.empty() : Stream.of(Gear.RELAYS);
         return Stream.of(ofFaults, ofWorkload, ofMachine).flatMap(each -> each).collect(Collectors.toSet());
     }
 
