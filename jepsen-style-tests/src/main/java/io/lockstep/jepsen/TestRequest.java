@@ -105,7 +105,8 @@ final class TestRequest {
 
     TestOptions options(ServerOptions servers) {
         if (!Workloads.NAMES.contains(workload)) {
-            throw new IllegalArgumentException("--workload: no " + workload + ": choose from " + Workloads.NAMES);
+            throw new IllegalArgumentException(
+                    "--workload: no " + workload + ": choose from " + String.join(", ", Workloads.NAMES));
         }
         if (Workloads.needsExtensions(workload) && servers.server.equals("etcd")) {
             throw new IllegalArgumentException("--workload: " + workload + " needs features that etcd lacks");

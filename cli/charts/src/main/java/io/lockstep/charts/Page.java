@@ -116,6 +116,14 @@ public final class Page {
         return table("figures", caption, rows);
     }
 
+    /** Adds tables by their captions, next to each other if the window is wide enough. */
+    public Page tables(Map<String, List<List<String>>> tables) {
+        html.append("<div class=\"tables\">\n");
+        tables.forEach(this::table);
+        html.append("</div>\n");
+        return this;
+    }
+
     /** Adds a table whose cells hold text, which may be long. */
     public Page texts(String caption, List<List<String>> rows) {
         return table("texts", caption, rows);

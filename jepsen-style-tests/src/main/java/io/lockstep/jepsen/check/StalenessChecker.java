@@ -7,8 +7,6 @@ import io.lockstep.jepsen.history.Operation;
 import io.lockstep.jepsen.history.Outcome;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
-import java.util.TreeMap;
 import java.util.stream.DoubleStream;
 
 /**
@@ -24,7 +22,7 @@ public final class StalenessChecker {
     private final boolean clockBeyond;
     private final Findings findings = new Findings();
     private final List<Age> ages = new ArrayList<>();
-    private final Map<String, Integer> judged = new TreeMap<>();
+    private int judged;
     private int understated;
     private int unproven;
 
@@ -34,9 +32,7 @@ public final class StalenessChecker {
     private StalenessChecker(List<Operation> history, long originNanos, boolean clockBeyond) {
         this.originNanos = originNanos;
         this.clockBeyond = clockBeyond;
-        this.staleness = new TrueStaleness(history.stream()
-                .filter(Operation::changedStore)
-                .map(write -> new TrueStaleness.Write(write.known().revision(), write.returnedNanos())));
+        this.staleness = TrueStaleness.of(history);
     }
 
     /**
@@ -82,7 +78,7 @@ public final class StalenessChecker {
             return;
         }
         long trueNanos = staleness.nanos(answer.revision(), read.invokedNanos());
-        judged.merge(read.action().name(), 1, Integer::sum);
+        judged++;
         if (mayBeStale) {
             ages.add(new Age(read.invokedNanos(), answer.stalenessMillis(), trueNanos / NANOS_PER_MILLI));
         }
@@ -105,11 +101,11 @@ public final class StalenessChecker {
     }
 
     private String summary() {
-        if (judged.isEmpty()) {
+        if (judged == 0) {
             return "no bound was reported for " + unproven + " reads that may be stale";
         }
         return String.format(
-                "%s; proven: %s; true: %s; %d reads without a bound",
+                "%d bounds; proven: %s; true: %s; %d reads without a bound",
                 judged,
                 quantiles(ages.stream().mapToDouble(Age::provenMillis)),
                 quantiles(ages.stream().mapToDouble(Age::trueMillis)),

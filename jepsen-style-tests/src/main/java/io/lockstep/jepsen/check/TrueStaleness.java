@@ -1,5 +1,6 @@
 package io.lockstep.jepsen.check;
 
+import io.lockstep.jepsen.history.Operation;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -30,6 +31,13 @@ public final class TrueStaleness {
             first = Math.min(first, write.acknowledgedNanos());
             acknowledgedNanos.put(write.revision(), first);
         }
+    }
+
+    /** Measures against the acknowledged writes of a history. */
+    public static TrueStaleness of(List<Operation> history) {
+        return new TrueStaleness(history.stream()
+                .filter(Operation::changedStore)
+                .map(write -> new Write(write.known().revision(), write.returnedNanos())));
     }
 
     /**

@@ -3,6 +3,7 @@ package io.lockstep.jepsen.history;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.function.Consumer;
 
 /**
  * Collects the operations of a run from the client threads. It fails after {@link #MAX_OPERATIONS}, so a longer test
@@ -13,9 +14,29 @@ public final class Recorder {
 
     private final Object lock = new Object(); // shared by the client threads and the main thread
     private final List<Operation> operations = new ArrayList<>();
+    private final Consumer<Operation> invoked;
+    private final Consumer<Operation> ended;
     private int nextIndex;
 
-    /** Reserves the index of an operation. Call it before the request is sent. */
+    public Recorder() {
+        this(operation -> {}, operation -> {});
+    }
+
+    /** The listeners run on the client threads, before each request and after its outcome. */
+    public Recorder(Consumer<Operation> invoked, Consumer<Operation> ended) {
+        this.invoked = invoked;
+        this.ended = ended;
+    }
+
+    /** Returns the index of a new operation. Call it before the request is sent. */
+    public int begin(int process, int node, Action action) {
+        int index = nextIndex();
+        long now = System.nanoTime();
+        invoked.accept(new Operation(index, process, node, action, now, now, Outcome.UNKNOWN, null, "no end"));
+        return index;
+    }
+
+    /** Reserves the index of an operation. */
     public int nextIndex() {
         synchronized (lock) {
             if (nextIndex == MAX_OPERATIONS) {
@@ -30,6 +51,7 @@ public final class Recorder {
         synchronized (lock) {
             operations.add(operation);
         }
+        ended.accept(operation);
     }
 
     /** Returns the operations recorded so far, in order of invocation. */

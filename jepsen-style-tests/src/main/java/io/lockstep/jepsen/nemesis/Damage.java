@@ -143,7 +143,7 @@ final class Damage implements Fault {
 
     @Override
     public String detail() {
-        return (refused.isEmpty() ? ", all ran" : ", refused to run: " + refused)
+        return (refused.isEmpty() ? ", all ran" : ", refused to run: " + Nemesis.names(refused))
                 + (failed.isEmpty() ? "" : ", could not read their keys: " + failed);
     }
 

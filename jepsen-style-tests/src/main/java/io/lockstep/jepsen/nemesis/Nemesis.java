@@ -7,9 +7,11 @@ import io.lockstep.jepsen.history.Restore;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.LongPredicate;
+import java.util.stream.Collectors;
 
 /** Injects the faults of a plan, one after the other, on one thread. No other thread may inject faults meanwhile. */
 public final class Nemesis {
@@ -112,7 +114,7 @@ public final class Nemesis {
         promotions.addAll(fault.promotions());
         restores.addAll(fault.restores());
         boolean effective = problems.isEmpty();
-        String detail = effective ? "nodes " + nodes + fault.detail() : problems;
+        String detail = effective ? names(nodes) + fault.detail() : problems;
         return new FaultRecord(step.kind(), nodes, began, ended, awaitRecovery(ended), effective, detail, outage);
     }
 
@@ -123,6 +125,13 @@ public final class Nemesis {
     private void awaitClientWrite(long beganNanos) {
         hasAwaitedClient = true;
         Pause.until(CLIENT_WRITE, POLL_MILLIS, () -> clientWroteSince.test(beganNanos));
+    }
+
+    /** Returns the nodes' names for a report, such as "n1 n3". */
+    static String names(Collection<Integer> nodes) {
+        return nodes.isEmpty()
+                ? "no single node"
+                : nodes.stream().map(node -> "n" + node).collect(Collectors.joining(" "));
     }
 
     private static String attempt(Fault.Deed deed) {

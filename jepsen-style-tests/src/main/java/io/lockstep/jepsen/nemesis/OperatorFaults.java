@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 
 /** An operator's emergency actions on one cluster. Each action uses the newest data, so none may lose a write. */
 final class OperatorFaults {
@@ -123,7 +124,10 @@ final class OperatorFaults {
 
             @Override
             public String detail() {
-                return ", " + changes.values().stream().map(Map::keySet).toList();
+                return ", "
+                        + changes.values().stream()
+                                .map(flags -> String.join(" ", flags.keySet()))
+                                .collect(Collectors.joining(", "));
             }
         };
     }

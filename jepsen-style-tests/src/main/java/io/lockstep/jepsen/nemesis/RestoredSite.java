@@ -12,6 +12,7 @@ import java.io.IOException;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -77,7 +78,7 @@ final class RestoredSite implements Fault {
     @Override
     public String detail() {
         return ", site " + site.name() + ", joined as a copy at "
-                + copied.stream().map(SharedPrefix::text).toList();
+                + copied.stream().map(SharedPrefix::text).collect(Collectors.joining(", "));
     }
 
     @Override

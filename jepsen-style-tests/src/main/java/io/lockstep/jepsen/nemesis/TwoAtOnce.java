@@ -113,7 +113,7 @@ final class TwoAtOnce implements Fault {
     @Override
     public String detail() {
         boolean acknowledged = removals.values().stream().anyMatch(removal -> removal.join() == Removal.ACKNOWLEDGED);
-        return ", of the removals of n" + leaving + " one was refused, the other "
+        return ", of the removals of " + Nemesis.names(leaving) + " one was refused, the other "
                 + (acknowledged ? "acknowledged" : "left open");
     }
 }

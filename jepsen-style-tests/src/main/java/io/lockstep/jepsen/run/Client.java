@@ -72,7 +72,7 @@ final class Client implements Runnable {
     /** Returns the operation as it was recorded. */
     Operation perform(Action action, Target target) {
         Action sent = settings.staleAsLinearizable() && !settings.session() ? stale(action) : action;
-        int index = recorder.nextIndex();
+        int index = recorder.begin(process, target.node(), action);
         long invokedNanos = System.nanoTime();
         Operation operation;
         try {

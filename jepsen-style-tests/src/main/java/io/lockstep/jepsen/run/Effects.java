@@ -82,13 +82,13 @@ final class Effects {
         return new CheckResult(
                 NAME,
                 effects.problems.isEmpty() ? Verdict.VALID : effects.bad,
-                String.join("; ", effects.seen),
+                effects.seen.isEmpty() ? "no special situation was to be provoked" : String.join("; ", effects.seen),
                 effects.problems);
     }
 
     private void stops(Map<String, Integer> counts) {
-        seen.add("stops by step " + counts);
         counts.forEach((step, count) -> {
+            seen.add(count + " stops at " + step);
             if (count == 0) {
                 problems.add("no member was ever stopped at step " + step);
             }
@@ -96,8 +96,7 @@ final class Effects {
     }
 
     private void acks(AckChecker.Counts counts, List<FaultRecord> faults, Counters counters) {
-        seen.add("members named as missing: "
-                + counts.named().stream().map(Long::toHexString).sorted().toList());
+        seen.add(counts.named().size() + " members were named as missing");
         if (faults.stream().anyMatch(Effects::takesAMemberAway) && counts.withMissing() == 0) {
             problems.add("no ack=all write ever reported a missing member");
         }

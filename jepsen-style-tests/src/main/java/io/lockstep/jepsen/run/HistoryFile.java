@@ -1,25 +1,16 @@
 package io.lockstep.jepsen.run;
 
 import com.google.gson.Gson;
-import com.google.gson.JsonArray;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonNull;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
-import com.google.gson.reflect.TypeToken;
 import io.lockstep.harness.cluster.Life;
 import io.lockstep.jepsen.check.EventLog;
 import io.lockstep.jepsen.check.Promotions;
 import io.lockstep.jepsen.check.shared.Ending;
-import io.lockstep.jepsen.history.Ack;
-import io.lockstep.jepsen.history.Action;
-import io.lockstep.jepsen.history.Answer;
-import io.lockstep.jepsen.history.Consistency;
 import io.lockstep.jepsen.history.Operation;
-import io.lockstep.jepsen.history.Outcome;
 import io.lockstep.jepsen.history.Promotion;
-import io.lockstep.jepsen.history.Rival;
-import io.lockstep.jepsen.history.Version;
 import io.lockstep.jepsen.nemesis.FaultKind;
 import io.lockstep.jepsen.nemesis.FaultRecord;
 import java.io.BufferedReader;
@@ -27,13 +18,13 @@ import java.io.BufferedWriter;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -55,6 +46,7 @@ public final class HistoryFile {
     private static final Gson GSON = new Gson();
     private static final String END_OF_LOG = "end";
     private static final String WORKLOAD = "workload";
+    private static final String UNFINISHED = "unfinished";
     private static final String PROCESS_START = "process-start";
 
     private final List<Operation> operations = new ArrayList<>();
@@ -64,6 +56,7 @@ public final class HistoryFile {
     private final Map<Integer, List<Life>> lives = new HashMap<>();
     private final Set<String> faultLabels = new HashSet<>();
     private @Nullable String workload;
+    private boolean unfinished;
 
     private HistoryFile() {}
 
@@ -99,113 +92,33 @@ public final class HistoryFile {
         List<JsonObject> lines = new ArrayList<>();
         lives.forEach((node, all) -> all.forEach(life -> lines.add(startLine(node, life))));
         for (Operation operation : history) {
-            lines.add(invocation(operation));
-            lines.add(end(operation));
+            lines.add(OperationJson.invocation(operation));
+            lines.add(OperationJson.end(operation));
         }
-        for (FaultRecord fault : faults) {
-            lines.add(faultLine(fault, "start", fault.beganNanos()));
-            lines.add(faultLine(fault, "stop", fault.endedNanos()));
-        }
+        faults.forEach(fault -> lines.addAll(faultLines(fault)));
         lines.sort(Comparator.comparingLong(line -> line.get("time").getAsLong()));
-        try (BufferedWriter out = Files.newBufferedWriter(file)) {
+        Path part = file.resolveSibling(file.getFileName() + ".part");
+        try (BufferedWriter out = Files.newBufferedWriter(part)) {
             out.write(GSON.toJson(Map.of(WORKLOAD, workload)) + "\n");
             for (JsonObject line : lines) {
                 out.write(line + "\n");
             }
         }
+        Files.move(part, file, StandardCopyOption.ATOMIC_MOVE);
     }
 
-    private static JsonObject common(Operation operation, String type, long timeNanos) {
+    /** Returns the first line of a {@link Journal}. It lists the planned faults, as one may be in progress at the end. */
+    static JsonObject unfinishedHead(String workload, List<FaultKind> planned) {
         JsonObject json = new JsonObject();
-        json.addProperty("index", operation.index());
-        json.addProperty("time", timeNanos);
-        json.addProperty("process", operation.process());
-        json.addProperty("node", operation.node());
-        json.addProperty("type", type);
-        json.addProperty("f", operation.action().name());
-        json.addProperty("key", operation.action().key());
+        json.addProperty(WORKLOAD, workload);
+        json.add(
+                UNFINISHED,
+                GSON.toJsonTree(planned.stream().map(FaultKind::label).toList()));
         return json;
     }
 
-    private static JsonObject invocation(Operation operation) {
-        JsonObject json = common(operation, "invoke", operation.invokedNanos());
-        if (operation.action() instanceof Action.Write write) {
-            json.addProperty("value", write.value());
-        } else if (operation.action() instanceof Action.Transact transact) {
-            JsonObject conditions = new JsonObject();
-            transact.conditions().forEach((key, value) -> conditions.addProperty(key, value.orElse(null)));
-            json.add("conditions", conditions);
-            json.add("puts", GSON.toJsonTree(transact.puts()));
-        } else if (operation.action() instanceof Action.CompareAndSet swap) {
-            json.addProperty("expected", swap.expected());
-            json.addProperty("value", swap.value());
-        } else if (operation.action() instanceof Action.ReadAt read) {
-            json.addProperty("at", read.atRevision());
-        } else if (operation.action() instanceof Action.Compact compact) {
-            json.addProperty("at", compact.revision());
-        } else if (operation.action() instanceof Action.ReadSince read) {
-            json.addProperty("since", read.minRevision());
-        } else if (operation.action() instanceof Action.Replace || operation.action() instanceof Action.Resolve) {
-            json.add("write", GSON.toJsonTree(operation.action()));
-        }
-        return json;
-    }
-
-    private static Action transact(JsonObject json) {
-        TypeToken<Map<String, String>> texts = new TypeToken<>() {};
-        Map<String, Optional<String>> conditions = new HashMap<>();
-        GSON.fromJson(json.get("conditions"), texts)
-                .forEach((key, value) -> conditions.put(key, Optional.ofNullable(value)));
-        return new Action.Transact(conditions, GSON.fromJson(json.get("puts"), texts));
-    }
-
-    private static JsonObject end(Operation operation) {
-        JsonObject json =
-                common(operation, operation.outcome().name().toLowerCase(Locale.ROOT), operation.returnedNanos());
-        if (operation.outcome() != Outcome.OK) {
-            json.addProperty("error", operation.error());
-            return json;
-        }
-        Answer answer = operation.known();
-        json.addProperty("revision", answer.revision());
-        json.addProperty("succeeded", answer.succeeded());
-        JsonArray versions = new JsonArray();
-        answer.versions().forEach(version -> versions.add(versionJson(version)));
-        json.add("versions", versions);
-        if (answer.stalenessMillis() != Answer.UNPROVEN) {
-            json.addProperty("staleness", answer.stalenessMillis());
-        }
-        if (!answer.rivals().isEmpty()) {
-            json.add("rivals", GSON.toJsonTree(answer.rivals()));
-        }
-        if (!answer.acknowledged().committed()) {
-            json.addProperty("committed", false);
-        }
-        if (!answer.acknowledged().missing().isEmpty()) {
-            json.add("missing", GSON.toJsonTree(answer.acknowledged().missing()));
-        }
-        return json;
-    }
-
-    /** Returns a version as an array: key, value, create revision, mod revision, version. */
-    private static JsonArray versionJson(Version version) {
-        JsonArray json = new JsonArray();
-        json.add(version.key());
-        json.add(version.value());
-        json.add(version.createRevision());
-        json.add(version.modRevision());
-        json.add(version.version());
-        return json;
-    }
-
-    private static Version versionOf(JsonElement json) {
-        JsonArray array = json.getAsJsonArray();
-        return new Version(
-                array.get(0).getAsString(),
-                array.get(1).getAsString(),
-                array.get(2).getAsLong(),
-                array.get(3).getAsLong(),
-                array.get(4).getAsLong());
+    static List<JsonObject> faultLines(FaultRecord fault) {
+        return List.of(faultLine(fault, "start", fault.beganNanos()), faultLine(fault, "stop", fault.endedNanos()));
     }
 
     private static JsonObject faultLine(FaultRecord fault, String type, long timeNanos) {
@@ -245,13 +158,16 @@ public final class HistoryFile {
                 try {
                     history.readLine(JsonParser.parseString(text).getAsJsonObject());
                 } catch (RuntimeException e) {
+                    if (history.unfinished && in.readLine() == null) {
+                        break; // the test was killed while it wrote its last line
+                    }
                     throw new IOException(
                             "line " + number + " of " + file + " is not a valid history line: " + e.getMessage(), e);
                 }
             }
         }
         // These operations have no end in the file, because the run ended first.
-        history.open.values().forEach(line -> history.operations.add(operation(line, null)));
+        history.open.values().forEach(line -> history.operations.add(OperationJson.operation(line, null)));
         history.operations.sort(Comparator.comparingInt(Operation::index));
         return history;
     }
@@ -259,6 +175,10 @@ public final class HistoryFile {
     /** Returns the name of the workload, or empty if the file does not name one. */
     public Optional<String> workload() {
         return Optional.ofNullable(workload);
+    }
+
+    boolean isUnfinished() {
+        return unfinished;
     }
 
     /** Returns the operations in order of invocation. */
@@ -283,6 +203,8 @@ public final class HistoryFile {
             readOperation(json);
         } else if (json.has(WORKLOAD)) {
             workload = json.get(WORKLOAD).getAsString();
+            unfinished = json.has(UNFINISHED);
+            faultLabels.addAll(OperationJson.listOf(json.get(UNFINISHED), String[].class));
         } else if (json.has("recoveryMillis")) {
             faultLabels.add(json.get("f").getAsString());
         } else if (json.has("type") && json.get("type").getAsString().equals(PROCESS_START)) {
@@ -302,78 +224,7 @@ public final class HistoryFile {
         if (invocation == null) {
             throw new IllegalArgumentException("operation " + index + " ends without having begun");
         }
-        operations.add(operation(invocation, json));
-    }
-
-    private static Operation operation(JsonObject invocation, @Nullable JsonObject end) {
-        long invoked = invocation.get("time").getAsLong();
-        Outcome outcome = end == null
-                ? Outcome.UNKNOWN
-                : Outcome.valueOf(end.get("type").getAsString().toUpperCase(Locale.ROOT));
-        return new Operation(
-                invocation.get("index").getAsInt(),
-                invocation.get("process").getAsInt(),
-                invocation.get("node").getAsInt(),
-                action(invocation),
-                invoked,
-                end == null ? invoked : end.get("time").getAsLong(),
-                outcome,
-                end != null && outcome == Outcome.OK ? answer(end) : null,
-                outcome == Outcome.OK
-                        ? null
-                        : end == null ? "no end" : end.get("error").getAsString());
-    }
-
-    private static Action action(JsonObject json) {
-        String key = json.get("key").getAsString();
-        String f = json.get("f").getAsString();
-        return switch (f) {
-            case "read" -> new Action.Read(key, Consistency.LINEARIZABLE);
-            case "stale-read" -> new Action.Read(key, Consistency.STALE);
-            case "bounded-read" -> new Action.Read(key, Consistency.BOUNDED);
-            case "bounded-here-read" -> new Action.Read(key, Consistency.BOUNDED_HERE);
-            case "session-read" -> new Action.Read(key, Consistency.SESSION);
-            case "read-at" -> new Action.ReadAt(key, json.get("at").getAsLong());
-            case "compact" -> new Action.Compact(json.get("at").getAsLong());
-            case "revision-read" -> new Action.ReadSince(key, json.get("since").getAsLong());
-            case "scan" -> new Action.Scan(key, Consistency.LINEARIZABLE);
-            case "stale-scan" -> new Action.Scan(key, Consistency.STALE);
-            case "write" -> new Action.Write(key, json.get("value").getAsString());
-            case "write-all" -> new Action.Write(key, json.get("value").getAsString(), Ack.ALL);
-            case "write-accepted" -> new Action.Write(key, json.get("value").getAsString(), Ack.ACCEPTED);
-            case "txn" -> transact(json);
-            case "cas" ->
-                new Action.CompareAndSet(
-                        key,
-                        json.get("expected").isJsonNull()
-                                ? null
-                                : json.get("expected").getAsString(),
-                        json.get("value").getAsString());
-            case "delete" -> new Action.Delete(key);
-            case "shared-put", "shared-delete", "shared-txn", "shared-sites" ->
-                GSON.fromJson(json.get("write"), Action.Replace.class);
-            case "resolve" -> GSON.fromJson(json.get("write"), Action.Resolve.class);
-            case "conflicts" -> new Action.ListConflicts(key);
-            case "lag" -> new Action.AskLag(key);
-            default -> throw new IllegalArgumentException("no operation " + f);
-        };
-    }
-
-    private static Answer answer(JsonObject json) {
-        List<Version> versions = new ArrayList<>();
-        json.getAsJsonArray("versions").forEach(each -> versions.add(versionOf(each)));
-        return new Answer(
-                json.get("revision").getAsLong(),
-                json.get("succeeded").getAsBoolean(),
-                versions,
-                json.has("staleness") ? json.get("staleness").getAsLong() : Answer.UNPROVEN,
-                new Answer.Acknowledged(!json.has("committed"), listOf(json.get("missing"), Long[].class)),
-                listOf(json.get("rivals"), Rival[].class));
-    }
-
-    /** Reads a list that the file omits if it is empty. */
-    private static <T> List<T> listOf(@Nullable JsonElement json, Class<T[]> type) {
-        return json == null ? List.of() : List.of(GSON.fromJson(json, type));
+        operations.add(OperationJson.operation(invocation, json));
     }
 
     static void writeLog(Path file, EventLog log) throws IOException {
@@ -382,7 +233,9 @@ public final class HistoryFile {
                 JsonObject json = new JsonObject();
                 json.addProperty("revision", change.revision());
                 json.addProperty("key", change.key());
-                json.add("after", change.after() == null ? JsonNull.INSTANCE : versionJson(change.after()));
+                json.add(
+                        "after",
+                        change.after() == null ? JsonNull.INSTANCE : OperationJson.versionJson(change.after()));
                 out.write(json + "\n");
             }
             out.write(GSON.toJson(Map.of(END_OF_LOG, log.lastRevision())) + "\n");
@@ -400,7 +253,7 @@ public final class HistoryFile {
             changes.add(new EventLog.Change(
                     json.get("revision").getAsLong(),
                     json.get("key").getAsString(),
-                    after.isJsonNull() ? null : versionOf(after)));
+                    after.isJsonNull() ? null : OperationJson.versionOf(after)));
         }
         throw new IOException(file + " ends too early: its last line is missing");
     }

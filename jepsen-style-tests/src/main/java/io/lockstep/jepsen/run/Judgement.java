@@ -53,6 +53,10 @@ public final class Judgement {
         long originNanos =
                 history.stream().mapToLong(Operation::invokedNanos).min().orElseThrow();
         Evidence evidence = new Evidence(history, originNanos, saved.lives());
+        boolean clockBeyond = saved.faults().stream().anyMatch(FaultKind::breaksBounds);
+        if (saved.isUnfinished()) {
+            return ofUnfinished(workload, evidence, clockBeyond);
+        }
         if (Workloads.shares(workload.name())) {
             Ending ending = HistoryFile.readEnding(file.resolveSibling(HistoryFile.ENDING));
             return SharedChecks.of(evidence, ending);
@@ -71,8 +75,21 @@ public final class Judgement {
             String problem = log + " and " + participants + " are needed to judge them";
             results.add(unknown("participants", "watches, leases and locks", problem));
         }
-        boolean clockBeyond = saved.faults().stream().anyMatch(FaultKind::breaksBounds);
         results.add(StalenessChecker.check(promotions.surviving(history), originNanos, clockBeyond));
+        return results;
+    }
+
+    /** An unfinished history can show a violation, but not that there was none. */
+    private static List<CheckResult> ofUnfinished(Workload workload, Evidence evidence, boolean clockBeyond) {
+        List<CheckResult> results = new ArrayList<>();
+        if (Workloads.canBeJudgedUnfinished(workload.name())) {
+            results.addAll(workload.check(evidence));
+            results.add(StalenessChecker.check(evidence.history(), evidence.originNanos(), clockBeyond));
+        }
+        results.add(unknown(
+                "history",
+                evidence.history().size() + " operations",
+                "the test did not finish, so the members' final state was not checked"));
         return results;
     }
 

@@ -6,8 +6,11 @@ import io.lockstep.jepsen.history.Operation;
 import io.lockstep.jepsen.history.Outcome;
 import io.lockstep.jepsen.nemesis.FaultKind;
 import io.lockstep.jepsen.nemesis.FaultRecord;
+import io.lockstep.text.TextTable;
+import java.util.Collections;
 import java.util.EnumMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 
@@ -17,11 +20,11 @@ public final class Report {
     private Report() {}
 
     public static String of(Outcomes outcomes) {
-        StringBuilder out = new StringBuilder();
-        out.append(String.format("%n%-14s %8s %8s %8s%n", "operation", "ok", "failed", "unknown"));
+        StringBuilder out = new StringBuilder(trade(new Trade(outcomes)));
+        out.append(String.format("%n%-18s %8s %8s %8s%n", "operation", "ok", "failed", "unknown"));
         byAction(outcomes.history())
                 .forEach((name, counts) -> out.append(String.format(
-                        "%-14s %8d %8d %8d%n",
+                        "%-18s %8d %8d %8d%n",
                         name,
                         counts.getOrDefault(Outcome.OK, 0),
                         counts.getOrDefault(Outcome.FAIL, 0),
@@ -30,6 +33,17 @@ public final class Report {
         out.append(verdicts(outcomes.results()));
         out.append("results: ").append(outcomes.folder().resolve("report.html")).append(System.lineSeparator());
         return out.toString();
+    }
+
+    private static String trade(Trade trade) {
+        String[] blank = Collections.nCopies(1 + Trade.COLUMNS.size(), "").toArray(String[]::new);
+        TextTable table = new TextTable(blank);
+        trade.sides().forEach((side, rows) -> {
+            table.row(Trade.headings(side.toUpperCase(Locale.ROOT)).toArray());
+            rows.forEach(row -> table.row(row.toArray()));
+            table.row((Object[]) blank);
+        });
+        return "\n" + trade.introduction() + "\n" + table + Trade.LEGEND;
     }
 
     /** Counts the outcomes of operations, by the name of their action. */

@@ -12,6 +12,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.stream.Stream;
 
 /** The report of a run, as a self-contained HTML page. */
 final class RunPage {
@@ -53,6 +54,8 @@ final class RunPage {
 
     private String write() {
         head();
+        trade();
+        totals();
         objections();
         course();
         page.terms(TERMS);
@@ -64,13 +67,32 @@ final class RunPage {
         page.headline(outcomes.options().workload() + " on "
                 + outcomes.options().server().name() + ": "
                 + outcomes.verdict().name().toLowerCase(Locale.ROOT));
-        page.paragraph(
-                switch (outcomes.verdict()) {
-                    case VALID -> "The checkers found no violation. Their table below says what each one checked.";
-                    case INVALID -> "A checker found a violation. The details are below.";
-                    case UNKNOWN -> "This run is inconclusive. The reasons are below.";
-                });
+        switch (outcomes.verdict()) {
+            case VALID ->
+                page.paragraph("The checkers found no violation. Their table below says what each one checked.");
+            case INVALID -> page.notice("A checker found a violation. The details are below.");
+            case UNKNOWN -> page.notice("This run is inconclusive. The reasons are below.");
+        }
         noticeOfSelfTest();
+    }
+
+    private void trade() {
+        Trade trade = new Trade(outcomes);
+        page.section(
+                "The trade: an answer, or the newest value",
+                "A stale read uses the node's own copy (replication), so it is answered in a partition, but may be old."
+                        + " A linearizable read and a write need a majority (synchronisation), so a node that is cut off can't serve them.");
+        page.paragraph(trade.introduction());
+        Map<String, List<List<String>>> tables = new LinkedHashMap<>();
+        trade.sides()
+                .forEach((side, rows) -> tables.put(
+                        side,
+                        Stream.concat(Stream.of(Trade.headings("call")), rows.stream())
+                                .toList()));
+        page.tables(tables).paragraph(Trade.LEGEND);
+    }
+
+    private void totals() {
         List<FaultRecord> faults = outcomes.faults();
         long effective = faults.stream().filter(FaultRecord::effective).count();
         page.tiles(List.of(
@@ -184,7 +206,7 @@ final class RunPage {
                         count(counts.getOrDefault(Outcome.OK, 0)),
                         count(counts.getOrDefault(Outcome.FAIL, 0)),
                         count(counts.getOrDefault(Outcome.UNKNOWN, 0)))));
-        page.table("Operations", actions);
+        page.table("Operations of the whole run, at all nodes", actions);
         Map<String, String> faults = new LinkedHashMap<>();
         for (FaultRecord fault : outcomes.faults()) {
             faults.merge(

@@ -56,7 +56,8 @@ public final class TestRun {
     private final Consumer<Cluster> alongside;
     private final Consumer<String> progress;
     private final Workload workload;
-    private final Recorder recorder = new Recorder();
+    private final Journal journal;
+    private final Recorder recorder;
     /** Written by the nemesis thread, read by this one for progress. */
     private final List<FaultRecord> faults = new CopyOnWriteArrayList<>();
     /** The exceptions that killed client or nemesis threads. This thread reads them after all have ended. */
@@ -75,10 +76,15 @@ public final class TestRun {
     /** The state in which two sites that share prefixes have ended; empty in other workloads. */
     private Optional<Ending> ending = Optional.empty();
 
-    private TestRun(TestOptions options, Consumer<Cluster> alongside, Consumer<String> progress) {
+    private TestRun(TestOptions options, Consumer<Cluster> alongside, Consumer<String> progress, Journal journal) {
         this.options = options;
         this.alongside = alongside;
-        this.progress = progress;
+        this.progress = line -> {
+            journal.haltIfInterrupted();
+            progress.accept(line);
+        };
+        this.journal = journal;
+        this.recorder = journal.recorder();
         this.workload = Workloads.create(
                 options.workload(),
                 Clients.THREADS,
@@ -103,16 +109,20 @@ public final class TestRun {
      */
     static Outcomes run(TestOptions options, Consumer<Cluster> alongside, Consumer<String> progress)
             throws IOException {
-        return new TestRun(options, alongside, progress).run();
-    }
-
-    private Outcomes run() throws IOException {
         Cluster.requireTools(options.gear());
         Path folder = KeptFiles.folder(options.results()
                 .resolve(options.title() + "-" + LocalDateTime.now().format(FOLDER_TIME)));
+        try (Journal journal = new Journal(folder.resolve("history.jsonl"), options.workload(), options.faults())) {
+            return new TestRun(options, alongside, progress, journal).runIn(folder);
+        }
+    }
+
+    private Outcomes runIn(Path folder) throws IOException {
         Plan plan = options.plan();
         announce(plan);
+        progress.accept("history: " + journal.file());
         Observed observed = observe(plan, folder);
+        journal.haltIfInterrupted();
         judge(observed, plan);
         if (options.gear().contains(Gear.RELAYS)) {
             results.add(new CheckResult(
@@ -231,8 +241,6 @@ public final class TestRun {
 
     private void keep(Outcomes outcomes, Observed observed) throws IOException {
         Path folder = outcomes.folder();
-        HistoryFile.write(
-                folder.resolve("history.jsonl"), workload.name(), outcomes.history(), faults, observed.lives());
         for (Map.Entry<String, String> file : workload.edn(outcomes.history()).entrySet()) {
             Files.writeString(folder.resolve(file.getKey()), file.getValue());
         }
@@ -245,6 +253,7 @@ public final class TestRun {
         if (ending.isPresent()) {
             HistoryFile.writeEnding(folder.resolve(HistoryFile.ENDING), ending.get());
         }
+        HistoryFile.write(journal.file(), workload.name(), outcomes.history(), faults, observed.lives());
         Files.writeString(folder.resolve("report.txt"), Report.of(outcomes));
         Files.writeString(folder.resolve("report.html"), RunPage.of(outcomes));
     }
@@ -327,6 +336,7 @@ public final class TestRun {
 
     private void faultDone(FaultRecord fault) {
         faults.add(fault);
+        journal.add(fault);
         progress.accept(String.format(
                 "  fault: %s, %s, %.1f s%s, %s",
                 fault.kind().label(),

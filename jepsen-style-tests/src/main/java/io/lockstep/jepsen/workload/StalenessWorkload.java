@@ -4,12 +4,17 @@ import io.lockstep.jepsen.history.Action;
 import io.lockstep.jepsen.history.Consistency;
 import io.lockstep.jepsen.history.Operation;
 import io.lockstep.jepsen.history.Outcome;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.SplittableRandom;
 
 /**
  * Constant writes, and every kind of read that reports its staleness. The more frequent the writes, the smaller the
  * errors in those reports that can be detected. The checks use only revisions, so a few keys are enough.
+ *
+ * <p>The clients of a node take the kinds of call in turns. They get few calls through while their node is cut off, so
+ * a random choice would often leave a kind untried there.
  */
 public final class StalenessWorkload implements Workload {
     static final String NAME = "staleness";
@@ -17,9 +22,30 @@ public final class StalenessWorkload implements Workload {
     private static final int REVISIONS_BACK = 20;
     private static final String PREFIX = "b/";
 
+    private enum Kind {
+        WRITE,
+        STALE,
+        BOUNDED,
+        REVISION,
+        LINEARIZABLE
+    }
+
+    private static final List<Kind> TURNS = List.of(
+            Kind.WRITE,
+            Kind.STALE,
+            Kind.BOUNDED,
+            Kind.WRITE,
+            Kind.LINEARIZABLE,
+            Kind.STALE,
+            Kind.BOUNDED,
+            Kind.WRITE,
+            Kind.REVISION);
+
     /** Guards the fields below, which all client threads share. */
     private final Object lock = new Object();
 
+    private final Map<Integer, Integer> nodeOfThread = new HashMap<>();
+    private final Map<Integer, Integer> callsOfNode = new HashMap<>();
     private int values;
     private long newestRevision = 1;
 
@@ -32,27 +58,23 @@ public final class StalenessWorkload implements Workload {
     public Action next(int thread, SplittableRandom random) {
         int percent = random.nextInt(100);
         String key = PREFIX + random.nextInt(KEYS);
-        if (percent < 36) {
-            return write(key);
+        return switch (nextKind(thread)) {
+            case WRITE -> write(key);
+            case STALE ->
+                percent < 80 ? new Action.Read(key, Consistency.STALE) : new Action.Scan(PREFIX, Consistency.STALE);
+            case BOUNDED -> new Action.Read(key, percent < 65 ? Consistency.BOUNDED : Consistency.BOUNDED_HERE);
+            case REVISION -> new Action.ReadSince(key, revision(random));
+            case LINEARIZABLE ->
+                percent < 60
+                        ? new Action.Read(key, Consistency.LINEARIZABLE)
+                        : new Action.ReadAt(key, revision(random));
+        };
+    }
+
+    private Kind nextKind(int thread) {
+        synchronized (lock) {
+            return TURNS.get(callsOfNode.merge(nodeOfThread.getOrDefault(thread, 0), 1, Integer::sum) % TURNS.size());
         }
-        if (percent < 54) {
-            return new Action.Read(key, Consistency.STALE);
-        }
-        if (percent < 68) {
-            return new Action.Read(key, Consistency.BOUNDED);
-        }
-        if (percent < 76) {
-            return new Action.Read(key, Consistency.BOUNDED_HERE);
-        }
-        if (percent < 87) {
-            return new Action.ReadSince(key, revision(random));
-        }
-        if (percent < 91) {
-            return new Action.ReadAt(key, revision(random));
-        }
-        return percent < 96
-                ? new Action.Read(key, Consistency.LINEARIZABLE)
-                : new Action.Scan(PREFIX, Consistency.STALE);
     }
 
     private Action write(String key) {
@@ -69,8 +91,9 @@ public final class StalenessWorkload implements Workload {
 
     @Override
     public void ended(int thread, Operation operation) {
-        if (operation.outcome() == Outcome.OK) {
-            synchronized (lock) {
+        synchronized (lock) {
+            nodeOfThread.put(thread, operation.node());
+            if (operation.outcome() == Outcome.OK) {
                 newestRevision = Math.max(newestRevision, operation.known().revision());
             }
         }

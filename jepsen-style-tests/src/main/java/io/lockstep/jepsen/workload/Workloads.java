@@ -50,6 +50,11 @@ public final class Workloads {
         return name.equals(SharedWorkload.NAME);
     }
 
+    /** Returns false if the checks need the restarts, promotions or restores, which only a finished test saves. */
+    public static boolean canBeJudgedUnfinished(String name) {
+        return !hasSites(name) && !shares(name) && !name.equals(AckWorkload.NAME);
+    }
+
     /** Returns whether the workload's checks depend on time, and so need clocks within the allowed drift. */
     public static boolean dependsOnTime(String name) {
         return hasLeases(name) || name.equals(StalenessWorkload.NAME) || hasSites(name) || shares(name);
@@ -113,7 +118,8 @@ public final class Workloads {
             case MixWorkload.NAME -> new MixWorkload();
             case SitesWorkload.NAME -> new SitesWorkload(threads);
             case SharedWorkload.NAME -> new SharedWorkload();
-            default -> throw new IllegalArgumentException("no workload " + name + ": choose from " + NAMES);
+            default ->
+                throw new IllegalArgumentException("no workload " + name + ": choose from " + String.join(", ", NAMES));
         };
     }
 }

@@ -48,7 +48,7 @@ final class ShortFaultRunTest {
                 .allMatch(FaultRecord::effective)
                 .extracting(FaultRecord::kind)
                 .containsAll(FAULTS);
-        assertThat(report).contains("REDUCED");
+        assertThat(report).containsSubsequence("MAJORITY SIDE", "CUT-OFF SIDE", "REDUCED");
         assertThat(options.command()).endsWith(" --relays");
     }
 }

@@ -97,7 +97,9 @@ public final class SharedChecks {
         return findings.result(
                 "rest",
                 "revisions "
-                        + ending.after().stream().map(Ending.Counters::revision).toList()
+                        + ending.after().stream()
+                                .map(site -> String.valueOf(site.revision()))
+                                .collect(Collectors.joining(", "))
                         + (forgot ? "; both sites have forgotten deletions" : ""));
     }
 }
