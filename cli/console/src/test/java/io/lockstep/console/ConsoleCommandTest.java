@@ -126,7 +126,7 @@ final class ConsoleCommandTest {
         try (RunningConsole own = new RunningConsole(folder, "console --dir " + local)) {
             own.site();
             assertThat(own.update().buttons().get(member).offered())
-                    .containsExactly(Faults.Action.KILL, Faults.Action.HEAL);
+                    .containsExactly(Faults.Action.KILL, Faults.Action.PAUSE, Faults.Action.HEAL);
             assertThat(own.call("fault", Map.of("action", "KILL", "id", member)).toString())
                     .contains("node1 does not run");
         }

@@ -4,10 +4,12 @@ import io.lockstep.api.AlarmMember;
 import io.lockstep.api.AlarmResponse;
 import io.lockstep.cli.command.ClientCommand;
 import io.lockstep.cli.command.Console;
+import io.lockstep.cli.command.Members;
 import io.lockstep.cli.command.Waiting;
 import io.lockstep.cli.output.Text;
 import io.lockstep.cli.usage.CommandFailed;
 import io.lockstep.client.KvClient;
+import java.util.List;
 import picocli.CommandLine.Command;
 
 /** The commands of {@code kv alarm}. */
@@ -27,7 +29,14 @@ abstract sealed class AlarmCommand extends ClientCommand {
 
         @Override
         public int run(KvClient client, Text out) {
-            output.printer().alarms(out, Waiting.on(client.maintenance().alarms()));
+            AlarmResponse alarms = Waiting.on(client.maintenance().alarms());
+            output.printer().alarms(out, alarms);
+            if (console().terminal()) { // The output is etcdctl's, which has only ids.
+                for (AlarmMember alarm : alarms.getAlarmsList()) {
+                    Members.names(client, List.of(alarm.getMemberID()))
+                            .forEach(name -> console().note("kv: " + name + " has the alarm " + alarm.getAlarm()));
+                }
+            }
             return CommandFailed.DONE;
         }
     }

@@ -19,7 +19,7 @@ public interface Faults {
     /**
      * The buttons of a member or a site.
      *
-     * @param active the fault that a button has caused; null if there is none
+     * @param active the fault that is in effect; null if there is none
      */
     record Buttons(List<Action> offered, @Nullable Action active) {
         public static final Buttons NONE = new Buttons(List.of(), null);

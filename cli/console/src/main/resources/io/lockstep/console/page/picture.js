@@ -71,16 +71,16 @@ function FaultButtons({ site, member, view }) {
   const action = useAction();
   const { id } = member ?? site;
   const { offered = [], active = undefined } = view.buttons[id] ?? {};
-  const hint = member ? '' : offered.length ? 'or select a member' : 'Select a member to kill or restart it.';
+  const hint = member ? '' : 'or select a member';
   return html`
     <div class="row faults" role="group" aria-label="Faults of site ${site.name}">
       <span class="subject">
         ${offered.length > 0 && html`<b>${member ? member.name : 'Whole site'} </b>`}
         <span class="muted">${action.busy ? 'working…' : hint}</span>
       </span>
-      ${offered.filter((each) => view.tour || each !== 'HEAL' || member?.state === 'SILENT').map((each) => html`
+      ${offered.map((each) => html`
         <button aria-pressed=${each === active} aria-disabled=${action.busy} onClick=${() => action.run(() => call('fault', { action: each, id }))}>
-          ${each === 'HEAL' && !view.tour ? 'Restart' : ACTIONS[each].button}
+          ${ACTIONS[each].button}
         </button>`)}
     </div>
     <${Notice} text=${action.error} />`;
