@@ -176,6 +176,74 @@ final class LocalClusterTest {
         assertThat(folder.resolve(".lockstep")).doesNotExist();
     }
 
+    private String succeed(String line) {
+        KvRun.Result result = kv.run(line.split(" "));
+        assertDone(result);
+        return result.out() + result.err();
+    }
+
+    private String refusal(String line) {
+        KvRun.Result result = kv.run(line.split(" "));
+        assertThat(result.exitCode()).as(result.out()).isNotZero();
+        assertThat(result.err()).hasLineCount(1);
+        return result.err();
+    }
+
+    @Test
+    void cut_showsTheTrade_addsUp_andLastsUntilHealOrDown() throws IOException {
+        assertDone(up());
+        String get = "get greeting --endpoints 127.0.0.1:" + ports.get(0);
+        String patiently = " --command-timeout 30s";
+        impossibleCutsChangeNothing();
+
+        succeed("put greeting hello" + patiently);
+        assertThat(succeed("cut n1")).startsWith("node1 is cut off from node2 and node3\n");
+        assertThat(succeed("status")).contains("no leader; cut off from node2 and node3");
+        assertThat(succeed("put greeting goodbye --ack all" + patiently))
+                .containsPattern("no answer from .*node1.*: the write is committed, .* not reported it: \\p{XDigit}+");
+        assertThat(succeed(get + " --consistency stale --show-staleness"))
+                .containsPattern(
+                        "hello\nat most \\d+ ms stale \\(served stale by member \\p{XDigit}+ at revision 2\\) on node1");
+        assertThat(refusal("cut 1 --delay 100ms")).contains("run \"kv heal\" first");
+
+        succeed("kill 1");
+        assertThat(succeed("start 1 --wait 120s")).contains("node1 runs, but is still cut off");
+        assertThat(refusal(get)).contains("etcdserver: no leader", "reaches no majority", "--consistency stale");
+        assertThat(succeed("cut leader")).contains("no side has a majority");
+        assertThat(refusal("cut leader")).contains("no node leads");
+        assertThat(succeed("up")).contains("with cut or slow links");
+        succeed("heal");
+        assertThat(succeed(get + " --consistency stale")).contains("goodbye");
+
+        pausedNodeFollowsLater();
+        succeed("down");
+        assertThat(succeed("heal")).startsWith("nothing to heal");
+        assertThat(refusal("cut 1")).contains("no node runs");
+    }
+
+    private void impossibleCutsChangeNothing() throws IOException {
+        assertThat(refusal("cut 1 nod2")).contains("there is no node \"nod2\"");
+        assertThat(refusal("cut 1 n2 node3")).contains("all 3 are named");
+        assertThat(refusal("cut 1 --delay 1h")).contains("from 1ms to 10s");
+        Path pidFile = folder.resolve(".lockstep/node2/node.pid");
+        String own = Files.readString(pidFile);
+        Files.writeString(pidFile, own.replace(" faults", "")); // as release 0.4.0 writes it
+        assertThat(refusal("cut 1")).contains("node2 runs an older release");
+        Files.writeString(pidFile, own);
+        assertThat(succeed("heal")).startsWith("nothing to heal");
+    }
+
+    private void pausedNodeFollowsLater() throws IOException {
+        String pid =
+                Files.readString(folder.resolve(".lockstep/node3/node.pid")).split(" ")[0];
+        new ProcessBuilder("sh", "-c", "kill -STOP " + pid).start().onExit().join();
+        await().atMost(Duration.ofSeconds(30))
+                .until(() -> kv.run("status").out().contains("paused: kv start 3"));
+        assertThat(succeed("cut 3 --delay 20ms"))
+                .contains("node3 is 20 ms away from node1 and node2", "node3 is paused");
+        assertThat(succeed("start 3")).contains("node3 serves");
+    }
+
     /** Each site has one node, which is enough to test sites. */
     @Test
     @Tag("full")

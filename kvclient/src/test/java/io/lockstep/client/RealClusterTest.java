@@ -143,7 +143,10 @@ class RealClusterTest {
             // Told by the member, not by a clock of the client's.
             assertThatThrownBy(() -> alone.sync().get("isolated"))
                     .isInstanceOf(DefiniteFailure.class)
-                    .hasMessageContaining("etcdserver: no leader");
+                    .hasMessage("etcdserver: no leader")
+                    .asString()
+                    .contains("reaches no majority", "Consistency.stale()")
+                    .hasLineCount(1);
             // It would hold the call for 3.5 s, half of what a server gives to one.
             try (KvClient all = clientOf(cut, anotherThan(cut)).withTimeout(Duration.ofSeconds(30))) {
                 assertTimeout(Duration.ofSeconds(3), () -> all.sync().put("isolated", "after"));
@@ -153,6 +156,19 @@ class RealClusterTest {
             await().atMost(PATIENCE)
                     .ignoreExceptionsInstanceOf(ClientException.class)
                     .until(() -> value(alone.sync().get("isolated")).equals("after"));
+        }
+    }
+
+    @Test
+    void put_rightAfterItsEndpointWasCutOff_movesOnAndIsAppliedOnce() {
+        int leader = cluster.awaitLeader();
+        try (KvClient own = clientOf(leader, anotherThan(leader))) {
+            KvClient client = own.withTimeout(PATIENCE);
+            client.sync().put("moved", "before");
+            cluster.cut(leader);
+            client.sync().put("moved", "after");
+            cluster.recover();
+            assertThat(client.sync().get("moved").getKvs(0).getVersion()).isEqualTo(2);
         }
     }
 

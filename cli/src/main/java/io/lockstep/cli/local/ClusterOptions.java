@@ -67,14 +67,15 @@ final class ClusterOptions {
     }
 
     /** Returns the node with this number or name, or the one that leads if the word is {@code leader}. */
-    static LocalNode node(String word, LocalCluster local, Console console) {
+    static LocalNode node(String word, LocalCluster local, Console console) throws IOException {
         if (!word.equals("leader")) {
             return local.node(word);
         }
+        boolean mayElect = !local.majority(local.faults().read()).isEmpty();
         OptionalInt leader;
         try (Readiness readiness = readiness(local, console);
                 Progress unused = Progress.of(console, "waiting for a leader")) {
-            leader = readiness.awaitLeader(ELECTION_TIMEOUT);
+            leader = readiness.awaitLeader(mayElect ? ELECTION_TIMEOUT : Duration.ZERO);
         }
         return local.node(Integer.toString(leader.orElseThrow(
                 () -> new CommandFailed("no node leads: see " + local.site().command("status") + ", or name a node"))));

@@ -62,8 +62,9 @@ final class CutCommand implements Callable<Integer> {
                 LocalLinks links = new LocalLinks(local, LocalLinks.CHANGE_TIMEOUT, console)) {
             requireCuttable(local);
             Set<Integer> named = new TreeSet<>();
-            nodes.forEach(
-                    word -> named.add(ClusterOptions.node(word, local, console).index()));
+            for (String word : nodes) {
+                named.add(ClusterOptions.node(word, local, console).index());
+            }
             LinkFaults before = local.faults().read();
             LinkFaults after = add(named, before, local.site());
             try (Progress unused = Progress.of(console, "waiting for the nodes")) {
@@ -71,7 +72,7 @@ final class CutCommand implements Callable<Integer> {
                 links.change(after);
             }
             named.forEach(node -> console.say(FaultFiles.name(node) + " is " + FaultText.of(after, node)));
-            console.say(outcome(links.majority(after)) + "; back with "
+            console.say(outcome(local.majority(after)) + "; back with "
                     + local.site().command("heal"));
         }
         return CommandFailed.DONE;

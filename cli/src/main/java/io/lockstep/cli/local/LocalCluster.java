@@ -163,6 +163,11 @@ public final class LocalCluster implements AutoCloseable {
         return new FaultFiles(directory, file.size());
     }
 
+    /** Returns the nodes that are up and reach a majority under these faults, by their {@link LocalNode#index}. */
+    List<Integer> majority(LinkFaults faults) {
+        return faults.majority(node -> nodes().get(node).isUp());
+    }
+
     /** @param text {@code 2}, {@code n2} or {@code node2} */
     public LocalNode node(String text) {
         String digits = text.replaceFirst("^(node|n)", "");

@@ -36,13 +36,8 @@ final class LocalLinks implements AutoCloseable {
         this.readiness = ClusterOptions.readiness(cluster, console);
     }
 
-    /** Returns the nodes that are up and reach a majority. */
-    List<Integer> majority(LinkFaults faults) {
-        return faults.majority(node -> cluster.nodes().get(node).isUp());
-    }
-
     private List<LocalNode> serving(List<LocalNode> nodes, LinkFaults faults) {
-        List<Integer> majority = majority(faults.cuttingDelaysAbove(RELIABLE_DELAY));
+        List<Integer> majority = cluster.majority(faults.cuttingDelaysAbove(RELIABLE_DELAY));
         return nodes.stream().filter(node -> majority.contains(node.index())).toList();
     }
 
@@ -54,7 +49,7 @@ final class LocalLinks implements AutoCloseable {
     /** Returns once the faults are in effect, the majority serves, and the others know that they have no leader. */
     void change(LinkFaults faults) throws IOException {
         cluster.faults().write(faults);
-        List<Integer> majority = majority(faults);
+        List<Integer> majority = cluster.majority(faults);
         for (LocalNode node : cluster.nodes()) {
             if (node.isPaused()) {
                 console.note(node.name() + " is paused, and follows once it continues: "

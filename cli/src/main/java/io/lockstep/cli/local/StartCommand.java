@@ -16,7 +16,7 @@ import picocli.CommandLine.Parameters;
 
 @Command(
         name = "start",
-        description = "Restarts one stopped node of the local cluster, or all of them.",
+        description = "Restarts one stopped or paused node of the local cluster, or all of them.",
         footer = {"", "Examples:", "  kv start 2", "  kv start all"})
 final class StartCommand implements Callable<Integer> {
     @Mixin

@@ -6,6 +6,7 @@ import io.lockstep.api.WatchResponse;
 import io.lockstep.api.mvcc.Event;
 import io.lockstep.api.mvcc.Event.EventType;
 import io.lockstep.api.mvcc.KeyValue;
+import io.lockstep.cli.command.Members;
 import io.lockstep.cli.command.Waiting;
 import io.lockstep.cli.output.Compared;
 import io.lockstep.cli.output.LostChange;
@@ -104,7 +105,9 @@ final class LostChanges {
                 .toList();
         if (answers.stream().noneMatch(header -> header.getMemberId() == current)) {
             Waiting.on(site.raw().range(any)); // Throws if the user lacks read permission.
-            throw new CommandFailed("the newest revision is unknown: member " + Long.toHexString(current)
+            String name =
+                    Members.names(site, List.of(current)).stream().findAny().orElse(Long.toHexString(current));
+            throw new CommandFailed("the newest revision is unknown: member " + name
                     + " has stopped answering; run the command again with the endpoints of single members");
         }
         return answers.stream().mapToLong(ResponseHeader::getRevision).max().orElseThrow();

@@ -35,20 +35,12 @@ public final class LocalFaults implements Faults {
     private final Console console;
 
     private record Node(String site, LocalNode process, LinkFaults links) {
-        /** A link has two ends, and its fault is shown at the end that it separates from the majority. */
         @Nullable
         Action fault() {
             if (!process.isUp()) {
                 return process.pid().isEmpty() ? Action.KILL : Action.PAUSE;
             }
-            if (!isInMajority(links)) {
-                return Action.CUT;
-            }
-            return isInMajority(links.cuttingDelaysAbove(Duration.ZERO)) ? null : Action.SLOW;
-        }
-
-        private boolean isInMajority(LinkFaults faults) {
-            return faults.majority(any -> true).contains(process.index());
+            return ofLinks(links, process.index());
         }
     }
 
@@ -72,6 +64,14 @@ public final class LocalFaults implements Faults {
                 .map(node ->
                         new Buttons(node.links().size() == 1 ? WITHOUT_LINKS : List.of(Action.values()), node.fault()))
                 .orElse(Buttons.NONE);
+    }
+
+    /** A link has two ends, and its fault is shown at the end that it separates from the majority. */
+    static @Nullable Action ofLinks(LinkFaults links, int node) {
+        if (!links.majority(any -> true).contains(node)) {
+            return Action.CUT;
+        }
+        return links.cuttingDelaysAbove(Duration.ZERO).majority(any -> true).contains(node) ? null : Action.SLOW;
     }
 
     @Override

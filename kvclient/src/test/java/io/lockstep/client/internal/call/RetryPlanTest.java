@@ -133,6 +133,15 @@ final class RetryPlanTest {
                 .isEqualTo(TimeUnit.MILLISECONDS.toNanos(attemptMillis));
     }
 
+    @ParameterizedTest
+    @CsvSource({"5000, 4900, true", "5000, 2500, false", "60000, 4000, true", "1000, 900, true"})
+    void read_refusedByItsOnlyEndpoint_isNotRetriedLate(long timeoutMillis, long leftMillis, boolean retried) {
+        RetryPlan plan = new RetryPlan(POLICY, 1, Call.Kind.READ, TimeUnit.MILLISECONDS.toNanos(timeoutMillis));
+        RetryPlan.Next next =
+                plan.failed(failed("no-leader@a", Call.Kind.READ), TimeUnit.MILLISECONDS.toNanos(leftMillis), 1);
+        assertThat(next instanceof RetryPlan.TryAgain).isEqualTo(retried);
+    }
+
     @Test
     void client_withOneEndpoint_neverInsistsOnALeader() {
         assertThat(new RetryPlan(POLICY, 1, Call.Kind.WRITE, 8).insistsOnLeader())
