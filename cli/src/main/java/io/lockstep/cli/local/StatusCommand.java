@@ -4,6 +4,7 @@ import io.lockstep.api.StatusResponse;
 import io.lockstep.cli.admin.EndpointCommand;
 import io.lockstep.cli.admin.UpgradeNote;
 import io.lockstep.cli.command.ClusterFile;
+import io.lockstep.cli.command.Connection;
 import io.lockstep.cli.command.Console;
 import io.lockstep.cli.command.LocalSite;
 import io.lockstep.cli.command.Progress;
@@ -88,7 +89,14 @@ final class StatusCommand implements Callable<Integer> {
         String pid = node.pid().map(String::valueOf).orElse("-");
         if (answer.isEmpty()) {
             return new Object[] {
-                node.name(), pid, node.endpoint(), "-", "-", "-", "-", console.bad(whySilent(site, node)) + links
+                node.name(),
+                pid,
+                node.endpoint(),
+                "-",
+                "-",
+                "-",
+                "-",
+                console.bad(whySilent(site, node, faults)) + links
             };
         }
         StatusResponse status = answer.get();
@@ -113,12 +121,15 @@ final class StatusCommand implements Callable<Integer> {
         };
     }
 
-    private static String whySilent(LocalSite site, LocalNode node) {
+    private String whySilent(LocalSite site, LocalNode node, LinkFaults faults) {
         if (node.isPaused()) {
             return "paused: " + site.typed("start " + node.number());
         }
         if (node.pid().isPresent()) {
-            return "does not answer: " + site.typed("logs " + node.number());
+            boolean isCutOff = !faults.majority(any -> true).contains(node.index());
+            return isCutOff && new Connection().who(console).isPresent()
+                    ? "no log-in without a majority"
+                    : "does not answer: " + site.typed("logs " + node.number());
         }
         return node.isStale()
                 ? "crashed: " + site.typed("logs " + node.number())
