@@ -216,6 +216,18 @@ final class LocalClusterTest {
         assertThat(succeed(get + " --consistency stale")).contains("goodbye");
 
         pausedNodeFollowsLater();
+
+        // The commands need no user, and still wait for the cluster.
+        succeed("user add root:top" + patiently);
+        succeed("auth enable" + patiently);
+        succeed("cut 1");
+        KvRun root = new KvRun(Map.of("LOCKSTEP_USER", "root:top"), folder);
+        assertThat(root.run("status").out()).contains("no log-in without a majority; cut off");
+        succeed("auth disable --user root:top" + patiently);
+        succeed("heal");
+        assertThat(succeed(get + " --consistency stale")).contains("goodbye");
+
+        succeed("cut 2");
         succeed("down");
         assertThat(succeed("heal")).startsWith("nothing to heal");
         assertThat(refusal("cut 1")).contains("no node runs");

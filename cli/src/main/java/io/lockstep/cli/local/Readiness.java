@@ -2,7 +2,6 @@ package io.lockstep.cli.local;
 
 import io.lockstep.api.StatusResponse;
 import io.lockstep.cli.usage.CommandFailed;
-import io.lockstep.client.Consistency;
 import io.lockstep.client.Endpoint;
 import io.lockstep.client.KvClient;
 import io.lockstep.client.KvClientBuilder;
@@ -88,18 +87,18 @@ public final class Readiness implements AutoCloseable {
     }
 
     /**
-     * Returns why the node does not serve, or an empty string if it does. It reads the member list rather than a key,
-     * because a standby without its source can't answer a linearizable read of keys.
+     * Returns why the node does not serve, or an empty string if it does. It reads the auth status, which is
+     * linearizable and needs no user. A standby without its source could not answer a linearizable read of keys.
      */
     private String whyNot(LocalNode node) {
         try {
-            client(node).cluster().members(Consistency.linearizable()).join();
+            client(node).auth().status().join();
             return "";
         } catch (CompletionException refused) {
             String reason = String.valueOf(
                     refused.getCause() == null ? refused : refused.getCause().getMessage());
             // An authentication error shows that the node is serving.
-            return isAboutCaller(reason) || reason.equals("etcdserver: permission denied") ? "" : reason;
+            return isAboutCaller(reason) ? "" : reason;
         }
     }
 
