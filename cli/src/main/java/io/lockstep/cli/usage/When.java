@@ -95,6 +95,9 @@ public final class When {
     }
 
     private Optional<Duration> ago() {
+        if (text.contains("+")) {
+            return Optional.empty(); // "+5m" is a duration, but not in the past
+        }
         String span = text.toLowerCase(Locale.ROOT).replaceFirst("^an? ", "1 ").replaceFirst("^-| *ago$", "");
         if (span.matches("\\d{1,4} *weeks?")) {
             return Optional.of(Duration.ofDays(7 * Long.parseLong(span.replaceAll("\\D", ""))));

@@ -1,10 +1,9 @@
 package io.lockstep.node.config;
 
+import io.lockstep.proto.time.GoDuration;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 
 /**
  * The kind of token that a client gets when it logs in: simple or JWT.
@@ -21,7 +20,6 @@ public record TokenSettings(
             new TokenSettings(Optional.empty(), Optional.empty(), Optional.empty(), DEFAULT_TTL);
 
     private static final String SETTING = "auth-token";
-    private static final Pattern TTL = Pattern.compile("(?:(\\d{1,6})h)?(?:(\\d{1,6})m)?(?:(\\d{1,9})s)?");
 
     /**
      * Parses etcd's format: {@code simple}, or {@code jwt,sign-method=RS256,pub-key=FILE,priv-key=FILE,ttl=5m}.
@@ -51,30 +49,23 @@ public record TokenSettings(
         String value = option.substring(equals + 1);
         return switch (equals < 0 ? "" : option.substring(0, equals)) {
             case "sign-method" -> new TokenSettings(Optional.of(value), publicKey, privateKey, ttl);
-            case "pub-key" -> new TokenSettings(signMethod, Optional.of(Path.of(value)), privateKey, ttl);
-            case "priv-key" -> new TokenSettings(signMethod, publicKey, Optional.of(Path.of(value)), ttl);
+            case "pub-key" -> new TokenSettings(signMethod, file(value), privateKey, ttl);
+            case "priv-key" -> new TokenSettings(signMethod, publicKey, file(value), ttl);
             case "ttl" -> new TokenSettings(signMethod, publicKey, privateKey, duration(value));
             default ->
                 throw ConfigException.of(SETTING, option, "is none of sign-method=, pub-key=, priv-key= and ttl=");
         };
     }
 
-    private static Duration duration(String text) {
-        Matcher parts = TTL.matcher(text);
-        Duration sum = Duration.ZERO;
-        if (parts.matches()) {
-            sum = Duration.ofHours(number(parts, 1))
-                    .plusMinutes(number(parts, 2))
-                    .plusSeconds(number(parts, 3));
-        }
-        if (sum.isZero()) {
-            throw ConfigException.of(SETTING, "ttl=" + text, "is not a time such as 5m or 1h30m");
-        }
-        return sum;
+    private static Optional<Path> file(String name) {
+        return name.isEmpty() ? Optional.empty() : Optional.of(Path.of(name));
     }
 
-    private static long number(Matcher parts, int group) {
-        String digits = parts.group(group);
-        return digits == null ? 0 : Long.parseLong(digits);
+    /** As in etcd, an empty text and 0 mean the default. */
+    private static Duration duration(String text) {
+        return GoDuration.parseWithDays(text.isEmpty() ? "0" : text)
+                .filter(ttl -> ttl.compareTo(GoDuration.LONGEST) < 0)
+                .map(ttl -> ttl.isZero() ? DEFAULT_TTL : ttl)
+                .orElseThrow(() -> ConfigException.of(SETTING, "ttl=" + text, "is not a time such as 5m or 1h30m"));
     }
 }

@@ -23,7 +23,8 @@ public final class GoDuration {
 
     /** Returns empty if the text is not a duration. A duration above {@link #LONGEST} is returned as that. */
     public static Optional<Duration> parse(String text) {
-        String parts = text.strip();
+        String signed = text.strip();
+        String parts = signed.startsWith("+") ? signed.substring(1) : signed;
         if (parts.equals("0")) {
             return Optional.of(Duration.ZERO);
         }
@@ -42,7 +43,7 @@ public final class GoDuration {
     /** Like {@link #parse}, but the text may begin with days of 24 hours. Go has none, but people write them. */
     public static Optional<Duration> parseWithDays(String given) {
         String text = given.strip();
-        Matcher days = Pattern.compile("(\\d{1,12}(?:\\.\\d{1,12})?)d").matcher(text);
+        Matcher days = Pattern.compile("\\+?(\\d{1,12}(?:\\.\\d{1,12})?)d").matcher(text);
         if (!days.lookingAt()) {
             return parse(text);
         }

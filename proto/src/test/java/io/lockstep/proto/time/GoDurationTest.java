@@ -15,6 +15,7 @@ final class GoDurationTest {
         "500ms, PT0.5S",
         "1m30s, PT90S",
         "1.5h, PT90M",
+        "+5m, PT5M",
         ".5s, PT0.5S",
         "2.s, PT2S",
         "' 2s ', PT2S",
