@@ -6,6 +6,7 @@ import io.lockstep.jepsen.matrix.Matrix;
 import io.lockstep.jepsen.matrix.MatrixRun;
 import io.lockstep.jepsen.matrix.Result;
 import io.lockstep.jepsen.matrix.Totals;
+import io.lockstep.proto.time.GoDuration;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.time.Duration;
@@ -13,7 +14,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalInt;
 import java.util.concurrent.Callable;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Command;
@@ -36,8 +36,6 @@ import picocli.CommandLine.Spec;
             "  kv jepsen matrix --sum --results soak"
         })
 final class MatrixCommand implements Callable<Integer> {
-    private static final Pattern TIME = Pattern.compile("0*[1-9]\\d{0,8}[smh]");
-
     @Spec
     @Nullable
     CommandSpec spec;
@@ -94,10 +92,10 @@ final class MatrixCommand implements Callable<Integer> {
     }
 
     private static Duration duration(String text) {
-        if (!TIME.matcher(text).matches()) {
-            throw new IllegalArgumentException("--soak must be a duration such as 45m or 8h, not " + text);
-        }
-        return Duration.parse("PT" + text);
+        return GoDuration.parseWithDays(text)
+                .filter(time -> !time.isZero() && time.compareTo(GoDuration.LONGEST) < 0)
+                .orElseThrow(
+                        () -> new IllegalArgumentException("--soak must be a duration such as 45m or 8h, not " + text));
     }
 
     /** Runs the tests, and returns 0 if each had the expected result. */
