@@ -149,6 +149,8 @@ final class RecoverTest {
         assertThat(n1.kv("recover", "--command-timeout", "1s").err()).contains("no member answers at these endpoints");
         assertThat(recover(n1, "backup.db", "--yes").err()).contains("start it");
         assertThat(recover(n1, "--report", "backup.db").err()).contains("which is no report");
+        done(recover(n1, "--report", "dry.report", "--dry-run"));
+        assertThat(n1.file("/dry.report")).doesNotExist();
         Files.createDirectory(n1.file("/kv-recover7"));
         assertThat(done(recover(n1, "backup.db", "--lost", "n1", "--dry-run")))
                 .contains("kv-recover7 holds temporary files", "nothing was changed");
@@ -194,6 +196,7 @@ final class RecoverTest {
         machines.close();
         String file = recoveryFile(done(recover(n1, report, "--lost", "n3,n4", "--yes")));
 
+        assertThat(recover(n2, file, "--dry-run").err()).contains("has run since");
         assertThat(recover(n2, file).err()).contains("has run since");
 
         done(recover(n1, "--report", report));

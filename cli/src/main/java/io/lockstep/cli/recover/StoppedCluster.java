@@ -72,7 +72,11 @@ final class StoppedCluster implements RecoveryRun.Operator {
         }
         try (RecoveryRun recovery = new RecoveryRun(file.workFolder(), this)) {
             byte[] text = recovery.report(place).getBytes(StandardCharsets.UTF_8);
-            file.write(out -> out.write(text));
+            if (command.dryRun) {
+                say("This was a dry run, so the report was not written.");
+            } else {
+                file.write(out -> out.write(text));
+            }
         }
     }
 

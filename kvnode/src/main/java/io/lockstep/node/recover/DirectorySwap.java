@@ -97,14 +97,19 @@ record DirectorySwap(Path directory) {
         Path data = data();
         try (DataDirectory unused = DataDirectory.open(directory)) {
             try {
-                if (fingerprint(data) != fingerprint || (!data.equals(directory) && !isPending())) {
-                    throw new IOException("the member in " + directory + " has run since it was examined, and may have"
-                            + " newer writes: stop all members, and begin again with new reports");
-                }
+                requireUnchanged(data, fingerprint);
                 return swap(data, token, state, changes);
             } finally {
                 keepOwner();
             }
+        }
+    }
+
+    /** Fails unless the data still has the fingerprint on which the decision was based. */
+    void requireUnchanged(Path data, long fingerprint) throws IOException {
+        if (fingerprint(data) != fingerprint || (!data.equals(directory) && !isPending())) {
+            throw new IOException("the member in " + directory + " has run since it was examined, and may have"
+                    + " newer writes: stop all members, and begin again with new reports");
         }
     }
 

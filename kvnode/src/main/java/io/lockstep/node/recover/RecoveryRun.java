@@ -286,7 +286,10 @@ public final class RecoveryRun implements AutoCloseable {
         if (own.isPresent()) {
             Choice.requireStopped(own.get().getName(), own.get().getPeerUrl(), RecoveryRun::answers);
             operator.say("According to its report, " + Choice.describe(own.get()) + ".");
-            if (!operator.isDryRun()) {
+            if (operator.isDryRun()) {
+                directory.requireUnchanged(directory.data(), own.get().getFingerprint());
+                operator.say("This was a dry run, so nothing was changed.");
+            } else {
                 NativeCode.load(scratch);
                 install(place, own.get(), plan, into -> BackupReader.unpack(file, into, false, ReadListener.NONE));
                 operator.say("Now start " + own.get().getName() + ".");
