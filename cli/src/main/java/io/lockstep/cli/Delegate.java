@@ -9,6 +9,7 @@ import io.lockstep.cli.snapshot.BackupProgress;
 import io.lockstep.cli.usage.BooleanConverter;
 import io.lockstep.cli.usage.Bytes;
 import io.lockstep.cli.usage.CommandFailed;
+import io.lockstep.cli.usage.StrayHelp;
 import java.io.IOException;
 import java.lang.reflect.InvocationTargetException;
 import java.util.ArrayList;
@@ -37,6 +38,9 @@ public final class Delegate {
         // others.
         if (!command.name().equals("node") && words.length > 0 && words[words.length - 1].matches("-V|--version")) {
             return new VersionCommand(console).call();
+        }
+        if (!command.name().equals("node")) { // like etcd, a node accepts -heartbeat-interval
+            StrayHelp.refuseIn(arguments);
         }
         return switch (command.name()) {
             case "node" -> {

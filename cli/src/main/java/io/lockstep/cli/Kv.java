@@ -13,6 +13,7 @@ import io.lockstep.cli.output.Text;
 import io.lockstep.cli.usage.Bytes;
 import io.lockstep.cli.usage.CommandFailed;
 import io.lockstep.cli.usage.HelpSections;
+import io.lockstep.cli.usage.StrayHelp;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CancellationException;
@@ -117,7 +118,7 @@ public final class Kv {
         List<String> rest = line.getCommand() instanceof WatchCommand watch
                 ? watch.takeCommand(arguments.rest())
                 : arguments.rest();
-        return line.execute(rest.toArray(String[]::new));
+        return line.setExecutionStrategy(new StrayHelp()).execute(rest.toArray(String[]::new));
     }
 
     /**

@@ -68,7 +68,6 @@ final class EtcdctlLeaseOutputTest {
                 "lease keep-alive ID --once",
                 "lease keep-alive ID --once -w json",
                 "lease keep-alive ID --once -w fields",
-                "lease keep-alive 1234",
                 "lease list",
                 "lease list -w json",
                 "lease list -w fields",

@@ -87,7 +87,7 @@ abstract sealed class MemberCommand extends ClientCommand {
             MemberAddResponse answer = Waiting.on(client.cluster().add(texts(peerUrls), learner));
             Text added = console().text();
             members().added(added, answer, Bytes.text(name), texts(peerUrls));
-            print(added);
+            tryPrint(added);
             if (output.format == Format.simple) {
                 advise(answer);
             }

@@ -5,6 +5,7 @@ import io.lockstep.cli.output.Text;
 import io.lockstep.cli.usage.CommandFailed;
 import io.lockstep.client.ClientException;
 import io.lockstep.client.KvClient;
+import io.lockstep.proto.failure.Reason;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.concurrent.Callable;
@@ -48,21 +49,32 @@ public abstract class ClientCommand implements Callable<Integer> {
 
     private int ask(KvClient client) throws IOException {
         Text out = console.text();
+        // A closed pipe ends a command in silence, so it must not take the place of another failure.
+        boolean hasFailed = true;
         try (Progress unused = progress()) {
-            return run(client, out);
+            int exitCode = run(client, out);
+            hasFailed = exitCode != CommandFailed.DONE && StandardStreams.isPiped(console);
+            return exitCode;
         } catch (ClientException failed) {
             boolean loggedIn = connection.who(console).isPresent();
             throw new CommandFailed(
                     offersStaleReads() ? Explain.ofRead(failed, loggedIn) : Explain.failure(failed, loggedIn));
+        } catch (CommandFailed | UncheckedIOException failed) {
+            hasFailed = !Reason.of(failed).contains(Text.LOST);
+            throw failed;
         } finally {
-            try {
-                out.writeTo(console.out());
-            } finally {
-                // Close the client even just before exit, or the JVM would wait 300 ms for its network thread.
-                if (console.shared().isEmpty()) {
-                    client.close();
-                }
-            }
+            finish(client, out, hasFailed);
+        }
+    }
+
+    private void finish(KvClient client, Text out, boolean hasFailed) throws IOException {
+        boolean isPrinted = tryPrint(out);
+        // Close the client even just before exit, or the JVM would wait 300 ms for its network thread.
+        if (console.shared().isEmpty()) {
+            client.close();
+        }
+        if (!isPrinted && !hasFailed) {
+            throw new IOException(Text.LOST);
         }
     }
 
@@ -82,12 +94,34 @@ public abstract class ClientCommand implements Callable<Integer> {
                 : connection.open(console, readsInput(), lasts());
     }
 
-    /** Prints the text immediately, for a command that streams its output. */
+    /** Prints the text immediately. A closed pipe ends the command in silence, so it must have nothing left to change. */
     public final void print(Text text) {
         try {
             text.writeTo(console.out());
         } catch (IOException closed) {
             throw new UncheckedIOException(closed);
+        }
+    }
+
+    /**
+     * Prints the text immediately, or fails with a message.
+     *
+     * @param undone what the command leaves undone if it ends here
+     */
+    public final void print(Text text, String undone) {
+        if (!tryPrint(text)) {
+            throw new CommandFailed(undone
+                    + ": standard output is closed, or full; send it to a file, or to a program that reads all of it");
+        }
+    }
+
+    /** Prints the text immediately, and returns false if standard output is closed or full. */
+    public final boolean tryPrint(Text text) {
+        try {
+            text.writeTo(console.out());
+            return true;
+        } catch (IOException closed) {
+            return false;
         }
     }
 

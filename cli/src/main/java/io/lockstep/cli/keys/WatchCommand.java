@@ -166,7 +166,11 @@ public final class WatchCommand extends ClientCommand {
             text.line("progress notify: " + answer.getHeader().getRevision());
         }
         output.printer().watch(text, answer);
-        print(text);
+        if (command.isEmpty()) {
+            print(text);
+        } else {
+            print(text, "\"" + command.get(0) + "\" is not run for further changes");
+        }
         try {
             for (Event event : answer.getEventsList()) {
                 execute(event, answer.getHeader().getRevision());

@@ -108,7 +108,8 @@ final class ElectCommand extends ClientCommand {
         try (Observer observer = client.keys()
                 .observeLeader(
                         Bytes.text(name),
-                        leader -> leader.ifPresent(key -> told.add(() -> print(client, key))),
+                        leader -> told.add(() -> leader.ifPresentOrElse(
+                                key -> print(client, key), () -> console().note("kv: nobody leads now"))),
                         refusal -> told.add(() -> {
                             throw refusal;
                         }))) {
@@ -131,6 +132,10 @@ final class ElectCommand extends ClientCommand {
     private void print(RangeResponse answer) {
         Text line = console().text();
         output.printer().get(line, answer);
-        print(line);
+        if (listen) {
+            print(line);
+        } else {
+            print(line, "the leadership was given up");
+        }
     }
 }

@@ -11,7 +11,9 @@ import io.lockstep.cli.usage.Bytes;
 import io.lockstep.cli.usage.CommandFailed;
 import io.lockstep.cli.usage.LeaseId;
 import io.lockstep.cli.usage.SecondsConverter;
+import io.lockstep.client.ClientException;
 import io.lockstep.client.KvClient;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -115,7 +117,7 @@ final class LeaseCommand {
 
     @Command(
             name = "keep-alive",
-            description = "Renews a lease repeatedly, until the command is interrupted or the lease ends.",
+            description = "Renews a lease repeatedly, until the command is interrupted. Fails if the lease ends.",
             footer = {
                 "",
                 "Examples:",
@@ -142,11 +144,14 @@ final class LeaseCommand {
         public int run(KvClient client, Text out) {
             long id = id(lease);
             LeasePrinter printer = new LeasePrinter(output.format);
+            long ttlSeconds = 0;
             while (true) {
-                LeaseKeepAliveResponse answer = Waiting.on(client.leases().keepAliveOnce(id));
-                if (answer.getTTL() <= 0) {
+                LeaseKeepAliveResponse answer = renew(client, id, ttlSeconds);
+                ttlSeconds = answer.getTTL();
+                if (ttlSeconds <= 0) {
                     LeasePrinter.over(out, id);
-                    return once ? CommandFailed.FAILED : CommandFailed.DONE;
+                    throw new CommandFailed("the lease " + lease + " has ended with its keys, or never existed:"
+                            + " \"kv lease grant SECONDS\" creates a new one");
                 }
                 if (once) {
                     printer.keptAlive(out, answer);
@@ -154,8 +159,28 @@ final class LeaseCommand {
                 }
                 Text line = console().text();
                 printer.keptAlive(line, answer);
-                print(line);
-                pause(answer.getTTL());
+                print(line, "the lease " + lease + " is not renewed any more");
+                pause(ttlSeconds);
+            }
+        }
+
+        /** @param ttlSeconds that of the last renewal, of which a third has passed; 0 before the first */
+        private LeaseKeepAliveResponse renew(KvClient client, long id, long ttlSeconds) {
+            CompletableFuture<LeaseKeepAliveResponse> answer = client.leases().keepAliveOnce(id);
+            if (ttlSeconds == 0) {
+                return Waiting.on(answer);
+            }
+            try {
+                if (!Waiting.on(answer.thenApply(inTime -> true)
+                        .completeOnTimeout(false, ttlSeconds * 2000 / 3, TimeUnit.MILLISECONDS))) {
+                    console()
+                            .error("the lease " + lease
+                                    + " was not renewed in time, and may have expired; still trying");
+                }
+                return Waiting.on(answer);
+            } catch (ClientException failed) {
+                throw new CommandFailed("the lease " + lease + " is not renewed any more: " + failed.reason()
+                        + "; see \"kv endpoint status\", then run the command again");
             }
         }
 

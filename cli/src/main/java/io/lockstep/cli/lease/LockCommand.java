@@ -9,10 +9,13 @@ import io.lockstep.cli.output.Text;
 import io.lockstep.cli.usage.Bytes;
 import io.lockstep.cli.usage.CommandFailed;
 import io.lockstep.cli.usage.SecondsConverter;
+import io.lockstep.client.ClientException;
 import io.lockstep.client.GetOptions;
 import io.lockstep.client.KvClient;
 import io.lockstep.client.Lease;
 import io.lockstep.client.Lock;
+import io.lockstep.client.Op;
+import io.lockstep.client.Txn;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -30,9 +33,12 @@ import picocli.CommandLine.Parameters;
             "COMMAND runs with ETCD_LOCK_KEY and ETCD_LOCK_REV set, and kv exits with its exit code. If kv is asked to"
                     + " terminate, it keeps the lock until COMMAND has exited.",
             "",
+            "If the lock is lost, kv says so at once, and its exit code is not 0. Another holder may then run, so"
+                    + " use --stop-on-loss unless COMMAND must never be interrupted.",
+            "",
             "Examples:",
-            "  kv lock jobs                           holds the lock until Ctrl-C",
-            "  kv lock jobs -- ./nightly.sh --all     holds the lock while the script runs"
+            "  kv lock jobs                                   holds the lock until Ctrl-C",
+            "  kv lock jobs --stop-on-loss -- ./nightly.sh    holds the lock while the script runs"
         })
 final class LockCommand extends ClientCommand {
     /** A timeout that is effectively infinite. */
@@ -53,6 +59,12 @@ final class LockCommand extends ClientCommand {
             description = "If this process dies, the lock is released after this many seconds. Default: 10.")
     long ttlSeconds;
 
+    @Option(
+            names = "--stop-on-loss",
+            description = "If the lock is lost, stop COMMAND and its child processes: with SIGTERM, and after "
+                    + ProcessTree.GRACE_SECONDS + " seconds with SIGKILL.")
+    boolean stopOnLoss;
+
     /** Guards the two fields below, which the main thread and the shutdown hook both use. */
     private final Object starting = new Object();
 
@@ -71,6 +83,9 @@ final class LockCommand extends ClientCommand {
     /** Rejects an unsupported output format before waiting for the lock. */
     @Override
     public void check() {
+        if (stopOnLoss && command == null) {
+            throw CommandFailed.usage("--stop-on-loss needs a COMMAND to stop: write it after --");
+        }
         output.printer().get(console().text(), RangeResponse.getDefaultInstance());
     }
 
@@ -84,7 +99,10 @@ final class LockCommand extends ClientCommand {
             Runtime.getRuntime().addShutdownHook(onShutdown);
             try (Lock lock = acquire(client, lease)) {
                 RangeResponse held = Waiting.on(client.raw().range(GetOptions.DEFAULT.toRequest(lock.key())));
-                return command == null ? hold(held, lock) : execute(command, held);
+                if (held.getKvsCount() == 0 || !lock.isHeld()) {
+                    throw new CommandFailed(lost("lock"));
+                }
+                return command == null ? hold(held, lock) : supervise(start(command, held), lock, client);
             } finally {
                 Waiting.removeShutdownHook(onShutdown);
             }
@@ -100,18 +118,18 @@ final class LockCommand extends ClientCommand {
     private int hold(RangeResponse held, Lock lock) {
         Text line = console().text();
         output.printer().get(line, held);
-        print(line);
+        print(line, "the lock was released");
         return awaitLoss("lock", lock.lost());
     }
 
     static int awaitLoss(String what, CompletableFuture<Void> lost) {
         var unused = Waiting.on(lost);
-        throw lost(what);
+        throw new CommandFailed(lost(what));
     }
 
-    private static CommandFailed lost(String what) {
-        return new CommandFailed("the " + what
-                + " was lost: its key was deleted, or its lease was revoked or could not be renewed in time");
+    private static String lost(String what) {
+        return "the " + what
+                + " was lost: its key was deleted, or its lease was revoked or could not be renewed in time";
     }
 
     /** Waits for the child process, so that the shutdown hook does not release the lock while it runs. */
@@ -126,40 +144,67 @@ final class LockCommand extends ClientCommand {
         }
     }
 
-    private int execute(List<String> command, RangeResponse held) {
-        if (held.getKvsCount() == 0) {
-            throw lost("lock");
-        }
+    private Process start(List<String> command, RangeResponse held) {
         ProcessBuilder builder =
                 new ProcessBuilder(command.stream().map(Bytes::text).toList()).inheritIO();
         builder.environment().put("ETCD_LOCK_KEY", held.getKvs(0).getKey().toStringUtf8());
         builder.environment()
                 .put("ETCD_LOCK_REV", Long.toString(held.getHeader().getRevision()));
         try {
-            Process process;
             synchronized (starting) {
                 if (ending) {
                     throw Waiting.interrupted(); // the shutdown hook is releasing the lock
                 }
-                process = builder.start();
-                running = process;
+                running = builder.start();
+                return running;
             }
-            return awaitEnd(process);
         } catch (IOException notThere) {
             throw new CommandFailed("cannot run \"" + Bytes.text(command.get(0)) + "\": " + notThere.getMessage());
-        } catch (InterruptedException ended) {
-            throw Waiting.interrupted();
         }
     }
 
-    private static int awaitEnd(Process process) throws InterruptedException {
+    /** Waits for the command. Its success counts only if the lock was held to the end. */
+    private int supervise(Process process, Lock lock, KvClient client) {
         try {
-            return process.waitFor();
-        } finally {
-            if (process.isAlive()) {
-                process.destroy();
-                var unused = process.waitFor();
+            Waiting.on(CompletableFuture.anyOf(process.onExit(), lock.lost()));
+            if (!process.isAlive()) {
+                // Ask isEnding last: the shutdown hook may release the lock during the check.
+                if (isStillHeld(lock, client) || isEnding()) {
+                    return process.exitValue();
+                }
+                console().error(lost("lock") + "; the command has ended, but another holder may have run next to it");
+            } else if (stopOnLoss) {
+                console().error(lost("lock") + "; stopping the command");
+                ProcessTree.stop(process);
+                return CommandFailed.FAILED;
+            } else {
+                console().error(lost("lock") + "; the command continues without it (--stop-on-loss would stop it)");
             }
+            int exitCode = Waiting.on(process.onExit()).exitValue();
+            return exitCode == CommandFailed.DONE ? CommandFailed.FAILED : exitCode;
+        } finally {
+            process.destroy();
+            Waiting.on(process.onExit());
+        }
+    }
+
+    /** Asks the cluster too, because the client takes a second to notice a deleted key or a revoked lease. */
+    private static boolean isStillHeld(Lock lock, KvClient client) {
+        try {
+            return lock.isHeld()
+                    && Waiting.on(client.raw()
+                                    .txn(Txn.when(lock.held())
+                                            .then(Op.get(lock.key()))
+                                            .toRequest()))
+                            .getSucceeded();
+        } catch (ClientException unreachable) {
+            return true; // the lease had not expired when the command ended
+        }
+    }
+
+    private boolean isEnding() {
+        synchronized (starting) {
+            return ending;
         }
     }
 }

@@ -148,7 +148,7 @@ final class ConflictsResolveCommand extends ChangeCommand {
                 printer.resolved(out, conflict, Objects.requireNonNull(resultOf(conflict)));
             }
         });
-        print(out);
+        print(out, "some conflicts were resolved, but others may still be open");
         return calls.values().stream().filter(call -> Waiting.on(call)).count();
     }
 

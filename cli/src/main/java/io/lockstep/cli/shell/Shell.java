@@ -74,6 +74,9 @@ final class Shell {
             console.out().flush();
             result = terminal.isPresent() || result == CommandFailed.DONE ? code : result;
             if (stop && code != CommandFailed.DONE) {
+                if (code == CommandFailed.UNREAD) {
+                    console.error("the rest of the script was not run: standard output is closed");
+                }
                 return code;
             }
         }

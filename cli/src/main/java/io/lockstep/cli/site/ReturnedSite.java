@@ -141,7 +141,7 @@ public record ReturnedSite(KvClient client, Connection connection, OtherSite oth
         try {
             return replay.run(leads, out);
         } finally {
-            replay.print(out);
+            replay.tryPrint(out);
         }
     }
 
