@@ -8,32 +8,29 @@ import io.lockstep.cli.output.Go;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Consumer;
 
 /**
  * The result of checking a whole export file before it is imported. The check keeps all keys in memory to find
  * duplicates, but not the values.
- *
- * @param largest the key that needs the largest request; empty if the file has no keys
  */
-record CheckedExport(long keys, long leased, Optional<ExportedKey> largest, int largestLine) {
+record CheckedExport(long keys, long leased) {
     private static final long MAX_KEY_MEMORY = Runtime.getRuntime().maxMemory() / 2;
     private static final int MEMORY_PER_KEY = 120;
 
     /** @throws IllegalArgumentException if a line is invalid; the message has its number and the reason */
-    static CheckedExport of(ExportReader reader, Progress progress) {
+    static CheckedExport of(ExportReader reader, Progress progress, Consumer<ExportedKey> each) {
         try {
-            return read(reader, progress);
+            return read(reader, progress, each);
         } catch (IllegalArgumentException wrong) {
             throw new IllegalArgumentException("line " + reader.line() + ": " + wrong.getMessage(), wrong);
         }
     }
 
-    private static CheckedExport read(ExportReader reader, Progress progress) {
+    private static CheckedExport read(ExportReader reader, Progress progress, Consumer<ExportedKey> each) {
         Map<ByteString, Integer> lines = new HashMap<>();
         long memory = 0;
         long leased = 0;
-        Optional<ExportedKey> largest = Optional.empty();
-        int largestLine = 0;
         for (Optional<ExportedKey> next = reader.next(); next.isPresent(); next = reader.next()) {
             ExportedKey key = next.get();
             // Copy the key to save memory: after a change of prefix, it still refers to the original key's bytes.
@@ -47,12 +44,9 @@ record CheckedExport(long keys, long leased, Optional<ExportedKey> largest, int 
                     memory <= MAX_KEY_MEMORY,
                     "the keys don't fit into memory: split the file, for example with split -l");
             leased += key.lease() == 0 ? 0 : 1;
-            if (largest.isEmpty() || key.size() > largest.get().size()) {
-                largest = next;
-                largestLine = reader.line();
-            }
+            each.accept(key);
             progress.count(lines.size(), 0, "keys");
         }
-        return new CheckedExport(lines.size(), leased, largest, largestLine);
+        return new CheckedExport(lines.size(), leased);
     }
 }

@@ -1,12 +1,12 @@
 package io.lockstep.cli.keys;
 
+import io.lockstep.cli.bulk.WriteCheck;
 import io.lockstep.cli.command.ClientCommand;
 import io.lockstep.cli.command.Console;
 import io.lockstep.cli.command.Explain;
 import io.lockstep.cli.command.Progress;
 import io.lockstep.cli.input.InputFile;
 import io.lockstep.cli.output.ExportedKey;
-import io.lockstep.cli.output.Go;
 import io.lockstep.cli.output.SitePrinter;
 import io.lockstep.cli.output.Text;
 import io.lockstep.cli.usage.Bytes;
@@ -56,7 +56,7 @@ final class ImportKeysCommand extends ClientCommand {
     @Nullable
     String newPrefix;
 
-    @Option(names = "--dry-run", description = "Only check the file.")
+    @Option(names = "--dry-run", description = "Only check the file, and that the cluster accepts its keys.")
     boolean dryRun;
 
     ImportKeysCommand(Console console) {
@@ -72,7 +72,10 @@ final class ImportKeysCommand extends ClientCommand {
     public int run(KvClient client, Text out) {
         KeyWriter writer = new KeyWriter(client);
         try (InputFile input = open()) {
-            CheckedExport checked = check(input, writer);
+            CheckedExport checked = check(
+                    input,
+                    writer,
+                    new WriteCheck(client, connection.who(console()).isPresent()));
             if (!dryRun) {
                 write(input, writer, checked.keys());
             }
@@ -98,11 +101,14 @@ final class ImportKeysCommand extends ClientCommand {
         return new ExportReader(input.fromStart(), Bytes.of(prefix), Bytes.of(newPrefix == null ? prefix : newPrefix));
     }
 
-    private CheckedExport check(InputFile input, KeyWriter writer) throws IOException {
-        CheckedExport checked;
+    private CheckedExport check(InputFile input, KeyWriter writer, WriteCheck check) throws IOException {
         boolean isTyped = readsInput() && console().isTyped();
         try (Progress progress = isTyped ? Progress.paused(console()) : Progress.of(console(), "checking")) {
-            checked = CheckedExport.of(reader(input), progress);
+            ExportReader reader = reader(input);
+            CheckedExport checked = CheckedExport.of(
+                    reader, progress, key -> check.add(KeyWriter.planned(key, name() + ": line " + reader.line())));
+            check.finish();
+            return checked;
         } catch (IllegalArgumentException wrong) {
             throw stopped(
                     writer,
@@ -111,18 +117,6 @@ final class ImportKeysCommand extends ClientCommand {
                                     + " cluster from it (docs/operate/backups.md)"
                             : name() + ": " + wrong.getMessage());
         }
-        try {
-            checked.largest().ifPresent(writer::probe);
-        } catch (ClientException refused) {
-            throw stopped(
-                    writer,
-                    Explain.isTooMuch(refused)
-                            ? name() + ": line " + checked.largestLine() + ": key and value have "
-                                    + Go.size(checked.largest().orElseThrow().size())
-                                    + ", more than the cluster's --max-request-bytes"
-                            : explained(refused));
-        }
-        return checked;
     }
 
     /** Recognises a backup of Lockstep by its first line, and a snapshot of etcd by bbolt's magic number. */

@@ -5,13 +5,13 @@ import io.lockstep.api.LeaseGrantResponse;
 import io.lockstep.api.PutRequest;
 import io.lockstep.api.RequestOp;
 import io.lockstep.api.TxnRequest;
-import io.lockstep.cli.command.Explain;
+import io.lockstep.cli.bulk.TxnPacker;
+import io.lockstep.cli.bulk.WriteCheck;
 import io.lockstep.cli.command.Waiting;
 import io.lockstep.cli.output.ExportedKey;
 import io.lockstep.cli.scan.LeaseLookup;
 import io.lockstep.client.ClientException;
 import io.lockstep.client.KvClient;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -24,21 +24,20 @@ import java.util.concurrent.CompletableFuture;
  * like any key whose owner is gone. The new lease has a new id, so that a former owner can't renew it.
  */
 final class KeyWriter {
-    /** The default of {@code --max-txn-ops}. */
-    private static final int MAX_BATCH_KEYS = 128;
-
-    private static final int MAX_BATCH_BYTES = 1 << 20;
-    /** The most bytes that a transaction adds to the size of a single put. */
-    private static final int TXN_BYTES = 16;
+    /** The most bytes that a put in a transaction needs besides its key and value. */
+    private static final int PUT_BYTES = 32;
 
     private static final int LEASE_TRIES = 3;
 
     private final KvClient client;
-    private final List<ExportedKey> batch = new ArrayList<>();
+    private final TxnPacker<ExportedKey> packer =
+            new TxnPacker<>(key -> new TxnPacker.Size(1, key.size() + PUT_BYTES), keys -> {
+                write(keys, LEASE_TRIES);
+                return true;
+            });
     /** Maps lease ids in the file to lease ids in this cluster. It has at most one entry for each key. */
     private final Map<Long, Long> leases = new HashMap<>();
 
-    private long batchBytes;
     private long written;
 
     KeyWriter(KvClient client) {
@@ -50,46 +49,31 @@ final class KeyWriter {
         return written;
     }
 
-    /** Checks the size limit and the permission for this key, with a put in a transaction branch that never runs. */
-    void probe(ExportedKey key) {
-        PutRequest put = PutRequest.newBuilder()
-                .setKey(key.key())
-                .setValue(key.value().substring(Math.min(TXN_BYTES, key.value().size())))
-                .build();
-        Waiting.on(client.raw()
-                .txn(TxnRequest.newBuilder()
-                        .addFailure(RequestOp.newBuilder().setRequestPut(put))
-                        .build()));
+    /** Describes the write of a key. The id of its lease is not known yet, so it assumes a long one. */
+    static WriteCheck.Write planned(ExportedKey key, String place) {
+        PutRequest put = put(key, key.lease() == 0 ? 0 : Long.MAX_VALUE);
+        return new WriteCheck.Write(RequestOp.newBuilder().setRequestPut(put).build(), put.getSerializedSize(), place);
     }
 
     void add(ExportedKey key) {
-        if (batch.size() == MAX_BATCH_KEYS || batchBytes + key.size() > MAX_BATCH_BYTES) {
-            flush();
-        }
-        batch.add(key);
-        batchBytes += key.size();
+        packer.add(key);
     }
 
     void flush() {
-        if (!batch.isEmpty()) {
-            write(batch, LEASE_TRIES);
-        }
-        batch.clear();
-        batchBytes = 0;
+        packer.flush();
     }
 
     private void write(List<ExportedKey> keys, int tries) {
         findLeases(keys);
         try {
-            send(keys.stream().map(this::put).toList());
+            send(keys.stream()
+                    .map(key -> put(key, leases.getOrDefault(key.lease(), 0L)))
+                    .toList());
             written += keys.size();
         } catch (ClientException failed) {
             if (failed.code() == Status.Code.NOT_FOUND && tries > 1) { // a short lease has ended meanwhile
                 keys.forEach(key -> leases.remove(key.lease()));
                 write(keys, tries - 1);
-            } else if (Explain.isTooMuch(failed) && keys.size() > 1) { // the cluster's limits are below the defaults
-                write(keys.subList(0, keys.size() / 2), tries);
-                write(keys.subList(keys.size() / 2, keys.size()), tries);
             } else {
                 throw failed;
             }
@@ -106,11 +90,11 @@ final class KeyWriter {
         Waiting.on(client.raw().txn(txn.build()));
     }
 
-    private PutRequest put(ExportedKey key) {
+    private static PutRequest put(ExportedKey key, long lease) {
         return PutRequest.newBuilder()
                 .setKey(key.key())
                 .setValue(key.value())
-                .setLease(leases.getOrDefault(key.lease(), 0L))
+                .setLease(lease)
                 .build();
     }
 

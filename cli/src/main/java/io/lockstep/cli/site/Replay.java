@@ -1,7 +1,6 @@
 package io.lockstep.cli.site;
 
 import com.google.protobuf.ByteString;
-import io.grpc.Status;
 import io.lockstep.api.Compare;
 import io.lockstep.api.DeleteRangeRequest;
 import io.lockstep.api.PutRequest;
@@ -9,6 +8,9 @@ import io.lockstep.api.RequestOp;
 import io.lockstep.api.TxnRequest;
 import io.lockstep.api.TxnResponse;
 import io.lockstep.api.mvcc.KeyValue;
+import io.lockstep.cli.bulk.TxnPacker;
+import io.lockstep.cli.bulk.WriteCheck;
+import io.lockstep.cli.command.Explain;
 import io.lockstep.cli.command.Waiting;
 import io.lockstep.cli.output.LostChange;
 import io.lockstep.client.ClientException;
@@ -16,13 +18,14 @@ import io.lockstep.client.GetOptions;
 import io.lockstep.client.KvClient;
 import io.lockstep.proto.share.ConflictsRequest;
 import io.lockstep.proto.share.ConflictsResponse;
-import java.util.Collection;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 
 /**
  * Reads the current values of the lost changes' keys at the leading site. It then writes the changes only if no client
@@ -48,23 +51,12 @@ final class Replay {
                     .forEach(answer -> Waiting.on(answer).getKvsList().forEach(key -> found.put(key.getKey(), key)));
         }
         found.forEach((key, value) -> expected.put(key, value.getModRevision()));
-        if (sharesAnything()) {
+        if (!WriteCheck.sharedPrefixes(site).isEmpty()) {
             List<ByteString> absent =
                     keys.stream().filter(key -> !found.containsKey(key)).toList();
             for (int from = 0; from < absent.size(); from += READS_AT_ONCE) {
                 findDeleted(absent.subList(from, Math.min(absent.size(), from + READS_AT_ONCE)));
             }
-        }
-    }
-
-    private boolean sharesAnything() {
-        try {
-            return !Waiting.on(site.shares().status()).isEmpty();
-        } catch (ClientException failed) {
-            if (failed.code() != Status.Code.UNIMPLEMENTED) {
-                throw failed;
-            }
-            return false;
         }
     }
 
@@ -94,11 +86,72 @@ final class Replay {
         return found;
     }
 
+    /** Checks the largest change of each key, since a group that is divided writes earlier values too. */
+    void check(ReplayPlan plan, WriteCheck check) {
+        for (List<LostChange> group : plan.groups()) {
+            Set<ByteString> seen = new HashSet<>();
+            group.stream()
+                    .sorted(Comparator.comparingInt(Replay::valueBytes).reversed())
+                    .filter(change -> seen.add(change.key()))
+                    .forEach(change -> check.add(WriteCheck.Write.of(request(List.of(change)))));
+        }
+        check.finish();
+    }
+
+    private static int valueBytes(LostChange change) {
+        return change.now().map(value -> value.bytes().size()).orElse(-1);
+    }
+
+    /** Whether {@link #pack} keeps these changes in one transaction. It asks the site, with a condition that is never true. */
+    boolean fits(List<LostChange> changes) {
+        TxnRequest.Builder txn = request(changes).toBuilder();
+        if (!TxnPacker.Size.of(txn.build()).fits()) {
+            return false;
+        }
+        txn.getCompareBuilder(0).setResult(Compare.CompareResult.LESS).setModRevision(0);
+        try {
+            Waiting.on(site.raw().txn(txn.build()));
+            return true;
+        } catch (ClientException failed) {
+            if (!Explain.isTooMuch(failed)) {
+                throw failed;
+            }
+            return false;
+        }
+    }
+
+    /**
+     * Passes the plan's changes to the writer, in batches for {@link #write}. A group is divided only if it is too large
+     * for one transaction, and then between revisions. A revision is divided only if it is too large by itself.
+     */
+    void pack(ReplayPlan plan, Consumer<List<LostChange>> writer) {
+        TxnPacker<List<LostChange>> packer =
+                new TxnPacker<>(changes -> TxnPacker.Size.of(request(changes)), Replay::parts, batch -> {
+                    writer.accept(batch.stream().flatMap(List::stream).toList());
+                    return true;
+                });
+        plan.groups().forEach(packer::add);
+        packer.flush();
+    }
+
+    private static List<List<LostChange>> parts(List<LostChange> changes) {
+        List<List<LostChange>> revisions = ReplayPlan.byRevision(changes);
+        return revisions.size() > 1 ? revisions : changes.stream().map(List::of).toList();
+    }
+
     /** Writes the batch in one transaction. Returns false without writing if a client has changed one of its keys. */
     boolean write(List<LostChange> batch) {
-        Collection<LostChange> changes = ReplayBatches.lastOfEachKey(batch);
+        TxnResponse answer = Waiting.on(site.raw().txn(request(batch)));
+        if (answer.getSucceeded()) {
+            long revision = answer.getHeader().getRevision();
+            batch.forEach(change -> expected.put(change.key(), change.now().isPresent() ? revision : 0));
+        }
+        return answer.getSucceeded();
+    }
+
+    private TxnRequest request(List<LostChange> changes) {
         TxnRequest.Builder txn = TxnRequest.newBuilder();
-        for (LostChange change : changes) {
+        for (LostChange change : ReplayPlan.lastOfEachKey(changes)) {
             txn.addCompare(Compare.newBuilder()
                     .setKey(change.key())
                     .setTarget(Compare.CompareTarget.MOD)
@@ -106,12 +159,7 @@ final class Replay {
                     .setModRevision(expected.getOrDefault(change.key(), 0L)));
             txn.addSuccess(operation(change));
         }
-        TxnResponse answer = Waiting.on(site.raw().txn(txn.build()));
-        if (answer.getSucceeded()) {
-            long revision = answer.getHeader().getRevision();
-            changes.forEach(change -> expected.put(change.key(), change.now().isPresent() ? revision : 0));
-        }
-        return answer.getSucceeded();
+        return txn.build();
     }
 
     private static RequestOp.Builder operation(LostChange change) {

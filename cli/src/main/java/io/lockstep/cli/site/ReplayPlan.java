@@ -5,6 +5,7 @@ import io.lockstep.api.mvcc.KeyValue;
 import io.lockstep.cli.output.LostChange;
 import io.lockstep.cli.output.LostChange.Value;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -13,11 +14,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides which lost changes are written back. Its only inputs are the list and the leading site's current keys.
+ * Decides which lost changes are written back. Its only inputs are the list and the leading site's keys and limits.
  *
  * <p><b>Rule.</b> A key is unchanged if it still has the value that its first lost change replaced, from a revision
  * before that change. Only unchanged keys are written. A revision is written completely or not at all. If it is
@@ -25,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p><b>A second run.</b> A key that has a value from the list may have got it from an earlier run, or from a client:
  * both sites may have raised a counter from 5 to 6. So such a key is never written again. Instead, revisions that share
- * keys form a group, which {@link ReplayBatches} writes atomically.
+ * keys form a group, which {@link Replay} writes atomically.
  *
  * <p><b>Leases.</b> A key with a lease belongs to a live client, which may have released it at the leading site since.
  * Such a key is not written, and the end of a lease is not replayed: the leading site expires its own leases.
@@ -45,19 +47,40 @@ final class ReplayPlan {
     private final Map<LostChange, Verdict> verdicts = new HashMap<>();
     private final Map<ByteString, KeyValue> current;
     private final Set<ByteString> deleted;
-    private final List<List<LostChange>> revisions = new ArrayList<>();
-    private final List<List<List<LostChange>>> groups = new ArrayList<>();
+    private final List<List<LostChange>> revisions;
+    private final List<List<LostChange>> groups = new ArrayList<>();
 
     /**
      * @param current the list's keys that exist at the leading site, with their current values
      * @param deleted the list's shared keys that a site has deleted. A peer may have seen a lost put, and deleted its key
+     * @param fits whether the leading site accepts these changes in one transaction
      */
-    ReplayPlan(List<LostChange> list, Map<ByteString, KeyValue> current, Set<ByteString> deleted) {
+    ReplayPlan(
+            List<LostChange> list,
+            Map<ByteString, KeyValue> current,
+            Set<ByteString> deleted,
+            Predicate<List<LostChange>> fits) {
         this.current = current;
         this.deleted = deleted;
         List<LostChange> changes = list.stream()
                 .sorted(Comparator.comparingLong(change -> change.revision().number()))
                 .toList();
+        this.revisions = byRevision(changes);
+        long last = changes.isEmpty()
+                ? 0
+                : changes.get(changes.size() - 1).revision().number();
+        long newest = last == 0 ? Long.MAX_VALUE : last;
+        changes.stream()
+                .collect(Collectors.groupingBy(LostChange::key))
+                .forEach((key, ofKey) -> judge(ofKey, current.get(key), newest));
+        keepRevisionsWhole(fits);
+        acceptRestoredKeys(changes);
+        group();
+    }
+
+    /** Divides sorted changes into their revisions. A change whose revision is unknown stands alone. */
+    static List<List<LostChange>> byRevision(List<LostChange> changes) {
+        List<List<LostChange>> revisions = new ArrayList<>();
         long last = 0;
         for (LostChange change : changes) {
             if (last == 0 || change.revision().number() != last) {
@@ -66,13 +89,13 @@ final class ReplayPlan {
             revisions.get(revisions.size() - 1).add(change);
             last = change.revision().number();
         }
-        long newest = last == 0 ? Long.MAX_VALUE : last;
-        changes.stream()
-                .collect(Collectors.groupingBy(LostChange::key))
-                .forEach((key, ofKey) -> judge(ofKey, current.get(key), newest));
-        keepRevisionsWhole();
-        acceptRestoredKeys(changes);
-        group();
+        return revisions;
+    }
+
+    static Collection<LostChange> lastOfEachKey(List<LostChange> changes) {
+        Map<ByteString, LostChange> last = new LinkedHashMap<>();
+        changes.forEach(change -> last.put(change.key(), change));
+        return last.values();
     }
 
     /** All changes, in the order in which they happened. */
@@ -84,8 +107,8 @@ final class ReplayPlan {
         return verdicts.getOrDefault(change, Verdict.CHANGED);
     }
 
-    /** The revisions to write. Different groups have no key in common. */
-    List<List<List<LostChange>>> groups() {
+    /** The changes to write. Different groups have no key in common. */
+    List<List<LostChange>> groups() {
         return groups;
     }
 
@@ -123,17 +146,17 @@ final class ReplayPlan {
         return Optional.ofNullable(key).map(KeyValue::getValue).equals(value.map(Value::bytes));
     }
 
-    private void keepRevisionsWhole() {
+    private void keepRevisionsWhole(Predicate<List<LostChange>> fits) {
         Set<ByteString> blocked = new HashSet<>();
         for (List<LostChange> revision : revisions) {
-            // An earlier run can have written only part of a revision, but only if the revision is too large for one
-            // transaction.
-            boolean mayBeHalf = !ReplayBatches.fits(revision);
             boolean conflicts = revision.stream()
-                    .anyMatch(change -> blocked.contains(change.key())
-                            || verdict(change) == Verdict.CHANGED
-                            || (verdict(change) == Verdict.PRESENT && !mayBeHalf));
-            if (conflicts) {
+                    .anyMatch(change -> blocked.contains(change.key()) || verdict(change) == Verdict.CHANGED);
+            List<LostChange> unleased = revision.stream()
+                    .filter(change -> verdict(change) != Verdict.LEASED)
+                    .toList();
+            int missing = toWrite(revision).size();
+            // An earlier run can have written a part of a revision only if that is too large for one transaction.
+            if (conflicts || (missing > 0 && missing < unleased.size() && fits.test(unleased))) {
                 for (LostChange change : toWrite(revision)) {
                     verdicts.put(change, Verdict.DEPENDS);
                     blocked.add(change.key());
@@ -148,7 +171,7 @@ final class ReplayPlan {
      * That is no conflict.
      */
     private void acceptRestoredKeys(List<LostChange> changes) {
-        Set<ByteString> restored = ReplayBatches.lastOfEachKey(changes).stream()
+        Set<ByteString> restored = lastOfEachKey(changes).stream()
                 .filter(last -> has(current.get(last.key()), last.now()))
                 .map(LostChange::key)
                 .collect(Collectors.toSet());
@@ -184,10 +207,10 @@ final class ReplayPlan {
         }
         for (List<List<LostChange>> group : byRoot.values()) {
             List<LostChange> all = group.stream().flatMap(List::stream).toList();
-            if (ReplayBatches.lastOfEachKey(all).stream().allMatch(last -> has(current.get(last.key()), last.now()))) {
+            if (lastOfEachKey(all).stream().allMatch(last -> has(current.get(last.key()), last.now()))) {
                 all.forEach(change -> verdicts.put(change, Verdict.PRESENT));
             } else {
-                groups.add(group);
+                groups.add(all);
             }
         }
     }

@@ -1,6 +1,7 @@
 package io.lockstep.cli.site;
 
 import io.lockstep.api.mvcc.KeyValue;
+import io.lockstep.cli.bulk.WriteCheck;
 import io.lockstep.cli.command.ClientCommand;
 import io.lockstep.cli.command.Console;
 import io.lockstep.cli.command.Explain;
@@ -65,6 +66,7 @@ final class SiteReplayCommand extends ClientCommand {
     boolean force;
 
     private List<LostChange> changes = List.of();
+    private long written;
 
     SiteReplayCommand(Console console) {
         super(console);
@@ -116,7 +118,8 @@ final class SiteReplayCommand extends ClientCommand {
             requireNewestLoss(client);
         }
         Replay replay = new Replay(client, changes);
-        ReplayPlan plan = new ReplayPlan(changes, replay.found(), replay.deleted());
+        ReplayPlan plan = new ReplayPlan(changes, replay.found(), replay.deleted(), replay::fits);
+        replay.check(plan, new WriteCheck(client, connection.who(console()).isPresent()));
         if (!dryRun) {
             try (Progress progress = Progress.of(console(), "writing")) {
                 write(replay, plan, progress);
@@ -162,25 +165,22 @@ final class SiteReplayCommand extends ClientCommand {
     }
 
     private void write(Replay replay, ReplayPlan plan, Progress progress) {
-        long written = 0;
-        for (List<LostChange> batch : ReplayBatches.of(plan.groups())) {
-            progress.count(written, changes.size(), "changes");
-            try {
+        try {
+            replay.pack(plan, batch -> {
+                progress.count(written, changes.size(), "changes");
                 if (!replay.write(batch)) {
-                    throw stopped(written, "a client has just changed one of the keys; run the command again");
+                    throw stopped("a client has just changed one of the keys; run the command again");
                 }
-            } catch (UnknownOutcome unknown) {
-                throw stopped(written, unknown.reason() + "; run the command again, which finds out what was written");
-            } catch (ClientException failed) {
-                throw stopped(
-                        written,
-                        Explain.failure(failed, connection.who(console()).isPresent()));
-            }
-            written += batch.size();
+                written += batch.size();
+            });
+        } catch (UnknownOutcome unknown) {
+            throw stopped(unknown.reason() + "; run the command again, which finds out what was written");
+        } catch (ClientException failed) {
+            throw stopped(Explain.failure(failed, connection.who(console()).isPresent()));
         }
     }
 
-    private static CommandFailed stopped(long written, String why) {
+    private CommandFailed stopped(String why) {
         return new CommandFailed("the replay stopped after " + SitePrinter.number(written) + " changes: " + why);
     }
 

@@ -10,20 +10,20 @@ import io.lockstep.proto.text.ShellWord;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What an undo does to one key. Pure. A null version is a key that does not exist.
+ * What an undo does to one key, in {@code kv undo} and in the console. Pure. A null version is a key that does not exist.
  *
  * @param before the version to go back to
  * @param after the version that the mistake left
  * @param now the version at the revision that is shown
  */
-record Step(
+public record Step(
         ByteString key,
         @Nullable KeyValue before,
         @Nullable KeyValue after,
         @Nullable KeyValue now) {
     private static final int SHOWN_BYTES = 60;
 
-    enum Verdict {
+    public enum Verdict {
         NOTHING,
         WRITE,
         /** Such a key belongs to a running process, or to one that is gone. A copy of a lock would never be released. */
@@ -32,7 +32,7 @@ record Step(
         CONFLICT
     }
 
-    Verdict verdict() {
+    public Verdict verdict() {
         if (isAlike(before, after) || isAlike(before, now)) {
             return Verdict.NOTHING;
         }
@@ -57,7 +57,7 @@ record Step(
     }
 
     /** Returns a transaction that writes only if the key is still as it was shown. */
-    TxnRequest toRequest() {
+    public TxnRequest toRequest() {
         RequestOp.Builder write = RequestOp.newBuilder();
         if (before == null) {
             write.getRequestDeleteRangeBuilder().setKey(key);

@@ -6,6 +6,7 @@ import io.lockstep.api.ResponseHeader;
 import io.lockstep.api.mvcc.KeyValue;
 import io.lockstep.cli.archive.ArchiveOptions;
 import io.lockstep.cli.archive.ArchivedState;
+import io.lockstep.cli.bulk.WriteCheck;
 import io.lockstep.cli.command.ClientCommand;
 import io.lockstep.cli.command.Console;
 import io.lockstep.cli.command.Explain;
@@ -147,6 +148,7 @@ final class UndoCommand extends ClientCommand {
         }
         try (Writes writes = new Writes(client)) {
             long now = archive.isGiven() ? showArchived(client, range, writes) : showHistory(client, range, writes);
+            writes.check(new WriteCheck(client, connection.who(console()).isPresent()));
             if (writes.total() > 0 && !dryRun) {
                 confirm(writes.total());
                 write(writes, now);
@@ -235,7 +237,12 @@ final class UndoCommand extends ClientCommand {
             case LEASED -> skipped++;
             case CONFLICT -> kept++;
         }
-        say(step.line());
+        Text line = console().text().line(step.line());
+        if (dryRun) {
+            print(line);
+        } else {
+            print(line, "nothing was written");
+        }
     }
 
     private void confirm(long total) {
@@ -258,7 +265,7 @@ final class UndoCommand extends ClientCommand {
         try (Progress progress = Progress.of(console(), "writing")) {
             writes.send(progress, changed -> {
                 kept++;
-                say("keep " + ShellWord.of(changed) + "  # changed since it was shown");
+                tryPrint(console().text().line("keep " + ShellWord.of(changed) + "  # changed since it was shown"));
             });
         } catch (ClientException failed) {
             throw new CommandFailed("the undo stopped after " + SitePrinter.number(writes.written()) + " of "
@@ -294,12 +301,6 @@ final class UndoCommand extends ClientCommand {
                                             ? (hasKeys ? " in these keys" : ": there are no such keys, then or now")
                                             : " because of revision " + revision));
         }
-    }
-
-    private void say(String line) {
-        Text text = console().text();
-        text.line(line);
-        print(text);
     }
 
     private static String keys(long count) {

@@ -22,6 +22,7 @@ import io.lockstep.proto.share.SharesGrpc;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -178,8 +179,8 @@ final class SiteReplayTest {
         }
         List<LostChange> changes = LostList.read(list.toString().getBytes(UTF_8));
         Replay first = new Replay(site, changes);
-        List<List<LostChange>> batches =
-                ReplayBatches.of(new ReplayPlan(changes, first.found(), first.deleted()).groups());
+        List<List<LostChange>> batches = new ArrayList<>();
+        first.pack(new ReplayPlan(changes, first.found(), first.deleted(), first::fits), batches::add);
         assertThat(first.write(batches.get(0))).isTrue();
 
         assertThat(replay(list.toString()))

@@ -1,5 +1,6 @@
 package io.lockstep.node.share;
 
+import io.lockstep.proto.share.SharedWrites;
 import java.util.concurrent.TimeUnit;
 
 /** The bounds of shared prefixes. They decide the outcome of commands, so they are the same on every member. */
@@ -18,7 +19,7 @@ public final class ShareLimits {
     static final long MAX_CLOCK_AHEAD_MILLIS = 60_000;
 
     /** The largest key and value of a write, together. */
-    static final int MAX_WRITE_BYTES = 4 << 20;
+    static final int MAX_WRITE_BYTES = SharedWrites.MAX_BYTES;
 
     /** The most hidden versions of one key, and the most bytes of their values. The oldest ones are dropped. */
     static final int MAX_HIDDEN_VERSIONS = 16;

@@ -52,7 +52,10 @@ record Requests(long millis, String author, Consumer<Request> reader) {
 
     private void txn(String action, TxnRequest txn) {
         txn.getSuccessList().forEach(step -> step(action, step));
-        txn.getFailureList().forEach(step -> step(action + " else", step));
+        // Without a condition, the other branch never runs. Dry runs use it to ask whether a write is allowed.
+        if (txn.getCompareCount() > 0) {
+            txn.getFailureList().forEach(step -> step(action + " else", step));
+        }
     }
 
     private void step(String action, RequestOp step) {
