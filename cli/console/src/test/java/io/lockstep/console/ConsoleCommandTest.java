@@ -1,10 +1,14 @@
 package io.lockstep.console;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import com.google.gson.JsonObject;
+import com.google.protobuf.ByteString;
 import io.lockstep.cli.command.ClusterFile;
+import io.lockstep.client.KvClient;
+import io.lockstep.console.data.OneKey;
 import io.lockstep.console.fault.Faults;
 import io.lockstep.node.embedded.EmbeddedCluster;
 import java.io.IOException;
@@ -14,6 +18,8 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterAll;
@@ -87,6 +93,34 @@ final class ConsoleCommandTest {
             }
             assertThat(reader.call("key", fields).get("version").getAsLong()).isZero();
             assertThat(reader.update().buttons()).isEmpty();
+        }
+    }
+
+    @Test
+    void goBack_fromALeasedVersion_isRefusedWithAdviceThatWorks_andTheHistoryIsWhole() {
+        try (KvClient client = KvClient.builder()
+                .endpoints(cluster.endpoints())
+                .timeout(RunningConsole.TIMEOUT)
+                .build()) {
+            OneKey key = new OneKey(client, ByteString.copyFromUtf8("lasting"));
+            client.keys().put("lasting", "good");
+            long good = key.read().modRevision();
+            client.keys().put("lasting", "bad", Duration.ofHours(1));
+            OneKey.Seen leased =
+                    new OneKey.Seen(key.read().modRevision(), key.read().hash());
+
+            assertThatThrownBy(() -> key.goBack(good, leased)).hasMessageContaining("has a lease now");
+            key.delete(leased);
+            assertThat(key.goBack(good, new OneKey.Seen(0, "")).current().lease())
+                    .isNull();
+
+            List<Long> versions = new ArrayList<>();
+            for (Long from = 0L; from != null; ) {
+                OneKey.Versions page = key.history(from);
+                page.changes().forEach(change -> versions.add(change.version()));
+                from = page.older();
+            }
+            assertThat(versions).containsExactly(1L, 0L, 2L, 1L);
         }
     }
 

@@ -250,6 +250,18 @@ final class DataInBrowserTest {
     }
 
     @Test
+    void deletedKey_isFoundByItsName() throws IOException {
+        keys.put("gone/key", "last words");
+        keys.delete("gone/key");
+
+        data().type("Prefix", "gone/key").click("Go").sees("Deleted", "last words");
+        data().type("Search", "gone/key")
+                .click("Open the history of “gone/key”")
+                .sees("Deleted", "last words");
+        page.photograph("deleted");
+    }
+
+    @Test
     void leases_countDown_andLocksNameTheirHolders() throws IOException {
         try (Lease first = keys.openLease(Duration.ofMinutes(10));
                 Lease second = keys.openLease(Duration.ofMinutes(10))) {

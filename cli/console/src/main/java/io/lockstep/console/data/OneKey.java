@@ -3,13 +3,17 @@ package io.lockstep.console.data;
 import com.google.common.hash.Hashing;
 import com.google.protobuf.ByteString;
 import io.lockstep.api.RangeResponse;
+import io.lockstep.api.RequestOp;
+import io.lockstep.api.TxnRequest;
 import io.lockstep.api.TxnResponse;
 import io.lockstep.api.mvcc.KeyValue;
 import io.lockstep.cli.command.Explain;
 import io.lockstep.cli.command.Waiting;
+import io.lockstep.cli.undo.Step;
 import io.lockstep.cli.usage.CommandFailed;
 import io.lockstep.client.ClientException;
 import io.lockstep.client.Compare;
+import io.lockstep.client.GetOptions;
 import io.lockstep.client.KeyRange;
 import io.lockstep.client.KvClient;
 import io.lockstep.client.Op;
@@ -28,6 +32,8 @@ public final class OneKey {
     private static final int VERSIONS_ON_A_PAGE = 10;
     private static final Duration STAMPS_TIME = Duration.ofSeconds(3);
     private static final Duration SEARCH_TIME = Duration.ofSeconds(8);
+    /** Most keys have no deletion before their creation, so that search must not hold up the page. */
+    private static final Duration SHORT_SEARCH_TIME = Duration.ofSeconds(1);
 
     private final KvClient client;
     private final ByteString key;
@@ -92,7 +98,6 @@ public final class OneKey {
 
     /** Writes the value. An existing key keeps its lease. */
     public Outcome save(ByteString value, Seen seen) {
-
         return change(
                 Op.put(key, value, seen.revision() != 0 ? PutOptions.DEFAULT.keepLease() : PutOptions.DEFAULT), seen);
     }
@@ -101,79 +106,111 @@ public final class OneKey {
         return change(Op.delete(key), seen);
     }
 
-    /** Writes the value that the key had at a revision. Like {@code kv undo}, it brings back no key that had a lease. */
+    /** Writes the value that the key had at a revision, by the rules of {@code kv undo}. */
     public Outcome goBack(long revision, Seen seen) {
         KeyValue old = at(revision);
         if (old.getModRevision() != revision) {
             throw new CommandFailed("revision " + revision + " did not write this key: load the page again");
         }
-        if (old.getLease() != 0 && seen.revision() == 0) {
-            throw new CommandFailed(
-                    "that version had a lease, so it belonged to a process: a copy would have no owner");
+        KeyValue stored = at(0);
+        if (stored.getModRevision() != seen.revision() || isReplaced(stored, seen)) {
+            return new Outcome(false, details(stored));
         }
-        return save(old.getValue(), seen);
+        KeyValue now = stored.getVersion() == 0 ? null : stored;
+        Step step = new Step(key, old, now, now);
+        return switch (step.verdict()) {
+            case WRITE -> send(step.toRequest());
+            case CONFLICT -> new Outcome(false, details(stored));
+            case NOTHING -> throw new CommandFailed("nothing was written: the key already has this value");
+            case LEASED ->
+                throw new CommandFailed(
+                        old.getLease() != 0
+                                ? "that version had a lease, so it belonged to a process: a copy would have no owner"
+                                : "the key has a lease now, so it belongs to a process: if that is a mistake, delete the key,"
+                                        + " and then go back to this version");
+        };
+    }
+
+    private static boolean isReplaced(KeyValue stored, Seen seen) {
+        return seen.revision() != 0
+                && stored.getModRevision() == seen.revision()
+                && !hash(stored).equals(seen.hash());
     }
 
     private Outcome change(Op change, Seen seen) {
         KeyValue stored = at(0);
-        if (seen.revision() != 0
-                && stored.getModRevision() == seen.revision()
-                && !hash(stored).equals(seen.hash())) {
+        if (isReplaced(stored, seen)) {
             return new Outcome(false, details(stored));
         }
-        Txn txn = Txn.when(Compare.modRevision(key).equalTo(seen.revision()))
-                .then(change, Op.get(key))
-                .otherwise(Op.get(key));
-        TxnResponse answer = Waiting.on(client.raw().txn(txn.toRequest()));
+        return send(Txn.when(Compare.modRevision(key).equalTo(seen.revision()))
+                .then(change)
+                .toRequest());
+    }
+
+    private Outcome send(TxnRequest change) {
+        RequestOp get = RequestOp.newBuilder()
+                .setRequestRange(GetOptions.DEFAULT.toRequest(key))
+                .build();
+        TxnResponse answer = Waiting.on(client.raw()
+                .txn(change.toBuilder().addSuccess(get).addFailure(get).build()));
         RangeResponse read = answer.getResponses(answer.getResponsesCount() - 1).getResponseRange();
         return new Outcome(answer.getSucceeded(), details(first(read)));
     }
 
     /**
-     * Returns the versions from this revision back to the key's creation. Each takes one read, whereas a watch would
-     * search the history of all keys. Only the deletion of a missing key needs that search.
+     * Returns the versions from this revision backwards, also across deletions. Each takes one read, whereas a watch would
+     * search the history of all keys. Only a deletion needs that search.
      *
      * @param revision 0 for the newest
      */
     public Versions history(long revision) {
         List<Change> changes = new ArrayList<>();
-        KeyValue version = at(revision);
-        long older = revision;
-        if (version.getVersion() == 0) {
-            Optional<Change> deletion = lastChange(0, revision, SEARCH_TIME).filter(last -> last.version() == 0);
-            if (deletion.isEmpty()) {
-                return new Versions(changes, null, false);
-            }
-            changes.add(deletion.get());
-            Optional<KeyValue> deleted = unlessCompacted(deletion.get().revision() - 1);
-            if (deleted.isEmpty()) {
-                return new Versions(changes, null, true);
-            }
-            version = deleted.get();
-        }
         long stampsNanos = System.nanoTime() + STAMPS_TIME.toNanos();
-        while (version.getVersion() > 0 && changes.size() < VERSIONS_ON_A_PAGE) {
-            long written = version.getModRevision();
-            older = written - 1;
-            Optional<KeyValue> before =
-                    version.getVersion() == 1 ? Optional.of(KeyValue.getDefaultInstance()) : unlessCompacted(older);
-            List<String> lines =
-                    Difference.between(before.map(KeyValue::getValue).orElse(ByteString.EMPTY), version.getValue());
-            Stamp stamp = lastChange(written, written, Duration.ofNanos(stampsNanos - System.nanoTime()))
-                    .map(Change::stamp)
-                    .orElse(null);
-            changes.add(
-                    new Change(written, version.getVersion(), version.getValue().size(), lines, stamp));
-            if (before.isEmpty()) {
-                return new Versions(changes, null, true);
+        long older = revision;
+        Optional<KeyValue> next = unlessCompacted(older);
+        while (next.isPresent()) {
+            KeyValue version = next.get();
+            Change change;
+            if (version.getVersion() == 0) {
+                Search search = lastChange(0, older, changes.isEmpty() ? SEARCH_TIME : SHORT_SEARCH_TIME);
+                if (search.last() == null || search.last().version() != 0) {
+                    // The next page searches for longer.
+                    return new Versions(changes, search.isComplete() || changes.isEmpty() ? null : older, false);
+                }
+                change = search.last();
+                next = unlessCompacted(change.revision() - 1);
+                stampsNanos = changes.isEmpty() ? System.nanoTime() + STAMPS_TIME.toNanos() : stampsNanos;
+            } else if (changes.size() >= VERSIONS_ON_A_PAGE) {
+                return new Versions(changes, older, false);
+            } else {
+                next = unlessCompacted(version.getModRevision() - 1);
+                change = written(version, next.map(KeyValue::getValue).orElse(ByteString.EMPTY), stampsNanos);
             }
-            version = before.get();
+            changes.add(change);
+            older = change.revision() - 1;
         }
-        return new Versions(changes, version.getVersion() > 0 ? older : null, false);
+        return new Versions(
+                changes,
+                null,
+                changes.isEmpty() || changes.get(changes.size() - 1).version() != 1);
     }
 
-    /** Returns empty if the search fails or takes too long, as it does without a leader. The versions are shown anyway. */
-    private Optional<Change> lastChange(long from, long to, Duration timeout) {
+    private Change written(KeyValue version, ByteString before, long deadlineNanos) {
+        long revision = version.getModRevision();
+        Change stamped = lastChange(revision, revision, Duration.ofNanos(deadlineNanos - System.nanoTime()))
+                .last();
+        return new Change(
+                revision,
+                version.getVersion(),
+                version.getValue().size(),
+                Difference.between(before, version.getValue()),
+                stamped == null ? null : stamped.stamp());
+    }
+
+    /** @param isComplete false if the search failed or took too long, as it does without a leader */
+    private record Search(@Nullable Change last, boolean isComplete) {}
+
+    private Search lastChange(long from, long to, Duration timeout) {
         AtomicReference<Change> last = new AtomicReference<>();
         return client.keys()
                 .async()
@@ -193,7 +230,7 @@ public final class OneKey {
                                         .orElse(null))))
                 .orTimeout(timeout.toNanos(), TimeUnit.NANOSECONDS)
                 .handle((compacted, failure) ->
-                        failure == null ? Optional.ofNullable(last.get()) : Optional.<Change>empty())
+                        failure == null ? new Search(last.get(), true) : new Search(null, false))
                 .join();
     }
 

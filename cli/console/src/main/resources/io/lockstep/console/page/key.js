@@ -45,7 +45,7 @@ function History({ place: { site, key }, details, readOnly, changed }) {
     ? html`<${Return} site=${site} seen=${back.seen} to=${revision} done=${done} />`
     : html`<p class="row"><button onClick=${() => setBack({ to: revision, seen: details })}>Go back to this version</button></p>`);
   return html`
-    <${Card} title="History" hint="What each write changed, who made it and when, since the key was last created.">
+    <${Card} title="History" hint="What each write changed, who made it and when.">
       <${Pending} of=${history} />
       ${history.result?.changes.map(({ version, revision, size, lines, stamp }) => html`
         <div class="version" key=${revision}>

@@ -47,15 +47,27 @@ const Entries = ({ place, entries }) => html`
   </ul>`;
 
 /**
- * Returns the key at which a list continues. The name is typed as the list shows it, or with its folder.
+ * Returns the key for a name that is typed as the list shows it, or with its folder.
  * @param {string} prefix
  * @param {string} name one character for each byte, as in the result
  */
-function start(prefix, name) {
-  const whole = atob(prefix);
-  const key = name.startsWith(whole) ? name : whole.replace(/[^/]*$/, '') + name;
-  return key < whole ? whole : key;
+function fullName(prefix, name) {
+  const folder = atob(prefix).replace(/[^/]*$/, '');
+  return name.startsWith(atob(prefix)) ? name : folder + name;
 }
+
+/**
+ * Returns the key at which a list continues.
+ * @type {typeof fullName}
+ */
+const start = (prefix, name) => (fullName(prefix, name) < atob(prefix) ? atob(prefix) : fullName(prefix, name));
+
+/**
+ * A link to a key that no list shows if it was deleted.
+ * @param {{place: Place, name: string}} props the name has one character for each byte
+ */
+const HistoryLink = ({ place, name }) => html`
+  <p><a class="key" href=${address('keys', { ...place, key: btoa(name) })}>Open the history of “${toText(name)}”</a></p>`;
 
 /** @param {{place: Place}} props */
 function Folder({ place }) {
@@ -67,6 +79,7 @@ function Folder({ place }) {
     ${listing.result && html`
       <${Entries} place=${place} entries=${listing.result.entries} />
       <p class="muted">${counted(listing.result.keys, 'key')} ${pages.from ? 'from this page on' : place.prefix ? 'with this prefix' : 'in all'}</p>`}
+    ${place.prefix && !place.key && listing.result?.keys === 0 && html`<${HistoryLink} place=${place} name=${atob(place.prefix)} />`}
     ${pages.buttons(listing.result?.next)}
     ${(listing.result?.next !== undefined || pages.from) && html`
       <form class="row" onSubmit=${submitted(() => pages.jump(btoa(start(place.prefix, atob(toBase64(name))))))}>
@@ -94,6 +107,7 @@ function Matches({ place, text }) {
     <${Notice} text=${error} />
     <${Entries} place=${place} entries=${found.entries} />
     <p class="muted" role="status">${isBusy(found) ? 'Searching… ' : ''}${found.entries.length} found in ${counted(found.keys, 'key')}</p>
+    <${HistoryLink} place=${place} name=${fullName(place.prefix, atob(toBase64(text)))} />
     ${pages.buttons(isBusy(found) ? undefined : found.next)}`;
 }
 
@@ -108,12 +122,13 @@ function Browser({ place, readOnly }) {
     clearTimeout(delay.current);
     delay.current = setTimeout(() => setWanted(next), 300);
   };
+  const go = () => location.assign(address('keys', { site: place.site, prefix: toBase64(name), key: name.endsWith('/') ? '' : toBase64(name) }));
   const create = !readOnly && html`<a class="button" href=${address('keys', { ...place, key: '', new: '1' })}>New key</a>`;
   return html`
     <section class="card">
       <header><${Crumbs} place=${place} />${create}</header>
-      <form class="row" onSubmit=${submitted(() => location.assign(address('keys', { site: place.site, prefix: toBase64(name) })))}>
-        <input aria-label="Prefix" placeholder="Go to a prefix" value=${name} onInput=${typed(setName)} />
+      <form class="row" onSubmit=${submitted(go)}>
+        <input aria-label="Prefix" placeholder="Go to a prefix or a key" value=${name} onInput=${typed(setName)} />
         <button>Go</button>
       </form>
       <input type="search" aria-label="Search" placeholder="Search the names of these keys" value=${text} onInput=${typed(search)} />
