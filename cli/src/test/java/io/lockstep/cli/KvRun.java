@@ -3,6 +3,7 @@ package io.lockstep.cli;
 import io.lockstep.cli.command.Console;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
+import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -18,6 +19,19 @@ public record KvRun(Map<String, String> environment, Path folder) {
 
     public Result runWithInput(String input, String... words) {
         return run(input, new ByteArrayOutputStream(), words);
+    }
+
+    /** Runs a command whose standard output fails, like a pipe that nobody reads. */
+    public Result runUnread(String... words) {
+        return run(
+                "",
+                new ByteArrayOutputStream() {
+                    @Override
+                    public void flush() throws IOException {
+                        throw new IOException("Broken pipe");
+                    }
+                },
+                words);
     }
 
     Result run(String input, ByteArrayOutputStream out, String... words) {

@@ -26,6 +26,7 @@ import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** {@code kv} in scripts that were written for etcdctl, or on other systems. */
@@ -95,6 +96,64 @@ final class ScriptsTest {
     void shell_scriptWithLineFeeds_keepsCarriageReturnsInValues() {
         assertThat(kv().runWithInput("\nput r 'a\rb\r\nc'\nget r\n", "shell").out())
                 .isEqualTo("OK\nr\na\rb\r\nc\n");
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "put k -hQ7xZ",
+                "put k -h",
+                "put k --help",
+                "put -h v",
+                "del -host",
+                "lock job df -h",
+                "user add -hugo:x",
+                "snapshot restore -hourly.db"
+            })
+    void data_thatLooksLikeTheHelpOption_isNoSuccess(String line) {
+        KvRun.Result result = kv().run(line.split(" "));
+
+        assertThat(result.exitCode()).isEqualTo(CommandFailed.USAGE);
+        assertThat(result.err()).contains("nothing was done", "write -- before");
+        assertThat(result.out()).isEmpty();
+    }
+
+    @Test
+    void helpOption_aloneOrAfterDashes_keepsItsMeaning() {
+        assertThat(kv().run("put", "-w", "json", "-h").out()).startsWith("Usage: kv put");
+        assertThat(kv().run("put", "--", "dash", "-hQ").out()).isEqualTo("OK\n");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "undo unread --to 1 --yes, nothing was written",
+        "lock unread, the lock was released",
+        "elect unread me, the leadership was given up"
+    })
+    void closedOutput_thatLeavesWorkUndone_saysSo(String line, String undone) {
+        kv().run("put", "unread", "1");
+
+        KvRun.Result result = kv().runUnread(line.split(" "));
+
+        assertThat(result.err()).contains(undone + ": standard output is closed");
+        assertThat(result.exitCode()).isEqualTo(CommandFailed.FAILED);
+    }
+
+    @Test
+    void getRaw_binaryValue_isExact() {
+        String bytes = "\u00ff\u00fe\0\r\n\u0080\n";
+        kv().run("put", "raw", bytes);
+
+        assertThat(kv(cluster, Map.of("ETCDCTL_WRITE_OUT", "json", "ETCDCTL_HEX", "true"))
+                        .run("get", "raw", "--raw"))
+                .isEqualTo(new KvRun.Result(0, bytes, ""));
+        assertThat(kv().run("get", "missing", "--raw").exitCode()).isEqualTo(CommandFailed.FAILED);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"--prefix", "end", "--hex", "--keys-only", "--count-only", "-wjson"})
+    void getRaw_withAnOptionThatItCannotObey_isRefused(String word) {
+        assertThat(kv().run("get", "raw", "--raw", word).exitCode()).isEqualTo(CommandFailed.USAGE);
     }
 
     /** The shell makes it certain that the pipe is closed before the answer is printed. */

@@ -32,7 +32,7 @@ public final class Variables {
      * Whether {@code LOCKSTEP_NAME} or {@code ETCDCTL_NAME} is set. Callers check this before {@link #read}, so that a
      * plain command loads no converter, and thus no class of picocli.
      */
-    static boolean has(Console console, String name) {
+    public static boolean has(Console console, String name) {
         return console.environment("LOCKSTEP_".concat(name), "ETCDCTL_".concat(name))
                 .isPresent();
     }

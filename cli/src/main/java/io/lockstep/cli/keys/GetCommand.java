@@ -8,6 +8,7 @@ import io.lockstep.cli.command.ClientCommand;
 import io.lockstep.cli.command.Console;
 import io.lockstep.cli.command.Explain;
 import io.lockstep.cli.command.Moments;
+import io.lockstep.cli.command.Variables;
 import io.lockstep.cli.output.Format;
 import io.lockstep.cli.output.Text;
 import io.lockstep.cli.usage.Bytes;
@@ -35,6 +36,7 @@ import picocli.CommandLine.Parameters;
             "Examples:",
             "  kv get greeting                        the key and its value",
             "  kv get greeting --print-value-only     only the value",
+            "  kv get logo --raw > logo.png           exactly the bytes of the value",
             "  kv get user/ --prefix --keys-only      all keys with the prefix user/",
             "  kv get a c                             the keys from a up to c, excluding c",
             "  kv get greeting --rev 7 -w json        as it was at revision 7",
@@ -96,6 +98,12 @@ final class GetCommand extends ClientCommand {
     boolean valueOnly;
 
     @Option(
+            names = "--raw",
+            description =
+                    "Print exactly the bytes of one key's value, without a line end. Fails if the key is missing.")
+    boolean raw;
+
+    @Option(
             names = "--consistency",
             paramLabel = "KIND",
             defaultValue = "linearizable",
@@ -120,12 +128,15 @@ final class GetCommand extends ClientCommand {
 
     @Override
     public boolean prints(Format format) {
-        return !valueOnly && super.prints(format);
+        return !valueOnly && !raw && super.prints(format);
     }
 
     @Override
     public void check() {
         keys.check(key, end);
+        if (raw) {
+            checkRaw();
+        }
         if (valueOnly && output.format != Format.simple) {
             throw CommandFailed.usage("--print-value-only is only for -w simple, not "
                     + output.format.name().toLowerCase(Locale.ROOT));
@@ -136,6 +147,19 @@ final class GetCommand extends ClientCommand {
         time = at == null ? null : When.of("--at", at);
         if (limit < 0) {
             throw CommandFailed.usage("--limit is " + limit + "; it must be 0 (no limit) or more");
+        }
+    }
+
+    private void checkRaw() {
+        if (!keys.isSingle(end)) {
+            throw CommandFailed.usage("--raw prints one value: name a single key, or use \"kv export\" for several");
+        }
+        if (keysOnly
+                || countOnly
+                || output.format != Format.simple
+                || (output.hex && !Variables.has(console(), "HEX"))) {
+            throw CommandFailed.usage(
+                    "--raw prints the value as it is: leave out --keys-only, --count-only, --hex and -w");
         }
     }
 
@@ -162,7 +186,13 @@ final class GetCommand extends ClientCommand {
             }
             throw failed;
         }
-        if (countOnly && output.format == Format.simple) {
+        if (raw) {
+            if (answer.getKvsCount() == 0) {
+                throw new CommandFailed(
+                        "there is no key " + Bytes.quoted(key) + (revision > 0 ? " at revision " + revision : ""));
+            }
+            out.addLines(answer.getKvs(0).getValue());
+        } else if (countOnly && output.format == Format.simple) {
             // etcdctl refuses --count-only in the simple format, and demands -w fields. Here the count is printed.
             out.line(Long.toString(answer.getCount()));
         } else {
@@ -187,7 +217,7 @@ final class GetCommand extends ClientCommand {
     private RangeResponse read(KvClient client) {
         RangeResponse.Builder answer = RangeResponse.newBuilder();
         client.raw().scan(request(), chunk -> {
-            if (output.format == Format.simple) {
+            if (output.format == Format.simple && !raw) {
                 Text keys = console().text();
                 output.format.printer(output.hex, valueOnly).get(keys, chunk);
                 print(keys);

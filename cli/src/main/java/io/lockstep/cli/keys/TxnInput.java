@@ -165,8 +165,14 @@ final class TxnInput {
                 }
                 request.setRequestPut(put.request());
             }
-            case "get" ->
-                request.setRequestRange(parse(new GetCommand(console), words).request());
+            case "get" -> {
+                GetCommand get = parse(new GetCommand(console), words);
+                if (get.raw) {
+                    throw new IllegalArgumentException(
+                            "a get inside a transaction can't have --raw: use \"kv txn -w json\"");
+                }
+                request.setRequestRange(get.request());
+            }
             case "del" ->
                 request.setRequestDeleteRange(
                         parse(new DelCommand(console), words).request());

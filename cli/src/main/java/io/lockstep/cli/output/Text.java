@@ -34,7 +34,7 @@ public final class Text {
     }
 
     /** Adds a value. Its line breaks are kept even at a terminal. */
-    Text addLines(ByteString value) {
+    public Text addLines(ByteString value) {
         return terminal ? write(Shown.lines(value.toStringUtf8())) : write(value);
     }
 
