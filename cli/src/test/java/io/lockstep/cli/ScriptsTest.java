@@ -127,8 +127,8 @@ final class ScriptsTest {
     @ParameterizedTest
     @CsvSource({
         "undo unread --to 1 --yes, nothing was written",
-        "lock unread, the lock was released",
-        "elect unread me, the leadership was given up"
+        "lock unread --ttl 600, the lock was released",
+        "elect unread me --ttl 600, the leadership was given up"
     })
     void closedOutput_thatLeavesWorkUndone_saysSo(String line, String undone) {
         kv().run("put", "unread", "1");
