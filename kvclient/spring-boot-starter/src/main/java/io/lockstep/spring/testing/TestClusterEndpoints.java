@@ -21,7 +21,7 @@ record TestClusterEndpoints(Class<?> tests) implements ContextCustomizer {
 
     @Override
     public void customizeContext(ConfigurableApplicationContext context, MergedContextConfiguration configuration) {
-        EmbeddedCluster cluster = LockstepExtension.sharedBy(tests)
+        EmbeddedCluster cluster = LockstepExtension.sharedBy(configuration.getTestClass())
                 .orElseThrow(() -> new IllegalStateException("@Lockstep on " + tests.getName()
                         + " starts no cluster before the application: remove perMethod = true"));
         context.getEnvironment()

@@ -22,13 +22,13 @@ final class TestClusterFactory implements ContextCustomizerFactory {
     }
 
     /**
-     * Returns the outermost class with the annotation, or null if there is none. Nested classes share its cluster and
-     * its application context.
+     * Returns the nearest class with the annotation, or null if there is none. Nested classes without one share its
+     * cluster.
      */
     static @Nullable Class<?> owner(Class<?> tests) {
-        Class<?> around = ClassUtils.isInnerClass(tests) ? owner(tests.getEnclosingClass()) : null;
-        boolean annotated =
-                MergedAnnotations.from(tests, SearchStrategy.TYPE_HIERARCHY).isPresent(ANNOTATION);
-        return around == null && annotated ? tests : around;
+        if (MergedAnnotations.from(tests, SearchStrategy.TYPE_HIERARCHY).isPresent(ANNOTATION)) {
+            return tests;
+        }
+        return ClassUtils.isInnerClass(tests) ? owner(tests.getEnclosingClass()) : null;
     }
 }

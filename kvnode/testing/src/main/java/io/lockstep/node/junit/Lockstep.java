@@ -9,12 +9,20 @@ import java.lang.annotation.Target;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /**
- * Starts a cluster for the annotated test class or test method. Constructors and methods can declare parameters for the
- * {@link io.lockstep.node.embedded.EmbeddedCluster}, for its endpoints ({@code List<String>} or {@code String[]}), or
- * for an in-process {@code io.grpc.Channel} to the first node.
+ * Starts a cluster for the annotated test class or test method. The nearest annotation counts: that of the method, of
+ * its class, or of a class around it. Constructors and methods can declare parameters of these types, unless another
+ * extension or the source of a parameterized test supplies them:
+ *
+ * <ul>
+ *   <li>{@link io.lockstep.node.embedded.EmbeddedCluster};
+ *   <li>{@code KvClient}, a new client of all nodes, which is closed after its test method or class;
+ *   <li>{@code List<KvClient>}, such a client for each node, which calls only that node;
+ *   <li>{@code List<String>} or {@code String[]}, the endpoints;
+ *   <li>{@code io.grpc.Channel}, an in-process channel to the first node.
+ * </ul>
  *
  * <p>After each test method, all faults are undone: partitions heal, paused nodes resume and stopped nodes restart. The
- * keys are kept, unless each method has its own cluster.
+ * keys are kept, unless each method has its own cluster. Methods that share a cluster take turns.
  */
 @Documented
 @Inherited

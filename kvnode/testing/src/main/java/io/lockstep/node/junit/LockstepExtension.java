@@ -1,14 +1,16 @@
 package io.lockstep.node.junit;
 
-import io.grpc.Channel;
 import io.lockstep.node.embedded.EmbeddedCluster;
 import io.lockstep.node.embedded.EmbeddedClusterBuilder;
+import java.lang.reflect.Constructor;
+import java.lang.reflect.Method;
 import java.lang.reflect.Parameter;
-import java.lang.reflect.ParameterizedType;
-import java.util.List;
+import java.util.Deque;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedDeque;
+import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.TestInstance.Lifecycle;
 import org.junit.jupiter.api.extension.AfterAllCallback;
@@ -19,11 +21,14 @@ import org.junit.jupiter.api.extension.ExtensionConfigurationException;
 import org.junit.jupiter.api.extension.ExtensionContext;
 import org.junit.jupiter.api.extension.ExtensionContext.Namespace;
 import org.junit.jupiter.api.extension.ExtensionContext.Store;
+import org.junit.jupiter.api.extension.InvocationInterceptor;
 import org.junit.jupiter.api.extension.ParameterContext;
 import org.junit.jupiter.api.extension.ParameterResolver;
+import org.junit.jupiter.api.extension.ReflectiveInvocationContext;
 import org.junit.jupiter.api.extension.TestInstanceFactoryContext;
 import org.junit.jupiter.api.extension.TestInstancePreConstructCallback;
 import org.junit.platform.commons.support.AnnotationSupport;
+import org.junit.platform.commons.support.ModifierSupport;
 
 /**
  * Starts a cluster for tests that are annotated with {@link Lockstep}, or that register this extension in a field:
@@ -33,8 +38,8 @@ import org.junit.platform.commons.support.AnnotationSupport;
  * static final LockstepExtension LOCKSTEP = LockstepExtension.ofThree();
  * }</pre>
  *
- * <p>With a static field, all methods of the class share one cluster. With an instance field, each method gets its own.
- * Methods that share a cluster must not run in parallel, because all faults are undone after each method.
+ * <p>With a static field, all methods of the class share one cluster, and take turns if JUnit runs them in parallel.
+ * With an instance field, each test instance gets its own.
  */
 public final class LockstepExtension
         implements TestInstancePreConstructCallback,
@@ -42,9 +47,10 @@ public final class LockstepExtension
                 BeforeEachCallback,
                 AfterEachCallback,
                 AfterAllCallback,
+                InvocationInterceptor,
                 ParameterResolver {
-    private static final Namespace NAMESPACE = Namespace.create(LockstepExtension.class);
-    private static final String CLUSTER = "cluster";
+    private static final String OWN = "own";
+    private static final String TURN = "turn";
 
     /** The shared cluster of each test class. Written by the class's JUnit thread, read by other extensions. */
     private static final Map<Class<?>, EmbeddedCluster> SHARED = new ConcurrentHashMap<>();
@@ -52,8 +58,18 @@ public final class LockstepExtension
     /** Null if the annotation configures the cluster. */
     private final @Nullable EmbeddedClusterBuilder builder;
 
-    /** The cluster of the running test. Written by JUnit's callbacks, read by the test's threads. */
-    private volatile @Nullable EmbeddedCluster current;
+    /** The running classes and methods, newest first. Written by JUnit's threads, read by the tests' threads. */
+    private final Deque<Use> uses = new ConcurrentLinkedDeque<>();
+
+    private record Use(Thread thread, EmbeddedCluster cluster) {}
+
+    /**
+     * A cluster in JUnit's store.
+     *
+     * @param depth how deeply its class or method is nested
+     * @param turn held by the JUnit thread whose test uses a shared cluster, and awaited by JUnit's other threads
+     */
+    private record Running(EmbeddedCluster cluster, int depth, ReentrantLock turn) {}
 
     /** JUnit calls this constructor for tests that are annotated with {@link Lockstep}. */
     public LockstepExtension() {
@@ -85,12 +101,13 @@ public final class LockstepExtension
      * @throws IllegalStateException if the extension is not registered, or no test is running
      */
     public EmbeddedCluster cluster() {
-        EmbeddedCluster running = current;
-        if (running == null) {
-            throw new IllegalStateException(
-                    "no test runs with this cluster: the field of the extension needs @RegisterExtension");
-        }
-        return running;
+        return uses.stream()
+                .filter(use -> use.thread().equals(Thread.currentThread()))
+                .findFirst()
+                .or(() -> uses.stream().findFirst())
+                .orElseThrow(() -> new IllegalStateException(
+                        "no test runs with this cluster: the field of the extension needs @RegisterExtension"))
+                .cluster();
     }
 
     /**
@@ -99,79 +116,111 @@ public final class LockstepExtension
      * {@code afterAll} callback.
      */
     public static Optional<EmbeddedCluster> sharedBy(Class<?> tests) {
-        EmbeddedCluster cluster = null;
-        for (Class<?> each = tests; each != null && cluster == null; each = each.getEnclosingClass()) {
-            cluster = SHARED.get(each);
-        }
-        return Optional.ofNullable(cluster);
+        EmbeddedCluster cluster = SHARED.get(tests);
+        Class<?> around = tests.getEnclosingClass();
+        boolean inherits = ModifierSupport.isNotStatic(tests) && !AnnotationSupport.isAnnotated(tests, Lockstep.class);
+        return cluster == null && around != null && inherits ? sharedBy(around) : Optional.ofNullable(cluster);
     }
 
-    /** Starts the cluster early for a per-class test instance, whose constructor runs before {@link #beforeAll}. */
+    /** Lets a constructor have the cluster of the method that it runs for. JUnit asks for this from 5.12 on. */
+    @Override
+    public ExtensionContextScope getTestInstantiationExtensionContextScope(ExtensionContext root) {
+        return ExtensionContextScope.TEST_METHOD;
+    }
+
+    /** Prepares for a constructor, which runs before {@link #beforeEach}, or even before {@link #beforeAll}. */
     @Override
     public void preConstructTestInstance(TestInstanceFactoryContext instance, ExtensionContext context) {
-        if (context.getTestInstanceLifecycle().equals(Optional.of(Lifecycle.PER_CLASS))) {
+        if (context.getTestMethod().isPresent()) {
+            takeTurn(context);
+        } else if (context.getTestInstanceLifecycle().equals(Optional.of(Lifecycle.PER_CLASS))) {
             beforeAll(context);
         }
     }
 
     @Override
     public void beforeAll(ExtensionContext context) {
-        Optional<Lockstep> annotation =
-                AnnotationSupport.findAnnotation(context.getRequiredTestClass(), Lockstep.class);
-        boolean shared = builder != null || annotation.map(w -> !w.perMethod()).orElse(false);
-        if (shared && inherited(context) == null) {
-            start(context, annotation);
-        }
+        sharedKey(context).ifPresent(key -> {
+            EmbeddedCluster cluster = startOnce(context, key).cluster();
+            Class<?> tests = context.getRequiredTestClass();
+            SHARED.merge(tests, cluster, (other, own) -> builder == null ? own : other);
+            Cleanup.after(context, () -> SHARED.remove(tests, cluster));
+            use(cluster, context);
+        });
     }
 
     @Override
     public void beforeEach(ExtensionContext context) {
-        Optional<Lockstep> own =
-                context.getTestMethod().flatMap(method -> AnnotationSupport.findAnnotation(method, Lockstep.class));
-        if (own.isPresent()) {
-            start(context, own);
-        } else if (inherited(context) == null) {
-            start(context, AnnotationSupport.findAnnotation(context.getRequiredTestClass(), Lockstep.class));
+        takeTurn(context);
+        if (needsOwn(context)) {
+            use(startOnce(context, OWN).cluster(), context);
         }
     }
 
     @Override
     public void afterEach(ExtensionContext context) {
-        if (!leaveOwn(context)) {
-            find(context).recover();
-        }
+        stored(context, TURN).ifPresent(shared -> shared.cluster().recover());
+    }
+
+    /** Does nothing: the cluster stops after the callbacks of all extensions. */
+    @Override
+    public void afterAll(ExtensionContext context) {}
+
+    @Override
+    public void interceptBeforeAllMethod(
+            Invocation<Void> call, ReflectiveInvocationContext<Method> method, ExtensionContext context)
+            throws Throwable {
+        inTurn(call, context);
     }
 
     @Override
-    public void afterAll(ExtensionContext context) {
-        leaveOwn(context);
+    public void interceptAfterAllMethod(
+            Invocation<Void> call, ReflectiveInvocationContext<Method> method, ExtensionContext context)
+            throws Throwable {
+        inTurn(call, context);
     }
 
-    /**
-     * A cluster in JUnit's store. JUnit closes it after the last callback of its class or method, so other extensions
-     * can still use the cluster in their callbacks.
-     */
-    @SuppressWarnings(
-            "deprecation") // JUnit before 5.13 needs CloseableResource; later ones warn without AutoCloseable.
-    private record Running(EmbeddedCluster cluster, Optional<Class<?>> sharing)
-            implements Store.CloseableResource, AutoCloseable {
-        @Override
-        public void close() {
-            sharing.ifPresent(SHARED::remove);
-            cluster.close();
+    /** A nested class may start or end while a test of another class has the cluster. */
+    private void inTurn(Invocation<Void> call, ExtensionContext context) throws Throwable {
+        Optional<ReentrantLock> turn = shared(context).map(Running::turn);
+        turn.ifPresent(ReentrantLock::lock);
+        try {
+            call.proceed();
+        } finally {
+            turn.ifPresent(ReentrantLock::unlock);
         }
     }
 
-    private void start(ExtensionContext context, Optional<Lockstep> annotation) {
-        EmbeddedCluster cluster = launch(context, annotation);
-        Optional<Class<?>> sharing =
-                context.getTestMethod().isPresent() ? Optional.empty() : Optional.of(context.getRequiredTestClass());
-        sharing.ifPresent(tests -> SHARED.put(tests, cluster));
-        store(context).put(key(), new Running(cluster, sharing));
-        current = cluster;
+    /** A method with a cluster of its own waits too, since it can reach that of its class through a field. */
+    private void takeTurn(ExtensionContext method) {
+        if (stored(method, TURN).isEmpty()) {
+            shared(method).ifPresent(shared -> {
+                shared.turn().lock();
+                Cleanup.after(method, shared.turn()::unlock);
+                store(method).put(TURN, shared);
+                use(shared.cluster(), method);
+            });
+        }
     }
 
-    private EmbeddedCluster launch(ExtensionContext context, Optional<Lockstep> annotation) {
+    private void use(EmbeddedCluster cluster, ExtensionContext context) {
+        Use use = new Use(Thread.currentThread(), cluster);
+        uses.addFirst(use);
+        Cleanup.after(context, () -> uses.remove(use));
+    }
+
+    private Running startOnce(ExtensionContext context, Object key) {
+        return stored(context, key).orElseGet(() -> {
+            Running running = new Running(launch(context), depthOf(context), new ReentrantLock(true));
+            Cleanup.after(context, running.cluster()::close);
+            store(context).put(key, running);
+            return running;
+        });
+    }
+
+    private EmbeddedCluster launch(ExtensionContext context) {
+        Optional<Lockstep> annotation =
+                onMethod(context).or(() -> Nearest.to(context).map(Nearest::annotation));
         try {
             return builder != null
                     ? builder.start()
@@ -182,70 +231,69 @@ public final class LockstepExtension
         }
     }
 
-    /** Switches back to the enclosing cluster if this class or method has its own, and returns whether it has. */
-    private boolean leaveOwn(ExtensionContext context) {
-        if (ownOf(context) == null) {
-            return false;
-        }
-        current = context.getParent().map(this::inherited).orElse(null);
-        return true;
+    private boolean needsOwn(ExtensionContext context) {
+        return onMethod(context).isPresent() || shared(context).isEmpty();
     }
 
-    private @Nullable EmbeddedCluster ownOf(ExtensionContext context) {
-        EmbeddedCluster visible = inherited(context);
-        return visible != null
-                        && visible != context.getParent().map(this::inherited).orElse(null)
-                ? visible
-                : null;
+    private static Optional<Lockstep> onMethod(ExtensionContext context) {
+        return AnnotationSupport.findAnnotation(context.getTestMethod(), Lockstep.class);
     }
 
-    private @Nullable EmbeddedCluster inherited(ExtensionContext context) {
-        Running running = store(context).get(key(), Running.class);
-        return running == null ? null : running.cluster();
+    /** Returns the key of the class's cluster in JUnit's store. It is empty if each method gets its own. */
+    private Optional<Object> sharedKey(ExtensionContext context) {
+        return builder != null
+                ? Optional.of(builder)
+                : Nearest.to(context)
+                        .filter(nearest -> !nearest.annotation().perMethod())
+                        .map(Nearest::annotated);
     }
 
-    private EmbeddedCluster find(ExtensionContext context) {
-        EmbeddedCluster cluster = inherited(context);
-        if (cluster == null) {
-            throw new IllegalStateException("no cluster runs for " + context.getDisplayName());
-        }
-        return cluster;
+    private Optional<Running> shared(ExtensionContext context) {
+        return sharedKey(context).flatMap(key -> stored(context, key));
     }
 
-    private static Store store(ExtensionContext context) {
-        return context.getStore(NAMESPACE);
+    private Optional<Running> stored(ExtensionContext context, Object key) {
+        return Optional.ofNullable(store(context).get(key, Running.class));
     }
 
-    /** Returns the key in JUnit's store. All annotations share one key; each registered extension has its own. */
-    private Object key() {
-        return builder == null ? CLUSTER : this;
+    /** All annotations share one store; each registered extension has its own. */
+    private Store store(ExtensionContext context) {
+        return context.getStore(Namespace.create(builder == null ? Lockstep.class : this));
     }
 
     @Override
     public boolean supportsParameter(ParameterContext parameter, ExtensionContext context) {
-        Class<?> type = parameter.getParameter().getType();
-        return type == EmbeddedCluster.class
-                || type == Channel.class
-                || type == String[].class
-                || isListOfStrings(parameter.getParameter());
+        return Argument.of(parameter.getParameter()).isPresent()
+                && Resolvers.of(parameter.getDeclaringExecutable(), context).stream()
+                        .noneMatch(other -> other instanceof LockstepExtension rival
+                                ? rival.nearness(context) > nearness(context)
+                                : other.supportsParameter(parameter, context));
+    }
+
+    /** Ranks the clusters of one test: the innermost wins, and at the same depth an annotation wins over a field. */
+    private int nearness(ExtensionContext context) {
+        int depth = needsOwn(context)
+                ? depthOf(context)
+                : shared(context).orElseThrow().depth();
+        return 2 * depth + (builder == null ? 1 : 0);
+    }
+
+    private static int depthOf(ExtensionContext context) {
+        return context.getParent().map(parent -> depthOf(parent) + 1).orElse(0);
     }
 
     @Override
     public Object resolveParameter(ParameterContext parameter, ExtensionContext context) {
-        EmbeddedCluster cluster = find(context);
-        Class<?> type = parameter.getParameter().getType();
-        if (type == EmbeddedCluster.class) {
-            return cluster;
+        if (parameter.getDeclaringExecutable() instanceof Constructor
+                && context.getTestMethod().isPresent()) {
+            beforeEach(context);
         }
-        if (type == Channel.class) {
-            return cluster.channel(0);
-        }
-        return type == String[].class ? cluster.endpoints().toArray(String[]::new) : cluster.endpoints();
-    }
-
-    private static boolean isListOfStrings(Parameter parameter) {
-        return parameter.getParameterizedType() instanceof ParameterizedType type
-                && type.getRawType() == List.class
-                && type.getActualTypeArguments()[0] == String.class;
+        Running running = (needsOwn(context) ? stored(context, OWN) : shared(context))
+                .orElseThrow(() -> new ExtensionConfigurationException(
+                        parameter.getDeclaringExecutable().getName()
+                                + " runs outside the test method, which has a cluster of its own: move the parameter "
+                                + parameter.getParameter().getType().getSimpleName() + " to a @BeforeEach method"));
+        Parameter declared = parameter.getParameter();
+        return Argument.of(declared).orElseThrow().from(running.cluster(), declared, context);
     }
 }
