@@ -15,18 +15,10 @@ class PartitionedReaderTest {
     static final LockstepExtension LOCKSTEP = LockstepExtension.ofThree();
 
     @Test
-    void greeting_readOnANodeThatIsCutOff_isStillThere() {
-        EmbeddedCluster cluster = LOCKSTEP.cluster();
-        try (KvClient writer = KvClient.builder()
-                        .endpoints(cluster.endpoints().toArray(String[]::new))
-                        .build();
-                KvClient reader = KvClient.builder()
-                        .channels(List.of(cluster.channel(2)))
-                        .build()) {
-            writer.keys().put("greeting", "hello");
-            reader.keys().get("greeting");
-            cluster.isolate(2);
-            assertEquals(1, reader.keys().read("greeting", Consistency.stale()).count());
-        }
+    void greeting_readOnANodeThatIsCutOff_isStillThere(EmbeddedCluster cluster, KvClient client, List<KvClient> nodes) {
+        client.keys().put("greeting", "hello");
+        nodes.get(2).keys().get("greeting");
+        cluster.cut(2);
+        assertEquals(1, nodes.get(2).keys().read("greeting", Consistency.stale()).count());
     }
 }

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** The code of docs/use/embedding.md stands here, or in an application that .ci/use-as-library builds, word for word: so it compiles and runs. */
+/** The code of docs/use/embedding.md stands in a test, or in an application that .ci/use-as-library builds, word for word: so it compiles and runs. */
 @Tag("cluster")
 class EmbeddingGuideTest {
     private static final Path ROOT = Path.of("..");
@@ -30,7 +30,7 @@ class EmbeddingGuideTest {
     void cluster_asInTheGuide() {
         try (EmbeddedCluster cluster = EmbeddedCluster.start(3)) {
             int leader = cluster.awaitLeader();
-            cluster.isolate(leader); // also: kill, stop, pause, partition(Set.of(0), Set.of(1, 2))
+            cluster.cut(leader); // also: kill, stop, pause, partition(Set.of(0), Set.of(1, 2))
             int next = cluster.awaitLeader();
             KVGrpc.newBlockingStub(cluster.channel(next))
                     .withDeadlineAfter(5, TimeUnit.SECONDS)
@@ -49,7 +49,10 @@ class EmbeddingGuideTest {
         "docs/use/java-dependencies.md, xml"
     })
     void everyBlock_standsInATestOrInTheApplication(String page, String language) throws IOException {
-        String code = sources("kvnode/src/test") + sources(".ci/application") + sources(".ci/client");
+        String code = sources("kvnode/src/test")
+                + sources("kvclient/src/test")
+                + sources(".ci/application")
+                + sources(".ci/client");
         List<String> missing = new ArrayList<>();
         int blocks = 0;
         Matcher block = Pattern.compile("```" + language + "\n(.*?)```", Pattern.DOTALL)
