@@ -30,7 +30,12 @@ class ReleasedApiTest {
     Path temp;
 
     @ParameterizedTest(name = "{0}")
-    @CsvSource({"0.1.0, /api-of-03def75.jar", "0.2.0, /api-of-75af710.jar", "0.3.0, /api-of-1d1bc3a.jar"})
+    @CsvSource({
+        "0.1.0, /api-of-03def75.jar",
+        "0.2.0, /api-of-75af710.jar",
+        "0.3.0, /api-of-1d1bc3a.jar",
+        "0.4.0, /api-of-1024845.jar"
+    })
     void publicClasses_comparedWithARelease_lackNothing(String version, String api) throws IOException {
         Path before = temp.resolve("before.jar");
         try (InputStream sample = ReleasedApiTest.class.getResourceAsStream(api)) {

@@ -50,7 +50,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 @CsvSource({
     "0.1.0, /stored-by-03def75.zip.gz, 1",
     "0.2.0, /stored-by-75af710.zip.gz, 2",
-    "0.3.0, /stored-by-1d1bc3a.zip.gz, 3"
+    "0.3.0, /stored-by-1d1bc3a.zip.gz, 3",
+    "0.4.0, /stored-by-1024845.zip.gz, 4"
 })
 class StoredDataTest {
     private static final ByteString EVERYTHING = ByteString.copyFrom(new byte[1]);
@@ -118,7 +119,7 @@ class StoredDataTest {
     }
 
     @Test
-    void history_hasUnknownTimesAndAuthors() throws Exception {
+    void history_hasTimesFromLevelFourOn() throws Exception {
         try (KvNode node =
                 start(NodeConfig.embedded(sample("stopped")).clientUrls().build())) {
             var watch = WatchGrpc.newBlockingV2Stub(node.channel()).watch();
@@ -133,8 +134,8 @@ class StoredDataTest {
 
             assertThat(watch.read().getEventsList())
                     .hasSize(5)
-                    .allMatch(event ->
-                            event.getTimeMillis() == 0 && event.getAuthor().isEmpty());
+                    .allMatch(event -> (event.getTimeMillis() != 0) == (featureLevel >= 4))
+                    .allMatch(event -> featureLevel >= 4 || event.getAuthor().isEmpty());
             watch.cancel("done", null);
         }
     }
@@ -216,7 +217,7 @@ class StoredDataTest {
                 + kv.getModRevision() + "/" + kv.getVersion();
     }
 
-    private static int hash(Channel channel) {
+    static int hash(Channel channel) {
         return MaintenanceGrpc.newBlockingStub(channel)
                 .hashKV(HashKVRequest.getDefaultInstance())
                 .getHash();

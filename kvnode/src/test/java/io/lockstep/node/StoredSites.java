@@ -112,7 +112,7 @@ final class StoredSites {
         }
     }
 
-    private static void change(KvNode site, Consumer<ChangeShareRequest.Builder> change) {
+    static void change(KvNode site, Consumer<ChangeShareRequest.Builder> change) {
         ChangeShareRequest.Builder request = ChangeShareRequest.newBuilder().setPrefix(copyFromUtf8(PREFIX));
         change.accept(request);
         var unused = SharesGrpc.newBlockingStub(site.channel()).change(request.build());

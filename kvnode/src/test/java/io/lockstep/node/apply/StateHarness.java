@@ -52,6 +52,9 @@ final class StateHarness implements AutoCloseable {
 
     private long counter;
     long term = TERM;
+    /** The leader's time in each entry; 0 for none. */
+    long timeMillis;
+
     private long index;
 
     StateHarness(Path directory) {
@@ -162,7 +165,8 @@ final class StateHarness implements AutoCloseable {
     }
 
     private ByteBuffer entry(int featureLevel, List<Command.Builder> commands) {
-        CommandBatch.Builder batch = CommandBatch.newBuilder().setFeatureLevel(featureLevel);
+        CommandBatch.Builder batch =
+                CommandBatch.newBuilder().setFeatureLevel(featureLevel).setTimeMillis(timeMillis);
         for (Command.Builder command : commands) {
             batch.addCommands(command.setOrigin(
                     Origin.newBuilder().setMemberId(MEMBER).setBootId(BOOT).setCounter(++counter)));

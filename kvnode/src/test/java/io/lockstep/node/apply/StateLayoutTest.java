@@ -48,8 +48,9 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Every row that a few commands leave, byte by byte as the releases leave them: members of two versions run side by side, send each other
- * their states, and go back. So {@code state-format-2.txt} (release 0.1.0), {@code state-format-3.txt} (0.2.0) and
- * {@code state-format-4.txt} (0.3.0) do not change. A new layout comes with a new feature level, and with a file of its own here.
+ * their states, and go back. So {@code state-format-2.txt} (release 0.1.0), {@code state-format-3.txt} (0.2.0),
+ * {@code state-format-4.txt} (0.3.0) and {@code state-format-5.txt} (0.4.0) do not change.
+ * A new layout comes with a new feature level, and with a file of its own here.
  */
 class StateLayoutTest {
     private static final byte[] FIRST = new byte[0];
@@ -74,6 +75,31 @@ class StateLayoutTest {
             merge_page { prefix: "c/" site: "b" cluster_id: 11 origin: 12 up_to: 1 complete: true sequences: 1
               rows { key: "c/both" seen { origin: 12 number: 1 }
                 versions { origin: 12 number: 1 clock_micros: 999000000 site: "b" value: "of-b" } } }""");
+
+    /** A standby inherits a shared prefix and is promoted. Its changes get marks and stamps, and one value is large. */
+    private static final List<String> FOURTH_LEVEL = List.of(
+            THIRD_LEVEL.get(0),
+            """
+            set_site { learn { source { cluster_id: 9 endpoints: "a:2379" }
+              timelines { id: 5 parent_revision: 1 first_revision: 2 } marks { id: 3 after: 1 } } }""",
+            """
+            follow { previous_revision: 1 timeline: 5 mark: 3
+              events { kv { key: "c/k" value: "v" create_revision: 2 mod_revision: 2 version: 1 }
+                time_millis: 999000 author: "user ann" } }""",
+            """
+            inherit { rows { header { revision: 2 } timeline: 5 mark: 3
+              pages { share { prefix: "c/" site: "a" rule: KEEP origin: 12 sequence: 1 slot: 1 } up_to: 1 sequences: 1
+                rows { key: "c/k" seen { origin: 12 number: 1 }
+                  versions { origin: 12 number: 1 clock_micros: 999000000 site: "a" value: "v" } } } } }""",
+            THIRD_LEVEL.get(3),
+            THIRD_LEVEL.get(4),
+            """
+            change_share { prefix: "c/" terms { rule: NEWEST retention_millis: 86400000 } }""",
+            """
+            caller: "client 127.0.0.1" add { key: "visits" delta: 5 ttl: 60 } ttl_lease { ID: 7 TTL: 60 }""",
+            "put { key: 'large' value: '" + "x".repeat(32 << 10) + "' }",
+            """
+            put { key: "large" value: "small" }""");
 
     @TempDir
     Path temp;
@@ -100,16 +126,25 @@ class StateLayoutTest {
 
     @Test
     void state_ofCommandsOfTheThirdLevel_isLaidOutAsItsReleaseHasIt() throws IOException {
+        assertThat(rowsAfter(3, THIRD_LEVEL)).isEqualTo(read("/state-format-4.txt"));
+    }
+
+    @Test
+    void state_ofCommandsOfTheFourthLevel_isLaidOutAsItsReleaseHasIt() throws IOException {
+        assertThat(rowsAfter(4, FOURTH_LEVEL)).isEqualTo(read("/state-format-5.txt"));
+    }
+
+    private String rowsAfter(int level, List<String> commands) throws IOException {
         Path directory = temp.resolve("state");
         try (StateHarness node = new StateHarness(directory)) {
-            long nowMillis = 1_000_000;
-            for (String text : THIRD_LEVEL) {
-                Command.Builder command = Command.newBuilder().setProposerWallMillis(++nowMillis);
+            node.timeMillis = 1_000_000;
+            for (String text : commands) {
+                Command.Builder command = Command.newBuilder().setProposerWallMillis(++node.timeMillis);
                 TextFormat.merge(text, command);
-                node.run(3, command).requireAccepted();
+                node.run(level, command).requireAccepted();
             }
         }
-        assertThat(rows(directory.resolve("db-1"))).isEqualTo(read("/state-format-4.txt"));
+        return rows(directory.resolve("db-1")).replace("x".repeat(32 << 10), "(32 KiB of x)");
     }
 
     private static List<Command.Builder> followLeadAndDelete() {

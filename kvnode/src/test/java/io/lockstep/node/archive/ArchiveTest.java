@@ -55,6 +55,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import java.util.zip.GZIPInputStream;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipInputStream;
 import org.junit.jupiter.api.AfterEach;
@@ -648,7 +649,31 @@ final class ArchiveTest {
                 .hasMessageMatching(".*(differs from what the log|does not continue).*");
     }
 
-    /** Each release adds an archive: see CONTRIBUTING.md. Later ones must execute its commands alike. */
+    /** Each release adds an archive, which {@code StoredArchive} makes it write. Later ones must execute its commands alike. */
+    @ParameterizedTest
+    @ValueSource(strings = "/stored-by-1024845.zip.gz")
+    void encryptedArchiveOfARelease_isReplayedToTheSameState(String sample) throws IOException {
+        try (ZipInputStream in =
+                new ZipInputStream(new GZIPInputStream(getClass().getResourceAsStream(sample)))) {
+            for (ZipEntry entry = in.getNextEntry(); entry != null; entry = in.getNextEntry()) {
+                if (entry.getName().startsWith("archive.")) {
+                    Files.copy(in, temp.resolve(entry.getName()));
+                } else if (entry.getName().startsWith("archive/") && !entry.isDirectory()) {
+                    store.objects.put(entry.getName().substring("archive/".length()), in.readAllBytes());
+                }
+            }
+        }
+        assertThatThrownBy(this::verify).hasMessageContaining("encrypted");
+        settings = settings.withKeyFile(temp.resolve("archive.key"));
+
+        verify();
+        try (Archive archive = open();
+                Replay replay = archive.restore(archive.latest(), "", temp, ReadListener.NONE)) {
+            assertThat(keysOf(replay)).containsExactly("carts/ada=tea", "visits=5");
+            assertThat(replay.hash().hash()).hasToString(Files.readString(temp.resolve("archive.hash")));
+        }
+    }
+
     @Test
     void archiveOfRelease040_isReplayedToTheSameState() throws IOException {
         try (ZipInputStream in = new ZipInputStream(getClass().getResourceAsStream("/archived-by-0.4.0.zip"))) {
