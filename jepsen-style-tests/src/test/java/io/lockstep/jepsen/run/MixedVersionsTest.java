@@ -41,10 +41,11 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * The way of {@link UpgradeTest} in seconds: members of both versions in one JVM, under less load. Every operation is judged as under faults.
@@ -99,8 +100,14 @@ final class MixedVersionsTest {
         }
     }
 
+    @Test
+    void members_ofTheLatestRelease_areUpgradedAndGoBack() throws Exception {
+        members_upgradedAndBackAndAgain_holdTheSameAtEachStep(Release.LATEST);
+    }
+
+    @Tag("soak")
     @ParameterizedTest
-    @EnumSource
+    @MethodSource("io.lockstep.jepsen.run.Release#older")
     void members_upgradedAndBackAndAgain_holdTheSameAtEachStep(Release release) throws Exception {
         released = release.classes();
         for (int member = 0; member < MEMBERS; member++) {
@@ -117,7 +124,7 @@ final class MixedVersionsTest {
         compare();
         for (String version : List.of(TODAY, release.version, TODAY)) {
             for (int member = 0; member < MEMBERS; member++) {
-                if (version.equals(TODAY) && member > 0) {
+                if (version.equals(TODAY) && member > 0 && release.lacksALevel()) {
                     assertNewLevelsAreRefused(release);
                 }
                 nodes[member].close();
@@ -128,8 +135,10 @@ final class MixedVersionsTest {
         // The last one may not have said yet what it can execute.
         until(() -> useNewestLevel(0));
         nodes[0].close();
-        assertThatThrownBy(() -> start(0, release.version)).hasMessageContaining(release.refusal);
-        start(0, TODAY);
+        if (release.lacksALevel()) {
+            assertThatThrownBy(() -> start(0, release.version)).hasMessageContaining(release.refusal);
+        }
+        start(0, release.lacksALevel() ? TODAY : release.version);
         compare();
         over = true;
         for (Thread client : clients) {

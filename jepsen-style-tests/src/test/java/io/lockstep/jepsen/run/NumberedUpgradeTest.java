@@ -29,7 +29,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** One client of today lives through an upgrade from 0.2.0, the way back, and the upgrade again. */
+/** One client of today lives through an upgrade from a release, the way back, and the upgrade again. */
 @Tag("cluster")
 @Tag("full")
 @Timeout(400)
@@ -60,27 +60,21 @@ final class NumberedUpgradeTest {
     }
 
     @Test
-    void client_throughAnUpgradeAndBack_worksAndNumbersOnlyAfterTheFinish() throws Exception {
-        released = Release.V0_2_0.classes();
-        for (int member = 0; member < MEMBERS; member++) {
-            peers.put("m" + member, "http://127.0.0.1:" + SparePorts.take());
-            endpoints.add("http://127.0.0.1:" + SparePorts.take());
-        }
-        for (int member = 0; member < MEMBERS; member++) {
-            start(member, false);
-        }
+    void client_throughAnUpgradeFromTheLatestReleaseAndBack_numbersEachWrite() throws Exception {
+        startAll(Release.LATEST);
         try (KvClient client = connect()) {
-            use(client);
-            for (boolean today : List.of(true, false, true)) {
-                for (int member = 0; member < MEMBERS; member++) {
-                    nodes[member].close();
-                    start(member, today);
-                    use(client);
-                }
-                try (KvClient fresh = connect()) {
-                    use(fresh);
-                }
-            }
+            MixedVersionsTest.until(() -> client.sites().finishUpgrade().join() != null);
+            upgradeAndGoBackAndUpgrade(client);
+            assertThat(methods).contains("Batch").doesNotContain("Put", "Txn", "LeaseGrant");
+        }
+    }
+
+    @Tag("soak")
+    @Test
+    void client_throughAnUpgradeAndBack_worksAndNumbersOnlyAfterTheFinish() throws Exception {
+        startAll(Release.V0_2_0);
+        try (KvClient client = connect()) {
+            upgradeAndGoBackAndUpgrade(client);
             assertThat(methods).contains("Ticket", "Put").doesNotContain("Batch");
             MixedVersionsTest.until(() -> client.sites().finishUpgrade().join() != null);
             MixedVersionsTest.until(() -> {
@@ -93,6 +87,7 @@ final class NumberedUpgradeTest {
         }
     }
 
+    @Tag("soak")
     @Test
     void addWithATtl_atTheThirdReleaseAndBeforeTheFinish_expiresAndRaisesNoLevel() throws Exception {
         released = Release.V0_3_0.classes();
@@ -111,6 +106,31 @@ final class NumberedUpgradeTest {
             }
             nodes[0].close();
             nodes[0] = null;
+        }
+    }
+
+    private void startAll(Release release) throws Exception {
+        released = release.classes();
+        for (int member = 0; member < MEMBERS; member++) {
+            peers.put("m" + member, "http://127.0.0.1:" + SparePorts.take());
+            endpoints.add("http://127.0.0.1:" + SparePorts.take());
+        }
+        for (int member = 0; member < MEMBERS; member++) {
+            start(member, false);
+        }
+    }
+
+    private void upgradeAndGoBackAndUpgrade(KvClient client) throws Exception {
+        use(client);
+        for (boolean today : List.of(true, false, true)) {
+            for (int member = 0; member < MEMBERS; member++) {
+                nodes[member].close();
+                start(member, today);
+                use(client);
+            }
+            try (KvClient fresh = connect()) {
+                use(fresh);
+            }
         }
     }
 

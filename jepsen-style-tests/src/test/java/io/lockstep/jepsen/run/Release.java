@@ -11,6 +11,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * A release, as members run it that have yet to be upgraded. {@code .ci/released} builds it from the git history, which takes a minute the
@@ -27,7 +28,15 @@ enum Release {
             "0.3.0",
             "1d1bc3a",
             3,
-            "uses feature level " + FeatureLevel.SUPPORTED + "; this software reads up to format 4");
+            "uses feature level " + FeatureLevel.SUPPORTED + "; this software reads up to format 4"),
+    V0_4_0(
+            "0.4.0",
+            "1024845",
+            4,
+            "uses feature level " + FeatureLevel.SUPPORTED + "; this software reads up to format 5");
+
+    /** The profile "full" upgrades running members from this release. Upgrades from the others have the tag "soak". */
+    static final Release LATEST = V0_4_0;
 
     /** See {@link NewestLevelKey}. Release 0.2.0 has the same switch built in, and the others ignore it. */
     static final String NEWEST_KEY_PROPERTY = "lockstep.test.newest-level-key";
@@ -36,7 +45,7 @@ enum Release {
 
     final String version;
     final int featureLevel;
-    /** What its node says of data at today's feature level. */
+    /** What its node says of data at today's feature level, if it {@link #lacksALevel}. */
     final String refusal;
 
     final String commit;
@@ -46,6 +55,15 @@ enum Release {
         this.commit = commit;
         this.featureLevel = featureLevel;
         this.refusal = refusal;
+    }
+
+    static List<Release> older() {
+        return Stream.of(values()).filter(release -> release != LATEST).toList();
+    }
+
+    /** Whether today's feature level is higher. Otherwise a member can go back at any time. */
+    boolean lacksALevel() {
+        return featureLevel < FeatureLevel.SUPPORTED;
     }
 
     /** For nodes that are processes. */

@@ -25,7 +25,6 @@ import java.util.function.Consumer;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -119,7 +118,8 @@ final class ReleasedProgramsTest {
         "V0_1_0, FirstTour, fenced after a loss: false",
         "V0_2_0, FirstTour, fenced after a loss: false",
         "V0_2_0, SecondTour, after a release: 2",
-        "V0_3_0, ThirdTour, handled: delayed"
+        "V0_3_0, ThirdTour, handled: delayed",
+        "V0_4_0, FourthTour, at that time: tea"
     })
     void tour_withTodaysClient_seesWhatItSawWithItsOwn(Release release, String tour, String oneLine) {
         ReleasedPrograms programs = PROGRAMS.get(release);
@@ -131,14 +131,16 @@ final class ReleasedProgramsTest {
         assertThat(today).isEqualTo(then);
     }
 
-    @Test
-    void sharing_withTodaysClient_seesWhatItSawWithItsOwn() {
-        ReleasedPrograms programs = PROGRAMS.get(Release.V0_3_0);
-        try (KvNode other = startNode("other")) {
-            Object then = programs.callWithItsClient("ThirdTour.share", endpoint, endpointOf(other), "then/");
-            Object today = programs.callWithTodaysClient("ThirdTour.share", endpoint, endpointOf(other), "today/");
+    @ParameterizedTest
+    @CsvSource({"V0_3_0, ThirdTour, merged at the peer: pen+tea", "V0_4_0, FourthTour, rule at the peer: NEWEST"})
+    void sharing_withTodaysClient_seesWhatItSawWithItsOwn(Release release, String tour, String oneLine) {
+        ReleasedPrograms programs = PROGRAMS.get(release);
+        try (KvNode other = startNode(tour)) {
+            Object then = programs.callWithItsClient(tour + ".share", endpoint, endpointOf(other), tour + "-then/");
+            Object today =
+                    programs.callWithTodaysClient(tour + ".share", endpoint, endpointOf(other), tour + "-today/");
 
-            assertThat(then).asString().contains("merged at the peer: pen+tea");
+            assertThat(then).asString().contains(oneLine);
             assertThat(today).isEqualTo(then);
         }
     }

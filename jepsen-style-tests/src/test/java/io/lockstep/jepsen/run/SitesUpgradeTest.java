@@ -29,14 +29,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
-import org.junit.jupiter.params.provider.EnumSource.Mode;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /** Sites of a release and of today work together, and are upgraded one at a time. A client writes to each of them throughout. */
 @Tag("cluster")
@@ -67,8 +67,14 @@ final class SitesUpgradeTest {
         }
     }
 
+    @Test
+    void sites_ofTheLatestRelease_areUpgradedOneAtATime() throws Exception {
+        sites_upgradedOneAtATime_loseNoWriteAndGetTimelines(Release.LATEST);
+    }
+
+    @Tag("soak")
     @ParameterizedTest
-    @EnumSource(mode = Mode.EXCLUDE, names = "V0_1_0")
+    @MethodSource("olderWithStandbys")
     void sites_upgradedOneAtATime_loseNoWriteAndGetTimelines(Release release) throws Exception {
         startSourceAndStandby(release);
         b.runToday();
@@ -84,7 +90,8 @@ final class SitesUpgradeTest {
         a.runToday();
         assertFollows(a, b);
         switchTo(a, b);
-        assertThat(List.of(a.featureLevel(), b.featureLevel())).allMatch(level -> level <= FeatureLevel.TIMELINES);
+        assertThat(List.of(a.featureLevel(), b.featureLevel()))
+                .allMatch(level -> level <= Math.max(FeatureLevel.TIMELINES, release.featureLevel));
 
         a.finishUpgrade();
         assertFollows(b, a);
@@ -96,8 +103,15 @@ final class SitesUpgradeTest {
     }
 
     @Test
-    void members_upgradedAndBackAndForGood_keepTheirReleasedStandbyAndPeer() throws Exception {
-        startSource(Release.V0_3_0, MEMBERS);
+    void members_ofTheLatestRelease_keepTheirStandbyAndPeer() throws Exception {
+        members_upgradedAndBackAndForGood_keepTheirReleasedStandbyAndPeer(Release.LATEST);
+    }
+
+    @Tag("soak")
+    @ParameterizedTest
+    @MethodSource("olderWithSharing")
+    void members_upgradedAndBackAndForGood_keepTheirReleasedStandbyAndPeer(Release release) throws Exception {
+        startSource(release, MEMBERS);
         UpgradedSite peer = site("c", 1);
         peer.runRelease(released);
         List<Conflict> conflicts = shareWithAConflict(peer);
@@ -113,13 +127,15 @@ final class SitesUpgradeTest {
                     a.runRelease(released, member);
                 }
                 assertFollowsAndShares(peer);
-                assertThat(a.featureLevel()).isEqualTo(Release.V0_3_0.featureLevel);
+                assertThat(a.featureLevel()).isEqualTo(release.featureLevel);
             }
         }
         a.finishUpgrade();
         assertFollowsAndShares(peer);
         assertThat(a.featureLevel()).isEqualTo(FeatureLevel.SUPPORTED);
-        assertThatThrownBy(() -> a.runRelease(released, 0)).hasMessageContaining(Release.V0_3_0.refusal);
+        if (release.lacksALevel()) {
+            assertThatThrownBy(() -> a.runRelease(released, 0)).hasMessageContaining(release.refusal);
+        }
         // One of these restarts ends the leader's term, so the released sites also meet a term of the new level.
         for (int member = 0; member < MEMBERS; member++) {
             a.runToday(member);
@@ -135,8 +151,15 @@ final class SitesUpgradeTest {
     }
 
     @Test
-    void newStandby_ofAReleasedSource_takesOverAndHandsBack() throws Exception {
-        startSource(Release.V0_3_0, 1);
+    void source_ofTheLatestRelease_switchesWithANewStandby() throws Exception {
+        newStandby_ofAReleasedSource_takesOverAndHandsBack(Release.LATEST);
+    }
+
+    @Tag("soak")
+    @ParameterizedTest
+    @MethodSource("olderWithSharing")
+    void newStandby_ofAReleasedSource_takesOverAndHandsBack(Release release) throws Exception {
+        startSource(release, 1);
         a.client.keys().put(PREFIX + "before", "v");
         b.runToday();
         MixedVersionsTest.until(() -> b.featureLevel() == FeatureLevel.SUPPORTED);
@@ -150,6 +173,7 @@ final class SitesUpgradeTest {
         assertFollows(b, a);
     }
 
+    @Tag("soak")
     @Test
     void upgradedStandby_meetsChangesThatLevelThreeHandles_keepsTheWayBackUntilItFinishes() throws Exception {
         startSourceAndStandby(Release.V0_2_0);
@@ -177,8 +201,14 @@ final class SitesUpgradeTest {
         MixedVersionsTest.until(() -> b.status().revision() == large);
     }
 
+    @Test
+    void primary_ofTheLatestRelease_refusesWritesAfterAPromotion() throws Exception {
+        releasedPrimary_returnsAfterPromotionOfUpgradedStandby_refusesWrites(Release.LATEST);
+    }
+
+    @Tag("soak")
     @ParameterizedTest
-    @EnumSource(mode = Mode.EXCLUDE, names = "V0_1_0")
+    @MethodSource("olderWithStandbys")
     void releasedPrimary_returnsAfterPromotionOfUpgradedStandby_refusesWrites(Release release) throws Exception {
         startSourceAndStandby(release);
         b.runToday();
@@ -186,7 +216,7 @@ final class SitesUpgradeTest {
         a.stop();
         b.sites().promote(false).join();
         b.awaitWrites(WRITES_A_STEP);
-        assertThat(b.featureLevel()).isEqualTo(FeatureLevel.TIMELINES);
+        assertThat(b.featureLevel()).isEqualTo(Math.max(FeatureLevel.TIMELINES, release.featureLevel));
         int before = a.acknowledged.size();
 
         a.runRelease(released);
@@ -197,6 +227,7 @@ final class SitesUpgradeTest {
         b.awaitWrites(WRITES_A_STEP);
     }
 
+    @Tag("soak")
     @Test
     void releasedPrimary_returnsAfterDetachOfUpgradedStandby_acceptsWrites() throws Exception {
         startSourceAndStandby(Release.V0_2_0);
@@ -210,6 +241,14 @@ final class SitesUpgradeTest {
         a.awaitWrites(WRITES_OF_TWO_ROUNDS);
         b.awaitWrites(WRITES_A_STEP);
         assertThat(List.of(a.status().role(), b.status().role())).containsOnly(Role.LEADS);
+    }
+
+    static Stream<Release> olderWithStandbys() {
+        return Release.older().stream().filter(release -> release.featureLevel >= 2);
+    }
+
+    static Stream<Release> olderWithSharing() {
+        return Release.older().stream().filter(release -> release.featureLevel >= 3);
     }
 
     private void startSourceAndStandby(Release release) throws Exception {

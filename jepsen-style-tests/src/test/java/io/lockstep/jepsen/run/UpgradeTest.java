@@ -79,12 +79,14 @@ final class UpgradeTest {
                     cluster.nodes().forEach(node -> change(cluster, node, release.version, released));
                     for (int node : cluster.nodes()) {
                         change(cluster, node, "today", today);
-                        if (node < cluster.size()) {
+                        if (node < cluster.size() && release.lacksALevel()) {
                             assertThatThrownBy(() -> useNewest(cluster, node)).hasMessageContaining(NOT_YET);
                         }
                     }
                     useNewest(cluster, 1);
-                    refusesToGoBack(cluster, released, release.refusal, today);
+                    if (release.lacksALevel()) {
+                        refusesToGoBack(cluster, released, release.refusal, today);
+                    }
                 },
                 System.out::println);
         System.out.println(table(stages, outcomes.history()) + Report.of(outcomes));
