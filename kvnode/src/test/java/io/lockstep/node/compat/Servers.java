@@ -1,5 +1,6 @@
 package io.lockstep.node.compat;
 
+import java.lang.module.ModuleDescriptor.Version;
 import java.nio.file.Path;
 import java.util.Optional;
 import org.junit.jupiter.api.Assumptions;
@@ -30,9 +31,9 @@ final class Servers {
     static Path safeEtcdOrSkip() {
         String newest = System.getenv("NEWEST_ETCD_BIN");
         Path etcd = newest == null || newest.isBlank() ? etcdOrSkip() : Path.of(newest);
-        if (!EtcdServer.version(etcd).equals(SAFE_LEVEL)) {
-            skip("SKIPPED: " + etcd + " is not etcd " + SAFE_LEVEL
-                    + ", and etcd's auth was another before: set NEWEST_ETCD_BIN to one");
+        if (Version.parse(EtcdServer.version(etcd)).compareTo(Version.parse(SAFE_LEVEL)) < 0) {
+            skip("SKIPPED: " + etcd + " is older than etcd " + SAFE_LEVEL
+                    + ", which changed auth: set NEWEST_ETCD_BIN to a newer one");
         }
         return etcd;
     }
