@@ -108,7 +108,10 @@ public final class KvNode implements AutoCloseable {
         node.leave();
     }
 
-    /** Stops the node: hands over leadership, ends open calls and flushes the data. Blocks; may be called twice. */
+    /**
+     * Stops the node: hands over leadership, ends open calls and flushes the data. Blocks until the data directory is
+     * free, also if the thread is interrupted, or if another thread or the node itself began to close it.
+     */
     @Override
     public final void close() {
         faults.end();

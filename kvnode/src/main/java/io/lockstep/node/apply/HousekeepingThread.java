@@ -12,7 +12,6 @@ import org.slf4j.LoggerFactory;
 final class HousekeepingThread implements Executor, AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(HousekeepingThread.class);
     private static final long TICK_MILLIS = 500;
-    private static final long CLOSE_TIMEOUT_SECONDS = 30;
 
     private final ScheduledThreadPoolExecutor executor;
 
@@ -41,13 +40,6 @@ final class HousekeepingThread implements Executor, AutoCloseable {
 
     @Override
     public void close() {
-        executor.shutdown();
-        try {
-            if (!executor.awaitTermination(CLOSE_TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
-                log.warn("housekeeping of the state did not end within {} s, closing anyway", CLOSE_TIMEOUT_SECONDS);
-            }
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        }
+        DaemonThreads.finish(executor, log);
     }
 }

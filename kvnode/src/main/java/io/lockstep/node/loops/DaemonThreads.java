@@ -1,11 +1,17 @@
 package io.lockstep.node.loops;
 
+import com.google.common.util.concurrent.Uninterruptibles;
+import java.time.Duration;
+import java.util.concurrent.ExecutorService;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.slf4j.Logger;
 
-/** Creates daemon threads, which don't keep the process alive. The threads of a pool are numbered. */
+/** Creates and ends daemon threads, which don't keep the process alive. The threads of a pool are numbered. */
 public final class DaemonThreads implements ThreadFactory {
+    /** How long a closing node waits for a thread that uses its files. Only a disk that hangs should take so long. */
+    public static final Duration END_TIMEOUT = Duration.ofSeconds(30);
+
     private final String prefix;
 
     /** The number of threads created. Any thread that submits a task to the pool may increment it. */
@@ -32,6 +38,20 @@ public final class DaemonThreads implements ThreadFactory {
                 log.error(message, e);
             }
         };
+    }
+
+    /** Lets a pool finish its tasks, and waits for that. Warns in {@code log} after {@link #END_TIMEOUT}. */
+    public static void finish(ExecutorService pool, Logger log) {
+        pool.shutdown();
+        if (!Uninterruptibles.awaitTerminationUninterruptibly(pool, END_TIMEOUT)) {
+            log.warn("a task did not end within {} s, and the node closes without it", END_TIMEOUT.toSeconds());
+        }
+    }
+
+    /** Like {@link #finish}, but interrupts the running tasks and drops the waiting ones. */
+    public static void stop(ExecutorService pool, Logger log) {
+        pool.shutdownNow();
+        finish(pool, log);
     }
 
     public static Thread newThread(Runnable task, String name) {

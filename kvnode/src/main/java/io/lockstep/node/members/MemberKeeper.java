@@ -167,6 +167,6 @@ public final class MemberKeeper implements AutoCloseable {
 
     @Override
     public void close() {
-        thread.shutdownNow();
+        DaemonThreads.stop(thread, LOG);
     }
 }

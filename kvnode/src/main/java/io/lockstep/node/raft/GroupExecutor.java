@@ -1,11 +1,13 @@
 package io.lockstep.node.raft;
 
+import static java.util.concurrent.TimeUnit.NANOSECONDS;
+import static java.util.concurrent.TimeUnit.SECONDS;
+
 import io.lockstep.node.loops.DaemonThreads;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -17,13 +19,19 @@ import org.jspecify.annotations.Nullable;
  */
 final class GroupExecutor extends ThreadPoolExecutor {
     private static final int THREADS = 32;
+    private static final long IDLE_SECONDS = 60;
 
     /** The tasks that the current thread will run itself; null outside {@link #keepingTasks}. */
     private static final ThreadLocal<@Nullable List<Runnable>> KEPT = new ThreadLocal<>();
 
     GroupExecutor(String groupId) {
-        super(THREADS, THREADS, 60, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), new DaemonThreads(groupId + "-"));
+        super(THREADS, THREADS, IDLE_SECONDS, SECONDS, new LinkedBlockingQueue<>(), new DaemonThreads(groupId + "-"));
         allowCoreThreadTimeOut(true);
+    }
+
+    /** JRaft keeps this executor for good, so it can't be shut down. Without nodes, its idle threads end at once. */
+    void setHasNodes(boolean hasNodes) {
+        setKeepAliveTime(hasNodes ? SECONDS.toNanos(IDLE_SECONDS) : 1, NANOSECONDS);
     }
 
     /**

@@ -2,9 +2,7 @@ package io.lockstep.node.raft;
 
 import com.alipay.sofa.jraft.util.ThreadPoolsFactory;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.Map;
-import java.util.Set;
 
 /**
  * Tracks the peer addresses and group executors in use in this JVM. This mutable state has to be static, because JRaft
@@ -15,7 +13,7 @@ import java.util.Set;
 final class JvmRegistry {
     static final JvmRegistry INSTANCE = new JvmRegistry();
 
-    private final Set<String> executors = new HashSet<>();
+    private final Map<String, GroupExecutor> executors = new HashMap<>();
     private final Map<String, User> nodesByAddress = new HashMap<>();
 
     private record User(String groupId, String name) {}
@@ -31,14 +29,25 @@ final class JvmRegistry {
             throw new RaftStartException("peer address " + hostPort + " is already used in this process by "
                     + other.name() + ": close that node first, or give this one another peer address");
         }
-        if (executors.add(groupId)) {
-            ThreadPoolsFactory.registerThreadPool(groupId, new GroupExecutor(groupId));
-        }
+        executorOf(groupId).setHasNodes(true);
         nodesByAddress.put(hostPort, new User(groupId, who));
     }
 
     synchronized void release(String hostPort) {
-        nodesByAddress.remove(hostPort);
+        User user = nodesByAddress.remove(hostPort);
+        if (user != null) {
+            executorOf(user.groupId()).setHasNodes(users(user.groupId()) > 0);
+        }
+    }
+
+    private GroupExecutor executorOf(String groupId) {
+        GroupExecutor executor = executors.get(groupId);
+        if (executor == null) {
+            executor = new GroupExecutor(groupId);
+            ThreadPoolsFactory.registerThreadPool(groupId, executor);
+            executors.put(groupId, executor);
+        }
+        return executor;
     }
 
     /** How many nodes of this group run in this JVM. */

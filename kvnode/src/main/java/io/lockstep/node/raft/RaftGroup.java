@@ -361,14 +361,7 @@ public final class RaftGroup implements AutoCloseable {
         transport.close();
         runs.saveNews();
         // A flush may be in progress, and the state is closed next.
-        background.shutdown();
-        try {
-            if (!background.awaitTermination(5, TimeUnit.SECONDS)) {
-                LOG.warn("background work is still running after the Raft group was closed");
-            }
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        }
+        DaemonThreads.finish(background, LOG);
         JvmRegistry.INSTANCE.release(config.me().address().hostPort());
     }
 

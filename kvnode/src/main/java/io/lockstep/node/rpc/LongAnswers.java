@@ -34,7 +34,6 @@ public final class LongAnswers implements AutoCloseable {
     private static final long LOOK_BYTES = 16 << 20;
 
     private static final long RECHECK_MILLIS = 100;
-    private static final long CLOSE_PATIENCE_MILLIS = 2_000;
 
     /**
      * Limits on the answers that are written to disk.
@@ -211,15 +210,6 @@ public final class LongAnswers implements AutoCloseable {
     /** Stops the writing thread and waits for it, because it reads from the state, which is closed next. */
     @Override
     public void close() {
-        thread.shutdownNow();
-        try {
-            if (!thread.awaitTermination(CLOSE_PATIENCE_MILLIS, TimeUnit.MILLISECONDS)) {
-                LOG.warn(
-                        "a long answer is still being written {} ms after the node began to close",
-                        CLOSE_PATIENCE_MILLIS);
-            }
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        }
+        DaemonThreads.stop(thread, LOG);
     }
 }

@@ -118,7 +118,7 @@ public final class Node implements AutoCloseable {
                     if (closed) {
                         return;
                     }
-                    parts.closeAll();
+                    uninterrupted(parts::closeAll);
                     running = open();
                 }
             }
@@ -216,40 +216,47 @@ public final class Node implements AutoCloseable {
 
     /** Stops the node like a crash: it hands nothing over, answers no call, and does not flush the state. */
     public void crash() {
-        rejoining.interrupt();
-        synchronized (this) {
-            if (!closed) {
-                running.clients().port.abandon();
-                running.replication().group.abandon();
-                parts.closeAfter(running.storage().state);
-                try {
-                    running.storage().state.abandon();
-                } finally {
-                    closeParts();
-                }
-            }
-        }
+        closeAfter(() -> {
+            running.clients().port.abandon();
+            running.replication().group.abandon();
+            parts.closeAfter(running.storage().state);
+            running.storage().state.abandon();
+        });
     }
 
     /** Closes the node without handing over leadership. */
     public void leave() {
-        rejoining.interrupt();
-        synchronized (this) {
-            if (!closed) {
-                running.replication().group.abandon();
-                closeParts();
-            }
-        }
+        closeAfter(() -> running.replication().group.abandon());
     }
 
     @Override
     public void close() {
-        rejoining.interrupt();
-        closeParts();
+        closeAfter(() -> {});
     }
 
-    private synchronized void closeParts() {
-        closed = true;
-        parts.closeAll();
+    /** Returns once the data directory is free. If another thread has begun to close, the lock waits for it. */
+    private void closeAfter(Runnable first) {
+        rejoining.interrupt();
+        synchronized (this) {
+            if (closed) {
+                return;
+            }
+            closed = true;
+            uninterrupted(() -> {
+                try {
+                    first.run();
+                } finally {
+                    parts.closeAll();
+                }
+            });
+        }
+    }
+
+    /** Runs on a thread of its own, since an interrupt would end the waits for the parts' threads, and their writes. */
+    private static void uninterrupted(Runnable closing) {
+        CompletableFuture.runAsync(
+                        closing,
+                        task -> DaemonThreads.newThread(task, "lockstep-close").start())
+                .join();
     }
 }

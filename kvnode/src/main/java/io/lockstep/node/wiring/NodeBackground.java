@@ -30,7 +30,7 @@ final class NodeBackground {
         StateComparison comparison = parts.opened(
                 new StateComparison(storage, replication, config.upkeep().corruptCheckInterval()));
         LeaderMoves moves = new LeaderMoves(replication.group);
-        OpenBackups backups = new OpenBackups(storage.directory, storage.identity, storage.state::freeze);
+        OpenBackups backups = parts.opened(new OpenBackups(storage.directory, storage.identity, storage.state::freeze));
         maintenance = new NodeMaintenance(
                 upkeep,
                 moves,

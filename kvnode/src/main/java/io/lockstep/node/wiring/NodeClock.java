@@ -53,6 +53,6 @@ final class NodeClock implements AutoCloseable {
 
     @Override
     public void close() {
-        thread.shutdownNow();
+        DaemonThreads.stop(thread, LOG);
     }
 }

@@ -25,6 +25,8 @@ import java.nio.file.FileStore;
 import java.nio.file.Files;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
@@ -57,6 +59,9 @@ final class NodeUpkeep implements Space, AutoCloseable {
     private CompletableFuture<Void> compacting = CompletableFuture.completedFuture(null);
     /** The newest proposal that disarms an alarm. Clock thread only. */
     private CompletableFuture<?> disarming = CompletableFuture.completedFuture(null);
+
+    private final ExecutorService defragmenting =
+            Executors.newCachedThreadPool(task -> newThread(task, "lockstep-defragment"));
 
     NodeUpkeep(Upkeep settings, NodeStorage storage, NodeReplication replication) throws IOException {
         this.memberId = storage.identity.memberId();
@@ -164,9 +169,7 @@ final class NodeUpkeep implements Space, AutoCloseable {
     /** Compacts the state's files. A call made while a compaction is running waits for that compaction. */
     synchronized CompletableFuture<Void> compactFiles() {
         if (compacting.isDone()) {
-            compacting = CompletableFuture.runAsync(
-                    this::defragment,
-                    task -> newThread(task, "lockstep-defragment").start());
+            compacting = CompletableFuture.runAsync(this::defragment, defragmenting);
         }
         return compacting.copy();
     }
@@ -215,7 +218,8 @@ final class NodeUpkeep implements Space, AutoCloseable {
 
     @Override
     public void close() {
-        thread.shutdownNow();
         state.cancelCompactFiles();
+        DaemonThreads.stop(thread, LOG);
+        DaemonThreads.finish(defragmenting, LOG);
     }
 }

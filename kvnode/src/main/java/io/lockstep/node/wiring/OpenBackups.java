@@ -7,15 +7,21 @@ import io.lockstep.node.backup.CheckpointBackup;
 import io.lockstep.node.error.KvError;
 import io.lockstep.node.error.KvException;
 import io.lockstep.node.identity.NodeIdentity;
+import io.lockstep.node.loops.DaemonThreads;
 import io.lockstep.node.raft.DurableFiles;
 import io.lockstep.node.rpc.Backup;
 import io.lockstep.node.storage.StorageException;
 import io.lockstep.proto.backup.BackupManifest;
+import java.io.Closeable;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -27,7 +33,7 @@ import org.slf4j.LoggerFactory;
  * Their space can't be freed until the backup ends, so only a few backups may be open at a time. Checkpoints left by a
  * crash are removed at the next start.
  */
-final class OpenBackups {
+final class OpenBackups implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(OpenBackups.class);
     private static final int MAX_OPEN = 2;
     static final String FOLDER = "backup";
@@ -40,6 +46,11 @@ final class OpenBackups {
     private final AtomicInteger open = new AtomicInteger();
     /** Numbers the checkpoint directories. Incremented by the threads that make backups. */
     private final AtomicInteger made = new AtomicInteger();
+    /** Added to by the threads that make backups. The thread of a stream, or the one that closes the node, removes. */
+    private final Set<Open> ready = ConcurrentHashMap.newKeySet();
+
+    private final ExecutorService threads =
+            Executors.newCachedThreadPool(task -> NodeUpkeep.newThread(task, "lockstep-backup"));
 
     OpenBackups(Path dataDirectory, NodeIdentity identity, Function<Path, ReplicatedState.Frozen> freeze)
             throws IOException {
@@ -59,14 +70,11 @@ final class OpenBackups {
             open.decrementAndGet();
             return CompletableFuture.failedFuture(new KvException.Failed(KvError.TOO_MANY_REQUESTS));
         }
-        return CompletableFuture.supplyAsync(
-                        () -> make(confirmed),
-                        task -> NodeUpkeep.newThread(task, "lockstep-backup").start())
-                .whenComplete((backup, failure) -> {
-                    if (failure != null) {
-                        open.decrementAndGet();
-                    }
-                });
+        return CompletableFuture.supplyAsync(() -> make(confirmed), threads).whenComplete((backup, failure) -> {
+            if (failure != null) {
+                open.decrementAndGet();
+            }
+        });
     }
 
     private Backup make(boolean confirmed) {
@@ -80,7 +88,9 @@ final class OpenBackups {
                     .setClusterId(identity.clusterId())
                     .setMemberId(identity.memberId())
                     .setUnconfirmed(!confirmed);
-            return new Open(checkpoint, new BackupSource(checkpoint, manifest.build()));
+            Open backup = new Open(checkpoint, new BackupSource(checkpoint, manifest.build()));
+            ready.add(backup);
+            return backup;
         } catch (IOException e) {
             throw discard(checkpoint, new UncheckedIOException("no backup can be made in " + directory, e));
         } catch (StorageException e) {
@@ -100,6 +110,15 @@ final class OpenBackups {
         return failure;
     }
 
+    /** Ends all backups. Otherwise a late one would delete the checkpoint of the next node in this directory. */
+    @Override
+    public void close() throws IOException {
+        DaemonThreads.finish(threads, LOG);
+        for (Open backup : ready) {
+            backup.close();
+        }
+    }
+
     private final class Open implements Backup {
         private final Path checkpoint;
         private final BackupSource source;
@@ -115,17 +134,20 @@ final class OpenBackups {
         }
 
         @Override
-        public @Nullable ByteString next() throws IOException {
+        public synchronized @Nullable ByteString next() throws IOException {
             return source.next();
         }
 
         @Override
-        public void close() throws IOException {
+        public synchronized void close() throws IOException {
+            if (!ready.contains(this)) {
+                return;
+            }
             open.decrementAndGet();
-            try {
+            try (Closeable unused = () -> DurableFiles.delete(checkpoint)) {
                 source.close();
             } finally {
-                DurableFiles.delete(checkpoint);
+                ready.remove(this);
             }
         }
     }

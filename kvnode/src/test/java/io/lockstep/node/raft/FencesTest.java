@@ -14,7 +14,7 @@ import java.io.RandomAccessFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Comparator;
-import java.util.Set;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -56,6 +56,8 @@ class FencesTest {
             leader.stop();
             cluster.commit("after");
             cluster.awaitSame();
+        } finally {
+            executor.shutdown();
         }
     }
 
@@ -297,7 +299,7 @@ class FencesTest {
         ThreadPoolsFactory.registerThreadPool(groupId, executor);
         var field = JvmRegistry.class.getDeclaredField("executors");
         field.setAccessible(true);
-        ((Set<String>) field.get(JvmRegistry.INSTANCE)).add(groupId);
+        ((Map<String, GroupExecutor>) field.get(JvmRegistry.INSTANCE)).put(groupId, new GroupExecutor(groupId));
     }
 
     private static void flipByte(Path path, long position) throws IOException {

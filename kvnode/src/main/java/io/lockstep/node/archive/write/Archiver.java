@@ -47,7 +47,9 @@ public final class Archiver implements AutoCloseable {
     private final Semaphore closing = new Semaphore(0);
     private final long startedMillis = System.currentTimeMillis();
 
-    private @Nullable RunWriter writer;
+    /** Written by this thread. The closing thread reads it when it stops waiting. */
+    private volatile @Nullable RunWriter writer;
+
     private final Deque<Name> expired = new ArrayDeque<>();
     private boolean isAfterGap;
     private long reportedNanos;
@@ -249,9 +251,13 @@ public final class Archiver implements AutoCloseable {
     }
 
     @Override
-    public void close() {
+    public void close() throws IOException {
         closing.release();
         Uninterruptibles.joinUninterruptibly(thread, CLOSING_MILLIS, TimeUnit.MILLISECONDS);
         isAbandoned = true;
+        RunWriter stalled = writer;
+        if (stalled != null) {
+            stalled.abandon();
+        }
     }
 }

@@ -45,7 +45,9 @@ final class RunWriter implements Closeable {
     private final long intervalNanos;
 
     private @Nullable Upload upload;
-    private @Nullable Base base;
+    /** Changed under the lock by the archive's thread, and by the thread that closes the node. */
+    private volatile @Nullable Base base;
+
     private boolean isSegmentOwed = true;
     private boolean isTurnOfBase;
     private boolean hasGap;
@@ -159,11 +161,17 @@ final class RunWriter implements Closeable {
             return null;
         }
         if (wantsBase) {
-            base = new Base(source, run(), cut.get().name().number(), confirmed.getAsLong());
+            beginBase(cut.get().name().number(), confirmed.getAsLong());
         }
         isSegmentOwed = cut.get().name().millis() < confirmed.getAsLong();
         segmentNanos = System.nanoTime();
         return sealed(cut.get().name(), cut.get().content());
+    }
+
+    private synchronized void beginBase(long number, long confirmedMillis) {
+        if (!isFinishing) {
+            base = new Base(source, run(), number, confirmedMillis);
+        }
     }
 
     private Upload piece(Base ready) throws IOException {
@@ -211,8 +219,14 @@ final class RunWriter implements Closeable {
         close();
     }
 
+    /** Any thread may call this. Afterwards the writer leaves the data directory alone, whenever its store answers. */
+    synchronized void abandon() throws IOException {
+        finish();
+        close();
+    }
+
     @Override
-    public void close() throws IOException {
+    public synchronized void close() throws IOException {
         Base open = base;
         base = null;
         if (open != null) {
