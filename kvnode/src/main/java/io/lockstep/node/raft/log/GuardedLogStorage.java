@@ -1,6 +1,7 @@
 package io.lockstep.node.raft.log;
 
 import com.alipay.sofa.jraft.entity.LogEntry;
+import com.alipay.sofa.jraft.entity.LogId;
 import com.alipay.sofa.jraft.entity.RaftOutter.SnapshotMeta;
 import com.alipay.sofa.jraft.option.LogStorageOptions;
 import com.alipay.sofa.jraft.option.RaftOptions;
@@ -34,7 +35,7 @@ import org.slf4j.LoggerFactory;
  *       to the disk and continue with the next one (JRaft #1271). Entries would then be committed that this disk does
  *       not hold. Such an append is refused, and the node stops.
  *   <li>After the first failed write nothing more is written.
- *   <li>A start is refused if the log ends before {@link LogMark}.
+ *   <li>A start is refused if the log lacks the entry of {@link LogMark}.
  *   <li>The head of the log is cut late. JRaft checks the bounds of the log before it reads an entry, and treats a
  *       missing entry as corruption.
  *   <li>The apply thread waits for {@link #awaitDurable}.
@@ -104,8 +105,9 @@ public final class GuardedLogStorage implements LogStorage {
         this.onBroken = onBroken;
         mark = LogMark.open(directory.resolveSibling("log.mark"));
         try {
-            log = new LogFiles(directory, mark.index(), groupId, options);
+            log = new LogFiles(directory, mark, groupId, options);
         } catch (DamagedLogException e) {
+            mark.close();
             String why = "the Raft log can't be opened: " + e.getMessage() + ". " + StartChecks.RESTORE;
             // JRaft does not say why its RocksDB did not open. After a full disk, a later attempt may work.
             throw RocksLog.isIn(directory) ? new RaftStartException(why) : RaftStartException.forGood(why);
@@ -240,7 +242,8 @@ public final class GuardedLogStorage implements LogStorage {
         long startNanos = System.nanoTime();
         log.append(entries);
         metrics.logWrite(System.nanoTime() - startNanos, entries.size());
-        mark.raise(entries.get(entries.size() - 1).getId().getIndex());
+        LogId last = entries.get(entries.size() - 1).getId();
+        mark.raise(last.getIndex(), last.getTerm());
     }
 
     private interface Change {

@@ -36,15 +36,30 @@ final class LogFiles {
 
     private LongSupplier spareBytes = () -> 0;
 
-    LogFiles(Path directory, long marked, String groupId, RaftOptions options) throws IOException {
+    LogFiles(Path directory, LogMark mark, String groupId, RaftOptions options) throws IOException {
         this.directory = directory;
         this.move = new LogMove(directory);
-        this.log = open(directory, marked, groupId, options);
+        this.log = open(directory, mark.index(), groupId, options);
         try {
+            checkTerm(mark);
             this.configurations = new LoggedConfigurations(log.configurations());
         } catch (IOException e) {
             log.close();
             throw e;
+        }
+    }
+
+    private void checkTerm(LogMark mark) throws IOException {
+        LogEntry found;
+        try {
+            found = mark.term() == 0 ? null : log.read(mark.index());
+        } catch (DamagedLogException unreadable) {
+            return; // StartChecks decides whether the member needs it
+        }
+        if (found != null && found.getId().getTerm() != mark.term()) {
+            throw new DamagedLogException("entry " + mark.index() + " in " + directory + " is of term "
+                    + found.getId().getTerm() + ", but one of term " + mark.term()
+                    + " had replaced it: its tail is lost");
         }
     }
 

@@ -1,5 +1,6 @@
 package io.lockstep.node.raft.log;
 
+import com.google.common.primitives.Bytes;
 import com.google.common.primitives.Longs;
 import io.lockstep.proto.file.Posix;
 import java.io.IOException;
@@ -13,19 +14,23 @@ import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Remembers the last index that is durable in the log, in a file of its own.
+ * Remembers the last entry that is durable in the log, in a file of its own.
  *
  * <p><b>Problem.</b> If the end of the log is cut off at a record boundary, or its last record is damaged, the rest
- * looks like a sound but shorter log. RocksDB can't tell.
+ * looks like a sound but shorter log. RocksDB can't tell. If the lost part had replaced entries, those return, and the
+ * log is not even shorter. Only their terms differ.
  *
  * <p><b>Rule.</b> The mark is raised after an append is synchronised. The mark itself is not synchronised, so after a
  * power cut it may be too low, but never too high. A low mark only weakens the check. Before the log is shortened on
  * purpose, the mark is lowered, and that is synchronised.
  *
  * <p>One aligned word holds the index (48 bits) and its checksum (16 bits), so a half-written mark is never read.
+ * A second word holds the term and a checksum (32 bits each). That covers the index too, because releases before 0.5.0
+ * write only the first word. A term that does not fit the index is unknown.
  */
 final class LogMark implements AutoCloseable {
-    private static final int SIZE = 8;
+    private static final int SIZE = 16;
+    private static final int TERM_AT = 8;
 
     private final ByteBuffer memory;
 
@@ -46,7 +51,7 @@ final class LogMark implements AutoCloseable {
             return Posix.isAt(file)
                     ? new LogMark(access.getChannel().map(FileChannel.MapMode.READ_WRITE, 0, SIZE), null)
                     : new LogMark(
-                            ByteBuffer.allocate(SIZE).putLong(0, access.readLong()),
+                            ByteBuffer.allocate(SIZE).putLong(access.readLong()).putLong(access.readLong()),
                             new RandomAccessFile(file.toFile(), "rw"));
         }
     }
@@ -58,13 +63,21 @@ final class LogMark implements AutoCloseable {
         return word == wordOf(index) ? index : 0;
     }
 
+    /** Returns the term of the marked entry; 0 if it is unknown. */
+    long term() {
+        long word = memory.getLong(TERM_AT);
+        long term = word >>> Integer.SIZE;
+        return word == wordOf(index(), term) ? term : 0;
+    }
+
     /** Raises the mark. Call it only after the log is durable up to the index. */
-    void raise(long index) {
-        memory.putLong(0, wordOf(index));
+    void raise(long index, long term) {
+        memory.putLong(0, wordOf(index)).putLong(TERM_AT, wordOf(index, term));
         if (unmapped != null) {
             onFile(() -> {
                 unmapped.seek(0);
-                unmapped.write(Longs.toByteArray(memory.getLong(0)));
+                unmapped.write(
+                        Bytes.concat(Longs.toByteArray(memory.getLong(0)), Longs.toByteArray(memory.getLong(TERM_AT))));
             });
         }
     }
@@ -72,7 +85,7 @@ final class LogMark implements AutoCloseable {
     /** Lowers the mark durably. Call it before removing the entries after the index. */
     void lower(long index) {
         if (index < index()) {
-            raise(index);
+            raise(index, 0);
             sync();
         }
     }
@@ -106,10 +119,20 @@ final class LogMark implements AutoCloseable {
     }
 
     private static long wordOf(long index) {
+        return index << 16 | (crcOf(index) & 0xffff);
+    }
+
+    private static long wordOf(long index, long term) {
+        return term << Integer.SIZE | crcOf(index, term);
+    }
+
+    private static long crcOf(long... numbers) {
         CRC32C crc = new CRC32C();
-        for (int shift = 40; shift >= 0; shift -= 8) {
-            crc.update((int) (index >>> shift));
+        for (long number : numbers) {
+            for (int shift = 40; shift >= 0; shift -= 8) {
+                crc.update((int) (number >>> shift));
+            }
         }
-        return index << 16 | (crc.getValue() & 0xffff);
+        return crc.getValue();
     }
 }

@@ -13,18 +13,23 @@ import com.alipay.sofa.jraft.option.LogStorageOptions;
 import com.alipay.sofa.jraft.option.RaftOptions;
 import com.alipay.sofa.jraft.storage.impl.RocksDBLogStorage;
 import io.lockstep.node.raft.RaftMetrics;
+import io.lockstep.node.raft.RaftStartException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class GuardedLogStorageTest {
     private static final long LAG = 5;
@@ -69,6 +74,85 @@ class GuardedLogStorageTest {
         // Even the right one: what was lost may have been acknowledged by now.
         assertThat(log.appendEntries(List.of(entry(3, 1)))).isZero();
         assertThat(log.getLastLogIndex()).isEqualTo(2);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"append", "cut tail", "cut tail to a lower term", "cut head", "install", "reset"})
+    void oneFile_lostOrSetBackAfterAChange_neverYieldsAnotherLastEntry(String change) throws Exception {
+        append(1, 10);
+        log.appendEntries(LongStream.rangeClosed(11, 30)
+                .mapToObj(index -> entry(index, 3))
+                .toList());
+        Path root = directory;
+        Path before = Entries.copy(root.resolve("log"), root.resolve("before"));
+        LogEntry last = make(change);
+        assertThat(log.appendEntry(last)).isTrue();
+        log.shutdown();
+
+        for (String name : Entries.filesIn(root.resolve("log"))) {
+            for (boolean isSetBack : List.of(false, true)) {
+                directory = root.resolve(name + isSetBack);
+                Path damaged = Entries.copy(root.resolve("log"), directory.resolve("log"));
+                Files.copy(root.resolve("log.mark"), directory.resolve("log.mark"));
+                Files.delete(damaged.resolve(name));
+                if (isSetBack) {
+                    Entries.copy(before, damaged); // also the files whose deletion a power cut can undo
+                }
+                assertRefusedOrEndsWith(last);
+            }
+        }
+    }
+
+    /** Changes a log of 30 entries, and returns the entry that continues it. */
+    private LogEntry make(String change) {
+        switch (change) {
+            case "cut tail", "cut tail to a lower term" -> {
+                log.truncateSuffix(10);
+                return entry(11, change.equals("cut tail") ? 4 : 2);
+            }
+            case "install" -> {
+                log.truncatePrefix(40);
+                return entry(40, 4);
+            }
+            case "reset" -> {
+                log.reset(20);
+                return entry(20, 4);
+            }
+            case "cut head" -> log.truncatePrefix(20);
+            default -> {}
+        }
+        return entry(31, 4);
+    }
+
+    private void assertRefusedOrEndsWith(LogEntry last) throws Exception {
+        try {
+            open();
+        } catch (RaftStartException refused) {
+            return;
+        }
+        if (log.getLastLogIndex() >= log.markedIndex()) { // StartChecks refuses a shorter log
+            assertThat(log.getEntry(log.getLastLogIndex()).getId())
+                    .as("the last entry in %s", directory)
+                    .isEqualTo(last.getId());
+        }
+        log.shutdown();
+    }
+
+    @Test
+    void mark_raisedByAReleaseThatKnowsNoTerm_provesOnlyTheIndex() throws Exception {
+        append(1, 10);
+        Path mark = directory.resolve("log.mark");
+        byte[] stale = Files.readAllBytes(mark);
+        log.appendEntry(entry(11, 2));
+        log.shutdown();
+        System.arraycopy(Files.readAllBytes(mark), 0, stale, 0, Long.BYTES);
+
+        for (int bytes : List.of(stale.length, Long.BYTES)) {
+            Files.write(mark, Arrays.copyOf(stale, bytes));
+            open();
+            assertThat(log.markedIndex()).isEqualTo(11);
+            log.shutdown();
+        }
     }
 
     @Test
