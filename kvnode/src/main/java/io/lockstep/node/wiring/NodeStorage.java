@@ -54,10 +54,10 @@ final class NodeStorage {
         answers = parts.opened(new AnswerThreads());
         logIns = PartConfigs.logIns(config, new JwtTokens.Issuers(identity.clusterId(), this::hasFirstRelease));
         parts.opened(logIns.passwords());
-        watches = new WatchHub(PartConfigs.watches(config), this::view);
+        watches = parts.opened(new WatchHub(PartConfigs.watches(config), this::view));
         events = new AppliedEvents(leaseClock, logIns.tokens(), watches, new StateMetrics(setup.metrics()));
         state = parts.opened(ReplicatedState.open(PartConfigs.state(identity, bootId, directory), events));
-        parts.opened(watches);
+        parts.opened(watches); // once more: it must close before the state, but also if that does not open
         StateMetrics.registerKeys(new LiveMetrics(setup.metrics()), this::view);
     }
 
