@@ -383,16 +383,16 @@ final class KvClientTest {
 
             clients.forEach(KvClient::close);
 
-            assertThat(newThreads(before, "lockstep-client")).isEmpty();
             assertThat(calls)
                     .allSatisfy(call -> assertThatThrownBy(call::join)
                             .isInstanceOf(CompletionException.class)
                             .hasCauseInstanceOf(ClientException.class));
         }
-        // Those of the network library that all clients of a process share end a second after the last one.
+        // A thread reports its end just before it ends. Those that all clients share end a second after the last one.
         await().atMost(Duration.ofSeconds(20))
-                .untilAsserted(() -> assertThat(newThreads(before, "globalEventExecutor", "grpc-timer"))
-                        .isEmpty());
+                .untilAsserted(
+                        () -> assertThat(newThreads(before, "lockstep-client", "globalEventExecutor", "grpc-timer"))
+                                .isEmpty());
     }
 
     @Test

@@ -64,7 +64,16 @@ import org.jspecify.annotations.Nullable;
 
 /** The node behind the port, in memory: enough of a store to tell answers apart, and switches for what can go wrong. */
 public final class FakeNode
-        implements Writes, Leases, ReadBarrier, Views, NodeStatus, Staleness, Space, MemberCare, Members {
+        implements AutoCloseable,
+                Writes,
+                Leases,
+                ReadBarrier,
+                Views,
+                NodeStatus,
+                Staleness,
+                Space,
+                MemberCare,
+                Members {
     public static final long CLUSTER_ID = 0xCAFEL << 48;
     public static final long MEMBER_ID = 0x8000_0000_0000_0001L;
 
@@ -684,5 +693,11 @@ public final class FakeNode
     @Override
     public long executedBatches() {
         return 0;
+    }
+
+    @Override
+    public void close() {
+        watches.close();
+        logIns.passwords().close();
     }
 }

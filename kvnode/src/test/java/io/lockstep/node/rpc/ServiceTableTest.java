@@ -34,6 +34,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
 /** The services without a transport. */
@@ -52,7 +53,9 @@ class ServiceTableTest {
             .setRangeEnd(ByteString.copyFromUtf8("l"))
             .build();
 
+    @AutoClose
     private final FakeNode node = new FakeNode();
+
     private final ServiceTable table = table(TestLimits.DEFAULTS, Runnable::run);
 
     @Test

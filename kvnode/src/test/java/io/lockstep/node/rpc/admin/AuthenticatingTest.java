@@ -17,7 +17,6 @@ import io.lockstep.node.rpc.UnaryRpc;
 import io.lockstep.node.rpc.auth.JwtKeys;
 import io.lockstep.node.rpc.auth.JwtTokens;
 import io.lockstep.node.rpc.auth.LogIns;
-import io.lockstep.node.rpc.auth.Passwords;
 import io.lockstep.node.rpc.intake.OpenCalls;
 import io.lockstep.node.rpc.port.ClientApi;
 import java.io.IOException;
@@ -26,12 +25,14 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Log-ins at a member that reaches no majority of the others, and so can only answer stale reads. */
 class AuthenticatingTest {
+    @AutoClose
     private final FakeNode node = new FakeNode();
 
     @TempDir
@@ -50,7 +51,7 @@ class AuthenticatingTest {
         JwtKeys keys = JwtKeys.load("HS256", null, Files.writeString(dir.resolve("secret"), "x".repeat(32)));
         JwtTokens tokens = new JwtTokens(
                 keys, Duration.ofMinutes(5), System::currentTimeMillis, new JwtTokens.Issuers(1, () -> false));
-        node.logIns = new LogIns(tokens, new Passwords(4), false);
+        node.logIns = new LogIns(tokens, node.logIns.passwords(), false);
         return tokens;
     }
 

@@ -25,13 +25,16 @@ import io.lockstep.proto.site.SiteStatusRequest;
 import io.lockstep.proto.site.SitesGrpc;
 import io.lockstep.proto.site.SourceLink;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
 class SitesServiceTest {
     private static final SetSite LEAD =
             SetSite.newBuilder().setLead(Lead.newBuilder().setEpoch(1)).build();
 
+    @AutoClose
     private final FakeNode node = new FakeNode();
+
     private final ServiceTable table = ClientApi.table(
             node.services(), TestLimits.DEFAULTS, new OpenCalls(TestLimits.DEFAULTS), Runnable::run, node.health());
 

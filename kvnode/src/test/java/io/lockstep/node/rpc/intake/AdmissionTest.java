@@ -9,11 +9,14 @@ import io.lockstep.api.PutRequest;
 import io.lockstep.node.rpc.FakeNode;
 import io.lockstep.node.rpc.RpcCall;
 import java.nio.charset.StandardCharsets;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
 /** The rest of it is tested over the wire; grpc-java's client sends no metadata that is not ASCII. */
 class AdmissionTest {
+    @AutoClose
     private final FakeNode node = new FakeNode();
+
     private final RpcCall call = RpcCall.begin(Long.MAX_VALUE, 1_000_000_000);
     private final Admission admission = new Admission(node, FakeNode.CLUSTER_ID);
 

@@ -34,6 +34,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -56,7 +57,9 @@ class RangeStreamServiceTest {
     @TempDir
     Path directory;
 
+    @AutoClose
     private final FakeNode node = new FakeNode();
+
     private final OpenCalls openCalls = new OpenCalls(LIMITS);
     private final List<Client> clients = new ArrayList<>();
     private ChangingState state;

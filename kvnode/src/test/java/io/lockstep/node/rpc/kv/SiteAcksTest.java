@@ -19,13 +19,16 @@ import io.lockstep.proto.share.Share;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
 /** Writes with {@code ack=sites}. The test publishes the records that the peers' pages would cause. */
 class SiteAcksTest {
     private static final Share NOTES = share("notes/", 3, peer("c", 3));
 
+    @AutoClose
     private final FakeNode node = new FakeNode();
+
     private final SiteAcks acks = new SiteAcks(node.services());
     private final RpcCall call = RpcCall.begin(Long.MAX_VALUE, TimeUnit.SECONDS.toNanos(7));
     private final CompletableFuture<Done> applied = new CompletableFuture<>();

@@ -31,6 +31,7 @@ import io.lockstep.proto.site.SiteRecord.Role;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
 /** What clients of a site get that does not lead. */
@@ -55,7 +56,9 @@ class StandbyCallsTest {
             "v3electionpb.Election/Campaign",
                     CampaignRequest.newBuilder().setName(KEY).setLease(7).build());
 
+    @AutoClose
     private final FakeNode node = new FakeNode();
+
     private final ServiceTable table = ClientApi.table(
             node.services(), TestLimits.DEFAULTS, new OpenCalls(TestLimits.DEFAULTS), Runnable::run, node.health());
 

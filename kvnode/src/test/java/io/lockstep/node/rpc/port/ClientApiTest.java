@@ -15,10 +15,13 @@ import io.lockstep.node.rpc.intake.OpenCalls;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
 class ClientApiTest {
+    @AutoClose
     private final FakeNode node = new FakeNode();
+
     private final ServiceTable table = ClientApi.table(
             node.services(), TestLimits.DEFAULTS, new OpenCalls(TestLimits.DEFAULTS), Runnable::run, node.health());
 

@@ -66,7 +66,13 @@ public final class TestPort implements AutoCloseable {
 
     private TestPort(FakeNode node, ClientPortConfig config, UnaryOperator<ServiceTable> exchanged) throws IOException {
         this.node = node;
-        port = ClientPort.start(config, loops, node.services(), exchanged);
+        try {
+            port = ClientPort.start(config, loops, node.services(), exchanged);
+        } catch (IOException | RuntimeException e) {
+            loops.close();
+            node.close();
+            throw e;
+        }
         channel = NettyChannelBuilder.forAddress(address()).usePlaintext().build();
     }
 
@@ -154,5 +160,6 @@ public final class TestPort implements AutoCloseable {
         channel.shutdownNow();
         port.close();
         loops.close();
+        node.close();
     }
 }

@@ -28,6 +28,7 @@ import org.awaitility.Awaitility;
 import org.awaitility.core.ConditionFactory;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -41,7 +42,9 @@ class UnreadStreamTest {
     /** Longer than a busy machine keeps a client that wants to read from reading. */
     private static final Duration PATIENCE = Duration.ofSeconds(3);
 
+    @AutoClose
     private final FakeNode node = new FakeNode();
+
     private TestPort port;
 
     @BeforeEach

@@ -34,6 +34,7 @@ import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -46,7 +47,9 @@ class ShareNewsTest {
     @TempDir
     Path directory;
 
+    @AutoClose
     private final FakeNode node = new FakeNode();
+
     private final RpcCall waiting = newCall();
     private ChangingState state;
     private ServiceTable table;

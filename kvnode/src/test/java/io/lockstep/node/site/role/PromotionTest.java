@@ -17,11 +17,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
 /** A site whose source is lost during a copy. */
 class PromotionTest {
+    @AutoClose
     private final FakeNode node = new FakeNode();
+
     private final List<Command> proposed = new ArrayList<>();
     private final ThisSite self = new ThisSite(
             new ThisSite.Setup(1, Duration.ZERO, 0, 0, () -> new ClusterLevel(2, List.of())),
