@@ -82,10 +82,13 @@
     <maven.javadoc.skip>true</maven.javadoc.skip>
 
     <!-- JUnit tags. What remains needs nothing but a JDK and Maven, and no root; the profile "full" adds the rest. -->
-    <excludedGroups>full,soak</excludedGroups>
+    <excludedGroups>full,soak,${without.histories}</excludedGroups>
+    <without.histories>published</without.histories>
 
     <!-- JVMs of tests for each core; the lower, the less memory they need. -->
     <tests.at.once>1.5C</tests.at.once>
+    <!-- The tests with clusters come first: their packages are early in the alphabet. -->
+    <surefire.runOrder>alphabetical</surefire.runOrder>
 
     <!-- JRaft ships gencode of protoc 3.5: without this flag protobuf builds a warning text for every parsed message. -->
     <lockstep.jvm.flags>-Dcom.google.protobuf.use_unsafe_pre22_gencode=true</lockstep.jvm.flags>
@@ -271,11 +274,19 @@
                  side, each in one of so many JVMs. -->
             <forkCount>${tests.at.once}</forkCount>
             <reuseForks>true</reuseForks>
-            <!-- The ones with clusters come first: their packages are early in the alphabet. -->
-            <runOrder>alphabetical</runOrder>
             <!-- Test JVMs live too short for the second compiler or a concurrent collector to pay, or for collections that only
                  make space for classes. Huge pages save page faults; only Linux knows the option. -->
             <argLine>-Xmx1g -XX:MetaspaceSize=256m -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages -XX:ReservedCodeCacheSize=240m -Djava.io.tmpdir=${project.build.directory}/tmp ${lockstep.jvm.flags}</argLine>
+            <!-- LeftoverCheck fails a test that leaves a node, a thread or a process behind. -->
+            <additionalClasspathElements>
+              <element>${maven.multiModuleProjectDirectory}/proto/target/test-classes</element>
+            </additionalClasspathElements>
+            <properties>
+              <configurationParameters>junit.jupiter.extensions.autodetection.enabled = true</configurationParameters>
+            </properties>
+            <environmentVariables>
+              <STARTED_BY_TESTS>${project.build.directory} ${surefire.forkNumber}</STARTED_BY_TESTS>
+            </environmentVariables>
             <systemPropertyVariables>
               <!-- Two JVMs can't write one file. -->
               <jqwik.database>target/jqwik-database-${surefire.forkNumber}</jqwik.database>
@@ -484,7 +495,7 @@
     <profile>
       <id>full</id>
       <properties>
-        <excludedGroups>soak</excludedGroups>
+        <excludedGroups>soak,${without.histories}</excludedGroups>
       </properties>
     </profile>
     <!-- All of those, and every workload under every group of faults: some hours. It comes after "full", so it wins. A test that
@@ -497,7 +508,19 @@
         </property>
       </activation>
       <properties>
-        <excludedGroups/>
+        <excludedGroups>${without.histories}</excludedGroups>
+      </properties>
+    </profile>
+    <!-- Adds the tests that compare the checkers with the histories that other projects publish. -->
+    <profile>
+      <id>histories</id>
+      <activation>
+        <property>
+          <name>env.LOCKSTEP_VECTORS</name>
+        </property>
+      </activation>
+      <properties>
+        <without.histories>nothing</without.histories>
       </properties>
     </profile>
     <!-- The formatter, the linter, the null check and the rules for dependencies. The linter triples the time of a compilation. -->

@@ -14,6 +14,8 @@
   <properties>
     <!-- The members' disks are real ones, and are made to fail. -->
     <tests.folder>${java.io.tmpdir}</tests.folder>
+    <!-- The lab and the runs with real faults take longest: first come packages that are late in the alphabet. -->
+    <surefire.runOrder>reversealphabetical</surefire.runOrder>
   </properties>
 
   <dependencies>
@@ -93,8 +95,6 @@
           <forkCount>2</forkCount>
           <!-- What was tested with which faults, and what was skipped and why, must be seen in the build. -->
           <redirectTestOutputToFile>false</redirectTestOutputToFile>
-          <!-- The lab and the runs with real faults take longest: first come packages that are late in the alphabet. -->
-          <runOrder>reversealphabetical</runOrder>
         </configuration>
       </plugin>
     </plugins>

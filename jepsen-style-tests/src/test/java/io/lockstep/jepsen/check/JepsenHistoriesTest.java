@@ -22,7 +22,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Banks, counters, sets and locks that Jepsen's own checkers have judged. */
-@Tag("full")
+@Tag(Vectors.PUBLISHED)
 final class JepsenHistoriesTest {
 
     @ParameterizedTest
@@ -165,7 +165,7 @@ final class JepsenHistoriesTest {
 
     private static List<Line> lines(String file) throws IOException {
         List<Line> lines = new ArrayList<>();
-        for (Map<?, ?> map : EdnReader.maps(Files.readString(Vectors.find(file)))) {
+        for (Map<?, ?> map : EdnReader.maps(Files.readString(Vectors.published(file)))) {
             lines.add(new Line(
                     String.valueOf(map.get(":process")),
                     ((String) map.get(":type")).substring(1),

@@ -8,6 +8,7 @@ import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import io.lockstep.jepsen.check.Pairing.Line;
 import java.io.IOException;
+import java.nio.file.FileSystem;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -20,17 +21,15 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Registers that Porcupine and Knossos have judged. */
-@Tag("full")
 final class PublishedHistoriesTest {
-    private final Path vectors = Vectors.find("");
-
     @Test
+    @Tag(Vectors.PUBLISHED)
     void checker_etcdLogsOfPorcupine_sameVerdicts() throws IOException {
-        Map<String, Boolean> expected = expected(vectors.resolve("porcupine/expected.txt"));
+        Map<String, Boolean> expected = expected(Vectors.published("porcupine/expected.txt"));
         expected.keySet().removeIf(name -> !name.startsWith("etcd_"));
         assertThat(expected).hasSize(102);
         for (Map.Entry<String, Boolean> entry : expected.entrySet()) {
-            Path file = vectors.resolve("porcupine/jepsen").resolve(entry.getKey());
+            Path file = Vectors.published("porcupine/jepsen").resolve(entry.getKey());
             List<Line> lines = new ArrayList<>();
             for (String text : Files.readAllLines(file)) {
                 String[] part = text.replaceFirst("^.* - ", "").split("\\s+:|\t", -1);
@@ -43,8 +42,9 @@ final class PublishedHistoriesTest {
     }
 
     @Test
+    @Tag(Vectors.PUBLISHED)
     void checker_keyValueLogsOfPorcupine_sameVerdicts() throws IOException {
-        try (Stream<Path> files = Files.list(vectors.resolve("porcupine/kv"))) {
+        try (Stream<Path> files = Files.list(Vectors.published("porcupine/kv"))) {
             for (Path file : files.sorted().toList()) {
                 assertKeyValue(file, file.getFileName().toString().contains("ok"));
             }
@@ -87,9 +87,10 @@ final class PublishedHistoriesTest {
     }
 
     @Test
+    @Tag(Vectors.PUBLISHED)
     void checker_registersOfKnossos_sameVerdicts() throws IOException {
         for (String verdict : List.of("good", "bad")) {
-            try (Stream<Path> files = Files.list(vectors.resolve("knossos/cas-register/" + verdict))) {
+            try (Stream<Path> files = Files.list(Vectors.published("knossos/cas-register/" + verdict))) {
                 for (Path file : files.sorted().toList()) {
                     List<Line> lines = new ArrayList<>();
                     for (Map<?, ?> map : EdnReader.maps(Files.readString(file))) {
@@ -103,20 +104,22 @@ final class PublishedHistoriesTest {
 
     @Test
     void checker_generatedRegisters_sameVerdicts() throws IOException {
-        Map<String, Boolean> expected = expected(vectors.resolve("gen-register/expected.txt"));
-        assertThat(expected).hasSize(200);
-        for (Map.Entry<String, Boolean> entry : expected.entrySet()) {
-            Path file = vectors.resolve("gen-register").resolve(entry.getKey());
-            List<Line> lines = new ArrayList<>();
-            for (String text : Files.readAllLines(file)) {
-                JsonObject json = JsonParser.parseString(text).getAsJsonObject();
-                lines.add(new Line(
-                        json.get("process").getAsString(),
-                        json.get("type").getAsString(),
-                        json.get("f").getAsString(),
-                        plain(json.get("value"))));
+        try (FileSystem own = Vectors.own()) {
+            Map<String, Boolean> expected = expected(own.getPath("gen-register/expected.txt"));
+            assertThat(expected).hasSize(200);
+            for (Map.Entry<String, Boolean> entry : expected.entrySet()) {
+                Path file = own.getPath("gen-register").resolve(entry.getKey());
+                List<Line> lines = new ArrayList<>();
+                for (String text : Files.readAllLines(file)) {
+                    JsonObject json = JsonParser.parseString(text).getAsJsonObject();
+                    lines.add(new Line(
+                            json.get("process").getAsString(),
+                            json.get("type").getAsString(),
+                            json.get("f").getAsString(),
+                            plain(json.get("value"))));
+                }
+                assertVerdict(file, lines, PublishedHistoriesTest::jsonUse, entry.getValue());
             }
-            assertVerdict(file, lines, PublishedHistoriesTest::jsonUse, entry.getValue());
         }
     }
 

@@ -1,26 +1,26 @@
 package io.lockstep.jepsen.check;
 
-import java.nio.file.Files;
+import java.io.IOException;
+import java.nio.file.FileSystem;
+import java.nio.file.FileSystems;
 import java.nio.file.Path;
-import java.util.Optional;
-import org.junit.jupiter.api.Assumptions;
+import java.util.Objects;
 
-/**
- * Histories with verdicts of other checkers. They are not part of this project: the folder is named by the environment
- * (LOCKSTEP_VECTORS) or the system property lockstep.vectors.
- */
+/** Histories with the verdicts of other checkers. */
 public final class Vectors {
+    /** The tag of the tests that read other projects' histories. Maven runs them if LOCKSTEP_VECTORS is set. */
+    public static final String PUBLISHED = "published";
+
     private Vectors() {}
 
-    /** Skips the test, loudly, if there is no such folder. */
-    public static Path find(String name) {
-        Path folder = Path.of(Optional.ofNullable(System.getenv("LOCKSTEP_VECTORS"))
-                .orElse(System.getProperty("lockstep.vectors", "../../shared/vectors")));
-        if (!Files.isDirectory(folder)) {
-            System.err.println("SKIPPED: no histories with known verdicts at " + folder.toAbsolutePath()
-                    + "; set LOCKSTEP_VECTORS to their folder");
-        }
-        Assumptions.assumeTrue(Files.isDirectory(folder), "no folder " + folder);
-        return folder.resolve(name);
+    /** Returns a history of another project; CONTRIBUTING.md names the sources. */
+    public static Path published(String name) {
+        String folder = System.getenv("LOCKSTEP_VECTORS");
+        return Path.of(Objects.requireNonNull(folder, "set LOCKSTEP_VECTORS to the folder of the histories"), name);
+    }
+
+    /** Opens our own: 20 with at most one anomaly each, judged by Elle, and 200 random registers, by Porcupine. */
+    public static FileSystem own() throws IOException {
+        return FileSystems.newFileSystem(Path.of("src/test/resources/judged-histories.zip"));
     }
 }

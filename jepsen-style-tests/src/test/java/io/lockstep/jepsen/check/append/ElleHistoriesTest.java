@@ -8,6 +8,7 @@ import io.lockstep.jepsen.check.Vectors;
 import io.lockstep.jepsen.check.Verdict;
 import io.lockstep.jepsen.history.Outcome;
 import java.io.IOException;
+import java.nio.file.FileSystem;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -22,7 +23,6 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Histories that Elle has judged: the same verdicts, and for small ones the same names of what is wrong. */
-@Tag("full")
 final class ElleHistoriesTest {
     /** On a read of what nobody appended Elle gives up; that there are no dependencies at all is no anomaly here. */
     private static final String GIVES_UP = "error";
@@ -31,49 +31,55 @@ final class ElleHistoriesTest {
 
     @Test
     void checker_microHistories_sameNames() throws IOException {
-        Path folder = Vectors.find("elle-micro");
-        List<String> lines = Files.readAllLines(folder.resolve("expected.tsv"));
-        assertThat(lines).hasSize(21);
-        for (String line : lines.subList(1, lines.size())) {
-            String[] cells = line.split("\t");
-            Set<String> expected = Stream.of(cells[2].replaceAll("[():]", "").split(" "))
-                    .filter(name -> !name.isEmpty() && !NOT_NAMED_HERE.contains(name))
-                    .collect(Collectors.toCollection(TreeSet::new));
-            CheckResult result = judge(folder.resolve(cells[0]));
-            Set<String> found = result.problems().stream()
-                    .map(problem -> problem.substring(0, problem.indexOf(':')))
-                    .collect(Collectors.toCollection(TreeSet::new));
-            if (cells[1].equals(GIVES_UP)) {
-                assertThat(found).as(cells[0]).contains("phantom");
-            } else {
-                assertThat(found).as("%s: %s", cells[0], result.problems()).isEqualTo(expected);
+        try (FileSystem own = Vectors.own()) {
+            Path folder = own.getPath("elle-micro");
+            List<String> lines = Files.readAllLines(folder.resolve("expected.tsv"));
+            assertThat(lines).hasSize(21);
+            for (String line : lines.subList(1, lines.size())) {
+                String[] cells = line.split("\t");
+                Set<String> expected = Stream.of(
+                                cells[2].replaceAll("[():]", "").split(" "))
+                        .filter(name -> !name.isEmpty() && !NOT_NAMED_HERE.contains(name))
+                        .collect(Collectors.toCollection(TreeSet::new));
+                CheckResult result = judge(folder.resolve(cells[0]));
+                Set<String> found = result.problems().stream()
+                        .map(problem -> problem.substring(0, problem.indexOf(':')))
+                        .collect(Collectors.toCollection(TreeSet::new));
+                if (cells[1].equals(GIVES_UP)) {
+                    assertThat(found).as(cells[0]).contains("phantom");
+                } else {
+                    assertThat(found).as("%s: %s", cells[0], result.problems()).isEqualTo(expected);
+                }
             }
         }
     }
 
     @Test
+    @Tag(Vectors.PUBLISHED)
     void checker_largerHistories_sameVerdicts() throws IOException {
-        assertThat(judge(Vectors.find("elle/huge-scc.edn")).verdict()).isEqualTo(Verdict.INVALID);
-        assertThat(judge(Vectors.find("elle/si-without-g-single.edn")).problems())
+        assertThat(judge(Vectors.published("elle/huge-scc.edn")).verdict()).isEqualTo(Verdict.INVALID);
+        assertThat(judge(Vectors.published("elle/si-without-g-single.edn")).problems())
                 .anyMatch(problem -> problem.startsWith("G2-item"));
-        assertThat(judge(Vectors.find("elle-cli/elle/paper-example.edn")).problems())
+        assertThat(judge(Vectors.published("elle-cli/elle/paper-example.edn")).problems())
                 .anyMatch(problem -> problem.startsWith("G-single-item"));
-        assertThat(judge(Vectors.find("elle-cli/elle/list-append-gh-30.edn")).problems())
+        assertThat(judge(Vectors.published("elle-cli/elle/list-append-gh-30.edn"))
+                        .problems())
                 .anyMatch(problem -> problem.startsWith("G2-item"));
     }
 
     /** Registers that are written once each are lists with one element: who wrote them is not in these histories. */
     @Test
+    @Tag(Vectors.PUBLISHED)
     void checker_registersWrittenOnce_sameVerdicts() throws IOException {
         List<Transaction> longFork = new ArrayList<>();
         for (String register : List.of("0", "1", "2")) {
             List<Transaction.Step> write = List.of(new Transaction.Append(register, "1"));
             longFork.add(new Transaction(0, 0, Outcome.UNKNOWN, write, "writer of " + register));
         }
-        longFork.addAll(transactions(Vectors.find("elle-cli/jepsen/long-fork.edn")));
+        longFork.addAll(transactions(Vectors.published("elle-cli/jepsen/long-fork.edn")));
         assertThat(AppendChecker.check(longFork).problems())
                 .anyMatch(problem -> problem.startsWith("G-nonadjacent-item"));
-        assertThat(AppendChecker.check(transactions(Vectors.find("elle-cli/elle/rw-register.edn")))
+        assertThat(AppendChecker.check(transactions(Vectors.published("elle-cli/elle/rw-register.edn")))
                         .verdict())
                 .isEqualTo(Verdict.INVALID);
     }

@@ -1,0 +1,93 @@
+package io.lockstep.leftovers;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.util.stream.Collectors.joining;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/** Something that a test can start, and must end. */
+sealed interface Leftover {
+    /** Returns what runs now. */
+    static Stream<Leftover> all() {
+        return Stream.of(OpenNode.all(), LiveThread.all(), LiveProcess.all()).flatMap(each -> each);
+    }
+
+    /** A node of this JVM, known by the system property with which it holds its data directory. */
+    record OpenNode(String property) implements Leftover {
+        private static final String HELD = "lockstep.data-dir.held.";
+
+        static Stream<Leftover> all() {
+            return System.getProperties().stringPropertyNames().stream()
+                    .filter(name -> name.startsWith(HELD))
+                    .map(OpenNode::new);
+        }
+
+        @Override
+        public String toString() {
+            return "a node that holds its data directory " + property.substring(HELD.length());
+        }
+    }
+
+    record LiveThread(Thread thread) implements Leftover {
+        /** The threads that the JDK and libraries start at their first use, and share among all their users. */
+        private static final Pattern SHARED = Pattern.compile(String.join(
+                "|",
+                "ForkJoinPool.*|CompletableFutureDelayScheduler|process reaper.*|Attach Listener|Keep-Alive-.*",
+                "HttpClient-.*", // JDK 17 can't close one
+                "Append-Entries-Thread-Send\\d+|JRaft-(Rpc-Closure|Internal-Closure|Group-Default)-Executor-\\d+",
+                "surefire-.*|junit-jupiter-timeout-watcher|JFR .*|JNA Cleaner|FailsafeDelayScheduler",
+                "test-clients-.*", // TestLoops
+                "grpc-(default|timer|shared-destroyer|nio)-.*|globalEventExecutor-.*"));
+
+        private static final int FRAMES = 12;
+
+        static Stream<Leftover> all() {
+            // Unlike a dump of all stacks, this stops no thread.
+            Thread[] threads = new Thread[2 * Thread.activeCount() + 100];
+            return Arrays.stream(threads, 0, Thread.enumerate(threads))
+                    .filter(thread -> !SHARED.matcher(thread.getName()).matches())
+                    .map(LiveThread::new);
+        }
+
+        @Override
+        public String toString() {
+            return Stream.of(thread.getStackTrace())
+                    .limit(FRAMES)
+                    .map(frame -> "\n      at " + frame)
+                    .collect(joining("", "the thread " + thread.getName(), ""));
+        }
+    }
+
+    /** A process below this JVM. On Linux also one whose parent has ended: it still has this JVM's variable. */
+    record LiveProcess(ProcessHandle process) implements Leftover {
+        private static final String VARIABLE = "STARTED_BY_TESTS";
+
+        static Stream<Leftover> all() {
+            return Stream.concat(
+                            ProcessHandle.current().descendants(),
+                            ProcessHandle.allProcesses().filter(LiveProcess::hasOurVariable))
+                    .distinct()
+                    .map(LiveProcess::new);
+        }
+
+        private static boolean hasOurVariable(ProcessHandle process) {
+            try {
+                return Files.readString(Path.of("/proc/" + process.pid() + "/environ"), ISO_8859_1)
+                        .contains(VARIABLE + "=" + System.getenv(VARIABLE) + "\0");
+            } catch (IOException endedOrForeign) {
+                return false;
+            }
+        }
+
+        @Override
+        public String toString() {
+            return "the process " + process.pid() + " "
+                    + process.info().command().orElse("");
+        }
+    }
+}
