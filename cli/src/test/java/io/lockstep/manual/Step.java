@@ -45,6 +45,12 @@ record Step(List<String> words, String input, String shown, boolean endless) {
         return new Step(words, input, step.group("shown"), step.group("endless") != null);
     }
 
+    Step replace(String printed, String actual) {
+        List<String> typed =
+                words.stream().map(word -> word.replace(printed, actual)).toList();
+        return new Step(typed, input, shown.replace(printed, actual), endless);
+    }
+
     /** Returns a regular expression for the shown output, to be matched against {@link #masked} output. */
     String expected() {
         return Arrays.stream(masked(shown).split("…", -1))

@@ -41,9 +41,14 @@ final class TutorialTest {
         installLauncher(folder.resolve("kv"));
         KvSession session = new KvSession(folder, Map.of());
         try {
-            for (Step step : steps) {
+            String ports = "";
+            for (Step printed : steps) {
+                Step step = printed.replace(":32379", ":" + ports.substring(ports.lastIndexOf(',') + 1));
                 switch (step.words().get(1)) {
-                    case "up" -> session.check(step, "--client-ports", freePorts(nodes), "--wait", "180s");
+                    case "up" -> {
+                        ports = freePorts(nodes);
+                        session.check(step, "--client-ports", ports, "--wait", "180s");
+                    }
                     case "start" -> session.check(step, "--wait", "180s");
                     case "site" ->
                         session.check(

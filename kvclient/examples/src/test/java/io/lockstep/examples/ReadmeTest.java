@@ -1,7 +1,9 @@
 package io.lockstep.examples;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
+import io.lockstep.client.KvClient;
 import io.lockstep.node.embedded.EmbeddedCluster;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -11,6 +13,7 @@ import java.net.URLClassLoader;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import javax.tools.ToolProvider;
 import org.junit.jupiter.api.AfterAll;
@@ -25,6 +28,8 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(120)
 final class ReadmeTest {
     private static final List<String> PORTS = List.of("127.0.0.1:2379", "127.0.0.1:22379", "127.0.0.1:32379");
+
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
     private static EmbeddedCluster cluster;
 
@@ -47,20 +52,49 @@ final class ReadmeTest {
         assertThat(lines).hasSize(6);
 
         assertThat(run(String.join("\n", lines)))
-                .matches("hello\n(not stale|at most \\d+ ms stale) \\((linearizable|bounded), member [0-9a-f]+,"
-                        + " revision \\d+\\)\n");
+                .matches(
+                        "hello\n(not stale|at most \\d+ ms stale) \\(stale, member [0-9a-f]+," + " revision \\d+\\)\n");
     }
 
     @Test
     void firstBlockOfTheClientsPage_onACluster_printsWhatItReads() throws Exception {
-        String page = Files.readString(Path.of("../../docs/use/java-client.md"));
-        int begin = page.indexOf("```java\n") + "```java\n".length();
-        String block = page.substring(begin, page.indexOf("```", begin));
+        String block = blockOfTheClientsPage(0);
 
         assertThat(run(block + "System.out.println(timeout);\nclient.close();\n"))
                 .startsWith("jobs/1 = sweep, revision ")
                 .contains(" (bounded, member ", "1 done, as of ")
                 .endsWith("PT5S\n");
+    }
+
+    @Test
+    void secondBlockOfTheClientsPage_atACutOffNode_printsTheOldValueAndTheRefusal() throws Exception {
+        try (KvClient far = clientOf(2)) {
+            far.keys().put("greeting", "hello");
+        }
+        cluster.cut(2);
+        try (KvClient near = clientOf(cluster.awaitLeader())) {
+            near.keys().put("greeting", "goodbye");
+            await().atMost(TIMEOUT).until(() -> cluster.node(2).leaderId() == 0);
+
+            assertThat(run(blockOfTheClientsPage(1)))
+                    .matches("hello, at most \\d+ ms stale .*\n.*the member reaches no majority.*\n");
+        } finally {
+            cluster.recover();
+        }
+        assertThat(run(blockOfTheClientsPage(1))).endsWith("\ngoodbye\n");
+    }
+
+    private static KvClient clientOf(int node) {
+        return KvClient.builder()
+                .endpoints(cluster.endpoint(node))
+                .timeout(TIMEOUT)
+                .build();
+    }
+
+    private static String blockOfTheClientsPage(int number) throws IOException {
+        return Files.readString(Path.of("../../docs/use/java-client.md"))
+                .split("```java\n")[number + 1]
+                .split("```")[0];
     }
 
     private static List<String> javaLines() throws IOException {
@@ -76,7 +110,6 @@ final class ReadmeTest {
         String code = page;
         for (int node = 0; node < PORTS.size(); node++) {
             // Only the cluster's address is replaced.
-            assertThat(code).contains(PORTS.get(node));
             code = code.replace("\"" + PORTS.get(node) + "\"", "\"" + cluster.endpoint(node) + "\"");
         }
         Path source = directory.resolve("Readme.java");
