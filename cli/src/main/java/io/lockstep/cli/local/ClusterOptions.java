@@ -27,7 +27,7 @@ final class ClusterOptions {
     @Option(
             names = "--site",
             paramLabel = "NAME",
-            description = "The name of the local site to act on. Default: a, the first site.")
+            description = "The name of the local site to act on. The first site is a.")
     @Nullable
     String site;
 

@@ -6,6 +6,7 @@ import io.lockstep.cli.command.Progress;
 import io.lockstep.cli.usage.CommandFailed;
 import io.lockstep.cli.usage.DurationConverter;
 import io.lockstep.proto.fault.FaultFiles;
+import io.lockstep.proto.fault.FaultFiles.Receipt;
 import io.lockstep.proto.fault.LinkFaults;
 import java.io.IOException;
 import java.time.Duration;
@@ -72,8 +73,7 @@ final class CutCommand implements Callable<Integer> {
                 links.change(after);
             }
             named.forEach(node -> console.say(FaultFiles.name(node) + " is " + FaultText.of(after, node)));
-            console.say(outcome(local.majority(after)) + "; back with "
-                    + local.site().command("heal"));
+            console.say(outcome(local, after) + "; back with " + local.site().command("heal"));
         }
         return CommandFailed.DONE;
     }
@@ -88,6 +88,20 @@ final class CutCommand implements Callable<Integer> {
                 throw new CommandFailed(
                         node.name() + " runs an older release, so nothing was cut: restart the cluster with "
                                 + site.command("down") + " and " + site.command("up") + ", which keeps its data");
+            }
+            if (node.pid().isEmpty() && !FreePorts.isFree(local.file().peerPort(node.number()))) {
+                throw new CommandFailed("a process that \"kv up\" did not start has the peer port of " + node.name()
+                        + ", so nothing was cut: stop it, and run " + site.command("start " + node.number()));
+            }
+            if (node.isUp()
+                    && local.faults()
+                            .receipt(node.index())
+                            .filter(Receipt::hasOtherVoters)
+                            .isPresent()) {
+                throw new CommandFailed(
+                        "voters were added or removed, and only those of \"kv up\" can be cut, so nothing"
+                                + " was cut: " + site.command("down --wipe")
+                                + " deletes this cluster and its data, and " + site.command("up") + " makes a new one");
             }
         }
     }
@@ -105,15 +119,18 @@ final class CutCommand implements Callable<Integer> {
         }
     }
 
-    private String outcome(List<Integer> majority) {
+    private String outcome(LocalCluster local, LinkFaults faults) {
+        List<Integer> majority = local.majority(faults);
         if (majority.isEmpty()) {
             return "no side has a majority, so only stale reads are answered";
         }
-        if (delay == null) {
-            return FaultText.names(majority) + " have the majority and accept writes";
+        if (!local.majority(faults.cuttingDelaysAbove(LocalLinks.RELIABLE_DELAY))
+                .equals(majority)) {
+            return "links slower than " + LocalLinks.RELIABLE_DELAY.toMillis()
+                    + " ms may time out, and then act like a cut";
         }
-        return delay.compareTo(LocalLinks.RELIABLE_DELAY) > 0
-                ? "links this slow may time out, and then act like a cut"
+        return delay == null
+                ? FaultText.names(majority) + " have the majority and a leader"
                 : "writes and linearizable reads wait for these links, stale reads do not";
     }
 }

@@ -40,6 +40,9 @@ final class HealCommand implements Callable<Integer> {
                 console.say((sites.size() > 1 ? "site " + site.name() + ": " : "") + heal(local) + absent(local));
             }
         }
+        if (cluster.all(console).size() > 1) {
+            console.note("this leaves the links between sites as they are: \"kv site heal\" ends a \"kv site cut\"");
+        }
         return CommandFailed.DONE;
     }
 

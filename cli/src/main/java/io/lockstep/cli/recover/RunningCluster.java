@@ -5,7 +5,9 @@ import io.lockstep.api.Member;
 import io.lockstep.api.ResponseHeader;
 import io.lockstep.cli.command.Console;
 import io.lockstep.cli.command.Explain;
+import io.lockstep.cli.command.LocalSite;
 import io.lockstep.cli.command.Waiting;
+import io.lockstep.cli.local.LocalCluster;
 import io.lockstep.cli.output.Shown;
 import io.lockstep.cli.output.SiteView;
 import io.lockstep.cli.share.SharesLook;
@@ -17,6 +19,8 @@ import io.lockstep.client.Consistency;
 import io.lockstep.client.Endpoint;
 import io.lockstep.client.KvClient;
 import io.lockstep.client.SiteStatus;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.util.List;
 import java.util.Optional;
 
@@ -35,6 +39,7 @@ record RunningCluster(RecoverCommand command, KvClient client) {
                 throw new CommandFailed("this member is a learner, and can't tell whether the cluster has a majority:"
                         + " give the addresses of the voters with --endpoints");
             }
+            command.localSite().ifPresent(this::refuseIfCut);
             throw new CommandFailed((client.endpoints().stream()
                                     .anyMatch(each -> header(each).isPresent())
                             ? "no majority of the members answers (" + failed.reason() + "). If"
@@ -76,6 +81,17 @@ record RunningCluster(RecoverCommand command, KvClient client) {
                     + " does not answer: start it, or replace it if its disk is lost (docs/operate/recovery.md)");
         }
         return CommandFailed.DONE;
+    }
+
+    private void refuseIfCut(LocalSite site) {
+        try (LocalCluster cluster = LocalCluster.look(site, command.console())) {
+            if (!cluster.faults().read().isEmpty()) {
+                throw new CommandFailed(
+                        "links between the nodes are cut or slow: run " + site.command("heal") + " first");
+            }
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
     private boolean hasSites() {

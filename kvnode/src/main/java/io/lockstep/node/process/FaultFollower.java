@@ -9,6 +9,7 @@ import io.lockstep.proto.failure.Reason;
 import io.lockstep.proto.fault.FaultFiles;
 import io.lockstep.proto.fault.FaultFiles.Receipt;
 import io.lockstep.proto.fault.LinkFaults;
+import io.lockstep.proto.log.MemberRecord;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.List;
@@ -66,10 +67,7 @@ final class FaultFollower {
     private void run(Node node) {
         while (!Thread.currentThread().isInterrupted()) {
             read();
-            Receipt receipt = new Receipt(faults, node.leaderId() != 0);
-            if (!receipt.equals(written)) {
-                confirm(receipt, node);
-            }
+            confirm(node);
             LockSupport.parkNanos(POLL_NANOS);
         }
     }
@@ -89,16 +87,39 @@ final class FaultFollower {
         }
     }
 
-    private void confirm(Receipt receipt, Node node) {
+    private void confirm(Node node) {
         try {
+            List<MemberRecord> members = membersOf(node);
+            Receipt receipt = new Receipt(faults, node.leaderId() != 0, hasOtherVoters(members));
+            if (receipt.equals(written)) {
+                return;
+            }
             // A member that was recovered or replaced has another id than its settings give.
-            node.members().forEach(member -> memberIds.replace(member.getName(), member.getMemberId()));
+            members.forEach(member -> memberIds.replace(member.getName(), member.getMemberId()));
             apply();
             files.writeReceipt(self, receipt);
             written = receipt;
         } catch (IOException | RuntimeException e) {
             warnOnce(e);
         }
+    }
+
+    /** Returns none while the node closes, since a warning would hide the reason in the log's last line. */
+    private static List<MemberRecord> membersOf(Node node) {
+        try {
+            return node.members();
+        } catch (RuntimeException closed) {
+            return List.of();
+        }
+    }
+
+    private boolean hasOtherVoters(List<MemberRecord> members) {
+        return !members.isEmpty()
+                && !members.stream()
+                        .filter(member -> !member.getLearner() && member.getStage() != MemberRecord.Stage.LEAVING)
+                        .map(MemberRecord::getName)
+                        .collect(Collectors.toSet())
+                        .equals(memberIds.keySet());
     }
 
     private void apply() {

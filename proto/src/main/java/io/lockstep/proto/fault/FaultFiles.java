@@ -34,9 +34,14 @@ public record FaultFiles(Path folder, int size) {
     private static final int MAX_BYTES = 4096;
     private static final Pattern LINE = Pattern.compile("node([1-9]) node([1-9]) (?:cut|([0-9]{1,11})ns)");
     private static final String HAS_LEADER = "has a leader\n";
+    private static final String HAS_OTHER_VOTERS = "has other voters\n";
 
-    /** The faults that are in effect at a node, and whether the node knows a leader. */
-    public record Receipt(LinkFaults faults, boolean hasLeader) {}
+    /**
+     * The faults that are in effect at a node, and whether the node knows a leader.
+     *
+     * @param hasOtherVoters whether {@code kv member} has changed the voters that {@code kv up} made
+     */
+    public record Receipt(LinkFaults faults, boolean hasLeader, boolean hasOtherVoters) {}
 
     /** Returns the name of a node's member, and of its folder. */
     public static String name(int node) {
@@ -64,14 +69,21 @@ public record FaultFiles(Path folder, int size) {
     public Optional<Receipt> receipt(int node) {
         try {
             return textOf(receiptFile(node))
-                    .map(text -> new Receipt(parse(text.replace(HAS_LEADER, "")), text.endsWith(HAS_LEADER)));
+                    .map(text -> new Receipt(
+                            parse(text.replace(HAS_LEADER, "").replace(HAS_OTHER_VOTERS, "")),
+                            text.contains(HAS_LEADER),
+                            text.contains(HAS_OTHER_VOTERS)));
         } catch (IOException | IllegalArgumentException unreadable) {
             return Optional.empty();
         }
     }
 
     public void writeReceipt(int node, Receipt receipt) throws IOException {
-        replace(receiptFile(node), format(receipt.faults) + (receipt.hasLeader ? HAS_LEADER : ""));
+        replace(
+                receiptFile(node),
+                format(receipt.faults)
+                        + (receipt.hasLeader ? HAS_LEADER : "")
+                        + (receipt.hasOtherVoters ? HAS_OTHER_VOTERS : ""));
     }
 
     public void deleteReceipt(int node) throws IOException {
