@@ -204,12 +204,17 @@ final class LocalClusterTest {
         assertThat(succeed(get + " --consistency stale --show-staleness"))
                 .containsPattern(
                         "hello\nat most \\d+ ms stale \\(served stale by member \\p{XDigit}+ at revision 2\\) on node1");
+        assertThat(succeed(get.replace("get", "history") + " --consistency stale"))
+                .contains("hello")
+                .doesNotContain("goodbye");
         assertThat(refusal("cut 1 --delay 100ms")).contains("run \"kv heal\" first");
 
         succeed("kill 1");
         assertThat(succeed("start 1 --wait 120s")).contains("node1 runs, but is still cut off");
         assertThat(refusal(get)).contains("etcdserver: no leader", "reaches no majority", "--consistency stale");
+        assertThat(refusal(get + " --consistency stale --at 1s")).contains("finding a time needs a majority");
         assertThat(succeed("cut leader")).contains("no side has a majority");
+        assertThat(refusal("recover --dry-run")).contains("run \"kv heal\" first");
         assertThat(refusal("cut leader")).contains("no node leads");
         assertThat(succeed("up")).contains("with cut or slow links");
         succeed("heal");
@@ -227,7 +232,15 @@ final class LocalClusterTest {
         succeed("heal");
         assertThat(succeed(get + " --consistency stale")).contains("goodbye");
 
+        assertThat(succeed("cut 2 --delay 10s")).contains("may time out");
+        assertThat(succeed("cut 3")).contains("may time out").doesNotContain("a leader");
+        succeed("heal");
         succeed("cut 2");
+        String second =
+                succeed("member list" + patiently).replaceAll("(?s).*\\b(\\p{XDigit}+), started, node2.*", "$1");
+        await().atMost(Duration.ofSeconds(60)).untilAsserted(() -> succeed("member remove " + second + patiently));
+        await().atMost(Duration.ofSeconds(60))
+                .untilAsserted(() -> assertThat(refusal("cut 2")).contains("voters were added or removed"));
         succeed("down");
         assertThat(succeed("heal")).startsWith("nothing to heal");
         assertThat(refusal("cut 1")).contains("no node runs");

@@ -12,6 +12,7 @@ import io.lockstep.cli.usage.CommandFailed;
 import io.lockstep.client.ClientException;
 import io.lockstep.client.Endpoint;
 import io.lockstep.client.KvClient;
+import io.lockstep.client.UnknownOutcome;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -47,6 +48,16 @@ final class MoveLeaderCommand extends ClientCommand {
         output.printer().moved(console().text(), 0, 0, MoveLeaderResponse.getDefaultInstance());
     }
 
+    private MoveLeaderResponse move(KvClient client, Endpoint leader) {
+        try {
+            return Waiting.on(client.maintenance().moveLeader(leader, MemberCommand.id(member)));
+        } catch (UnknownOutcome unknown) {
+            throw new CommandFailed(
+                    unknown.reason()
+                            + "; the member may be cut off or behind: \"kv endpoint status --cluster -w table\" shows who leads now");
+        }
+    }
+
     @Override
     public int run(KvClient client, Text out) {
         List<ClientException> failures = new ArrayList<>();
@@ -61,9 +72,7 @@ final class MoveLeaderCommand extends ClientCommand {
             }
             long self = status.getHeader().getMemberId();
             if (status.getLeader() == self) {
-                MoveLeaderResponse moved =
-                        Waiting.on(client.maintenance().moveLeader(endpoint, MemberCommand.id(member)));
-                output.printer().moved(out, self, MemberCommand.id(member), moved);
+                output.printer().moved(out, self, MemberCommand.id(member), move(client, endpoint));
                 return CommandFailed.DONE;
             }
         }

@@ -45,7 +45,7 @@ public final class Explain {
 
     /** As {@link #failure}, for a command that has the option {@code --consistency}. */
     static String ofRead(ClientException failed, boolean loggedIn) {
-        if (!text(failed).equals(NO_LEADER)) {
+        if (!isWithoutLeader(failed)) {
             return failure(failed, loggedIn);
         }
         return NO_LEADER + away(failed.made()) + "; " + failed.endpoint()
@@ -65,6 +65,10 @@ public final class Explain {
     /** Explains a failure with the command's own advice. */
     public static CommandFailed advised(ClientException failed, String advice) {
         return new CommandFailed(text(failed) + "; " + advice);
+    }
+
+    static boolean isWithoutLeader(ClientException failed) {
+        return text(failed).equals(NO_LEADER);
     }
 
     public static boolean isCompacted(ClientException failed) {

@@ -11,10 +11,25 @@ import java.time.Instant;
 public final class Moments {
     private Moments() {}
 
+    /** Returns the revision without a note. The look-up is linearizable, whatever {@code --consistency} says. */
+    public static long lookUp(Instant time, KvClient client) {
+        try {
+            return Waiting.on(client.keys().async().revisionAt(time));
+        } catch (ClientException failed) {
+            if (Explain.isWithoutLeader(failed)) {
+                throw Explain.advised(
+                        failed,
+                        "finding a time needs a majority, which " + failed.endpoint()
+                                + " does not reach: ask another member, or try again later");
+            }
+            throw failed;
+        }
+    }
+
     /** @param otherwise what to do if the history does not have the time */
     public static long revisionAt(Instant time, KvClient client, Console console, String otherwise) {
         try {
-            long revision = Waiting.on(client.keys().async().revisionAt(time));
+            long revision = lookUp(time, client);
             console.note("at " + Times.of(time.toEpochMilli()) + " the store had revision " + revision);
             return revision;
         } catch (ClientException failed) {

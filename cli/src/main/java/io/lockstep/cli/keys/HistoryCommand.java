@@ -4,6 +4,7 @@ import io.grpc.Status;
 import io.lockstep.api.RangeResponse;
 import io.lockstep.cli.command.ClientCommand;
 import io.lockstep.cli.command.Console;
+import io.lockstep.cli.command.Moments;
 import io.lockstep.cli.command.Progress;
 import io.lockstep.cli.command.Waiting;
 import io.lockstep.cli.output.Format;
@@ -141,7 +142,7 @@ final class HistoryCommand extends ClientCommand {
     /** If the history does not reach back so far, all of it is printed. */
     private long firstRevision(KvClient client) {
         try {
-            return start == null ? 0 : client.keys().revisionAt(start.minusMillis(1)) + 1;
+            return start == null ? 0 : Moments.lookUp(start.minusMillis(1), client) + 1;
         } catch (ClientException failed) {
             if (failed.code() != Status.Code.OUT_OF_RANGE) {
                 throw failed;

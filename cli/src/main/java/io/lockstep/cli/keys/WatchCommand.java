@@ -13,8 +13,10 @@ import io.lockstep.cli.usage.BooleanConverter;
 import io.lockstep.cli.usage.Bytes;
 import io.lockstep.cli.usage.CommandFailed;
 import io.lockstep.cli.usage.RangeOptions;
+import io.lockstep.client.ConnectionState;
 import io.lockstep.client.KeyRange;
 import io.lockstep.client.KvClient;
+import io.lockstep.client.Registration;
 import io.lockstep.client.Watch;
 import io.lockstep.client.WatchListener;
 import java.io.IOException;
@@ -124,8 +126,19 @@ public final class WatchCommand extends ClientCommand {
                 .setProgressNotify(progressNotify)
                 .build();
         CompletableFuture<String> ended = new CompletableFuture<>();
-        try (Watch watch = client.raw().watch(request, new Printing(ended))) {
+        try (Watch watch = client.raw().watch(request, new Printing(ended));
+                Registration unused = client.onConnectionChange(this::noteOutage)) {
             throw new CommandFailed("watch was canceled (" + Waiting.on(ended) + ")");
+        }
+    }
+
+    private void noteOutage(ConnectionState state) {
+        if (state != ConnectionState.CONNECTED) {
+            console()
+                    .note((state == ConnectionState.NO_LEADER
+                                    ? "no endpoint reaches a majority"
+                                    : "no endpoint answers")
+                            + "; the watch waits until one does");
         }
     }
 

@@ -99,6 +99,7 @@ public final class KeyHistory {
         Duration maxSilence = SEARCH_TIME.plus(Comparators.min(caller.timeout(), Duration.ofDays(1)));
         try (WatchAnswers answers = new WatchAnswers();
                 WatchStream watch = port.watch(request, answers)) {
+            watch.needsOnlyUpTo(newest);
             long heardNanos = System.nanoTime();
             while (System.nanoTime() - heardNanos < maxSilence.toNanos()) {
                 wanted.run();

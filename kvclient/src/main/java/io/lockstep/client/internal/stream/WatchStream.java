@@ -81,6 +81,9 @@ public final class WatchStream implements AutoCloseable {
     /** The newest revision that any member has reported. */
     private long newest;
 
+    /** The last revision that the listener needs; 0 if the watch is endless. */
+    private long lastNeeded;
+
     private @Nullable Stream stream;
     private String lastFailure = "no answer";
     private boolean over;
@@ -209,6 +212,11 @@ public final class WatchStream implements AutoCloseable {
         }
     }
 
+    /** From its next stream on, the watch accepts any member that has this revision, also one without a leader. */
+    public synchronized void needsOnlyUpTo(long revision) {
+        lastNeeded = revision;
+    }
+
     /** Stops the notifications. A notification that is already running is not interrupted. */
     @Override
     public void close() {
@@ -251,6 +259,9 @@ public final class WatchStream implements AutoCloseable {
          */
         private boolean sent;
 
+        /** The revision that this member must have instead of a leader, or 0. */
+        private final long needed = lastNeeded;
+
         private boolean created;
         private boolean left;
         private boolean idle;
@@ -275,7 +286,9 @@ public final class WatchStream implements AutoCloseable {
 
         void start(WatchCreateRequest create) {
             Metadata metadata = new Metadata();
-            metadata.put(Attempt.HAS_LEADER, "true");
+            if (needed == 0) {
+                metadata.put(Attempt.HAS_LEADER, "true");
+            }
             call.start(this, metadata);
             call.request(1);
             call.sendMessage(WatchRequest.newBuilder().setCreateRequest(create).build());
@@ -379,6 +392,11 @@ public final class WatchStream implements AutoCloseable {
         @Override
         public void onMessage(WatchResponse answer) {
             heartbeat.heard();
+            if (answer.getCreated()
+                    && !answer.getCanceled()
+                    && answer.getHeader().getRevision() < needed) {
+                leave("the member lacks revision " + needed);
+            }
             boolean shown;
             synchronized (WatchStream.this) {
                 if (left) {
