@@ -16,6 +16,7 @@ import java.io.PrintStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -26,9 +27,11 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** {@code kv lock}, {@code kv elect} and {@code kv lease keep-alive} do not claim to hold what they have lost. */
@@ -85,7 +88,7 @@ final class HoldersTest {
 
     @Test
     void lock_lostWhileTheCommandRuns_saysSoAtOnceAndFailsAtTheEnd() throws IOException {
-        Future<Integer> exitCode = startJob(false);
+        Future<Integer> exitCode = startJob(JOB, false);
 
         deleteKey();
 
@@ -97,7 +100,7 @@ final class HoldersTest {
 
     @Test
     void lock_lostJustBeforeTheCommandEnds_fails() throws IOException {
-        Future<Integer> exitCode = startJob(false);
+        Future<Integer> exitCode = startJob(JOB, false);
 
         deleteKey();
         endJob();
@@ -105,9 +108,14 @@ final class HoldersTest {
         assertThat(exitCode).succeedsWithin(TIMEOUT).isEqualTo(1);
     }
 
-    @Test
-    void stopOnLoss_childThatIgnoresSigterm_isKilled() throws IOException {
-        Future<Integer> exitCode = startJob(true);
+    static List<String> jobs() {
+        return OS.LINUX.isCurrentOs() ? List.of(JOB, "( (" + JOB + ") & ); sleep 600") : List.of(JOB);
+    }
+
+    @ParameterizedTest
+    @MethodSource("jobs")
+    void stopOnLoss_childOrOrphanThatIgnoresSigterm_isKilled(String job) throws IOException {
+        Future<Integer> exitCode = startJob(job, true);
         ProcessHandle child = ProcessHandle.of(
                         Long.parseLong(Files.readString(folder.resolve("pid")).strip()))
                 .orElseThrow();
@@ -142,7 +150,7 @@ final class HoldersTest {
                 Kv.run(words, new Console(InputStream.nullInputStream(), both, both, environment, folder, false)));
     }
 
-    private Future<Integer> startJob(boolean stops) {
+    private Future<Integer> startJob(String job, boolean stops) {
         Future<Integer> exitCode = kv(
                 "lock",
                 "job",
@@ -151,7 +159,7 @@ final class HoldersTest {
                 "--",
                 "sh",
                 "-c",
-                JOB,
+                job,
                 Bytes.ofText(folder.toString()));
         await().atMost(TIMEOUT).until(() -> Files.exists(folder.resolve("pid")));
         return exitCode;

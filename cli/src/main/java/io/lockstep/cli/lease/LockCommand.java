@@ -41,6 +41,8 @@ import picocli.CommandLine.Parameters;
             "  kv lock jobs --stop-on-loss -- ./nightly.sh    holds the lock while the script runs"
         })
 final class LockCommand extends ClientCommand {
+    private static final String KEY_VARIABLE = "ETCD_LOCK_KEY";
+
     /** A timeout that is effectively infinite. */
     static final Duration FOREVER = Duration.ofDays(365);
 
@@ -147,7 +149,7 @@ final class LockCommand extends ClientCommand {
     private Process start(List<String> command, RangeResponse held) {
         ProcessBuilder builder =
                 new ProcessBuilder(command.stream().map(Bytes::text).toList()).inheritIO();
-        builder.environment().put("ETCD_LOCK_KEY", held.getKvs(0).getKey().toStringUtf8());
+        builder.environment().put(KEY_VARIABLE, held.getKvs(0).getKey().toStringUtf8());
         builder.environment()
                 .put("ETCD_LOCK_REV", Long.toString(held.getHeader().getRevision()));
         try {
@@ -175,7 +177,7 @@ final class LockCommand extends ClientCommand {
                 console().error(lost("lock") + "; the command has ended, but another holder may have run next to it");
             } else if (stopOnLoss) {
                 console().error(lost("lock") + "; stopping the command");
-                ProcessTree.stop(process);
+                ProcessTree.stop(process, KEY_VARIABLE + "=" + lock.key().toStringUtf8());
                 return CommandFailed.FAILED;
             } else {
                 console().error(lost("lock") + "; the command continues without it (--stop-on-loss would stop it)");

@@ -1,6 +1,11 @@
 package io.lockstep.cli.lease;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.lockstep.cli.command.Waiting;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -13,10 +18,16 @@ final class ProcessTree {
 
     private ProcessTree() {}
 
-    /** Sends SIGTERM, and SIGKILL to what is left after the grace period. */
-    static void stop(Process root) {
+    /**
+     * Sends SIGTERM, and SIGKILL to what is left after the grace period.
+     *
+     * @param variable NAME=VALUE that only this tree has. On Linux it also finds the processes whose parent has ended
+     */
+    static void stop(Process root, String variable) {
         // List them first: a process whose parent has ended is no descendant any more.
-        List<ProcessHandle> all = withDescendants(List.of(root.toHandle()));
+        List<ProcessHandle> all = withDescendants(Stream.concat(
+                        Stream.of(root.toHandle()), ProcessHandle.allProcesses().filter(each -> has(each, variable)))
+                .toList());
         all.forEach(ProcessHandle::destroy);
         try {
             Waiting.on(CompletableFuture.allOf(
@@ -24,6 +35,15 @@ final class ProcessTree {
                     .completeOnTimeout(null, GRACE_SECONDS, TimeUnit.SECONDS));
         } finally {
             withDescendants(all).forEach(ProcessHandle::destroyForcibly);
+        }
+    }
+
+    private static boolean has(ProcessHandle process, String variable) {
+        try {
+            byte[] variables = Files.readAllBytes(Path.of("/proc/" + process.pid() + "/environ"));
+            return List.of(new String(variables, UTF_8).split("\0")).contains(variable);
+        } catch (IOException endedOrForeign) {
+            return false;
         }
     }
 
