@@ -27,7 +27,7 @@ import picocli.CommandLine.Model.OptionSpec;
 /**
  * Finds the value of a setting that is not on the command line: in the {@code LOCKSTEP_} variables, then in the
  * settings file, then in the {@code ETCD_} variables. Settings of etcd that Lockstep lacks are ignored or refused as
- * {@link EtcdSettings} says, wherever they are given.
+ * {@code EtcdSettings} says, wherever they are given.
  *
  * <p>Don't use this class in new programs. It is public only for compatibility.
  */

@@ -262,16 +262,26 @@ public final class EmbeddedCluster implements AutoCloseable {
      * @throws ClusterStartException if the cluster is not ready within 30 s
      */
     public void recover() {
-        synchronized (this) {
-            heal();
-            for (NodeSlot slot : slots) {
-                slot.resume();
-                if (!slot.isRunning()) {
-                    slot.start();
-                }
+        // A test that timed out has left its thread interrupted, and such a thread can't open a node's files.
+        boolean wasInterrupted = Thread.interrupted();
+        try {
+            undoFaults();
+            awaitReady(READY_TIMEOUT);
+        } finally {
+            if (wasInterrupted) {
+                Thread.currentThread().interrupt();
             }
         }
-        awaitReady(READY_TIMEOUT);
+    }
+
+    private synchronized void undoFaults() {
+        heal();
+        for (NodeSlot slot : slots) {
+            slot.resume();
+            if (!slot.isRunning()) {
+                slot.start();
+            }
+        }
     }
 
     private Set<Integer> everybody() {

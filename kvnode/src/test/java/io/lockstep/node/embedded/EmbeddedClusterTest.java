@@ -182,6 +182,17 @@ class EmbeddedClusterTest {
     }
 
     @Test
+    void recover_inAnInterruptedThread_restartsTheNodeAndKeepsTheInterrupt() {
+        cluster.kill(1);
+        Thread.currentThread().interrupt();
+
+        cluster.recover();
+
+        assertThat(Thread.interrupted()).isTrue();
+        Calls.get(cluster.channel(1), "any");
+    }
+
+    @Test
     void cut_twiceAndThenRestarted_addsUpAndLasts() {
         Calls.put(cluster.channel(0), "twice", "kept");
         cluster.cut(0);
