@@ -236,6 +236,13 @@ final class LauncherTest {
         Files.setLastModifiedTime(source, FileTime.from(Instant.now().plusSeconds(60)));
 
         assertThat(run(launcher, noJava, "version")).singleElement().asString().contains("install JDK 17");
+
+        // The file's time is in the future, and yet one build is enough.
+        write(home.resolve("tools/mvn"), "#!/bin/sh\n");
+        Map<String, String> tools =
+                Map.of("JAVA_HOME", System.getProperty("java.home"), "PATH", home + "/tools:/usr/bin:/bin");
+        assertThat(run(launcher, tools, "version")).endsWith("kv: built", "done");
+        assertThat(run(launcher, tools, "version")).containsExactly("done");
     }
 
     @Test
