@@ -7,6 +7,7 @@ import io.lockstep.client.Endpoint;
 import io.lockstep.client.KvClient;
 import io.lockstep.node.KvNode;
 import io.lockstep.node.config.NodeFlags;
+import io.lockstep.node.ports.SparePorts;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -14,7 +15,6 @@ import java.net.Socket;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
-import java.util.concurrent.ThreadLocalRandom;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -34,15 +34,8 @@ class AutoTlsTest {
         directory = Path.of("").toAbsolutePath().relativize(temporary);
     }
 
-    /** Below the ports that the system gives to connections, one of which could take it before the node does. */
-    private static ServerSocket reserve() {
-        return await().ignoreExceptions()
-                .until(
-                        () -> new ServerSocket(
-                                ThreadLocalRandom.current().nextInt(15_000, 20_000),
-                                1,
-                                InetAddress.getLoopbackAddress()),
-                        ServerSocket::isBound);
+    private static ServerSocket reserve() throws IOException {
+        return new ServerSocket(SparePorts.take(), 1, InetAddress.getLoopbackAddress());
     }
 
     private static String url(String scheme, ServerSocket reserved) {

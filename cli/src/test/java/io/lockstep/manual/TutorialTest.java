@@ -2,15 +2,13 @@ package io.lockstep.manual;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.lockstep.node.ports.SparePorts;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
@@ -73,21 +71,12 @@ final class TutorialTest {
         System.setProperty("kv.program", launcher.toAbsolutePath().toString());
     }
 
-    /** Returns client ports, each with a free peer port above it, below the kernel's ephemeral range. */
+    /** Returns client ports, each with a free peer port above it. */
     private static String freePorts(int count) {
-        return Stream.generate(() -> ThreadLocalRandom.current().nextInt(3_500, 4_500) * 2)
-                .distinct()
-                .filter(port -> isFree(port) && isFree(port + 1))
+        return Stream.generate(SparePorts::take)
+                .filter(port -> SparePorts.claim(port + 1))
                 .limit(count)
                 .map(String::valueOf)
                 .collect(Collectors.joining(","));
-    }
-
-    private static boolean isFree(int port) {
-        try (ServerSocket socket = new ServerSocket(port, 1, InetAddress.getLoopbackAddress())) {
-            return socket.isBound();
-        } catch (IOException inUse) {
-            return false;
-        }
     }
 }

@@ -17,10 +17,12 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Calls that come too late or with wrong arguments fail at once, and say truly that nothing has happened. */
 @Lockstep(nodes = 1)
+@Tag("cluster")
 final class ClosedClientTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
 

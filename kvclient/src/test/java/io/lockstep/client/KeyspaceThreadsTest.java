@@ -14,10 +14,12 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** On which threads a keyspace runs the user's code, and that its views agree. */
 @Lockstep(nodes = 1)
+@Tag("cluster")
 final class KeyspaceThreadsTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
 

@@ -40,7 +40,7 @@ sealed interface Leftover {
                 "ForkJoinPool.*|CompletableFutureDelayScheduler|process reaper.*|Attach Listener|Keep-Alive-.*",
                 "HttpClient-.*", // JDK 17 can't close one
                 "Append-Entries-Thread-Send\\d+|JRaft-(Rpc-Closure|Internal-Closure|Group-Default)-Executor-\\d+",
-                "surefire-.*|junit-jupiter-timeout-watcher|JFR .*|JNA Cleaner|FailsafeDelayScheduler",
+                "surefire-.*|junit-jupiter-timeout-watcher|JFR .*|JNA Cleaner|FailsafeDelayScheduler|UrlChecker-.*",
                 "test-clients-.*", // TestLoops
                 "grpc-(default|timer|shared-destroyer|nio)-.*|globalEventExecutor-.*"));
 
