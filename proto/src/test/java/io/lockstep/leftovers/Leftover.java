@@ -50,8 +50,14 @@ sealed interface Leftover {
             // Unlike a dump of all stacks, this stops no thread.
             Thread[] threads = new Thread[2 * Thread.activeCount() + 100];
             return Arrays.stream(threads, 0, Thread.enumerate(threads))
-                    .filter(thread -> !SHARED.matcher(thread.getName()).matches())
+                    .filter(thread -> !SHARED.matcher(thread.getName()).matches() && !isOfARelease(thread))
                     .map(LiveThread::new);
+        }
+
+        /** Tests of upgrades run nodes of releases, which leave idle threads behind and can't be changed. */
+        private static boolean isOfARelease(Thread thread) {
+            ClassLoader loader = thread.getContextClassLoader();
+            return loader != null && String.valueOf(loader.getName()).startsWith("release ");
         }
 
         @Override

@@ -73,7 +73,7 @@ enum Release {
 
     /** For nodes in this JVM: see {@link ReleasedNode}. The caller closes them after the last node. */
     URLClassLoader classes() throws IOException {
-        return new URLClassLoader(version, urls(classPath()), ClassLoader.getPlatformClassLoader());
+        return new URLClassLoader("release " + version, urls(classPath()), ClassLoader.getPlatformClassLoader());
     }
 
     static URL[] urls(String classPath) throws IOException {

@@ -54,6 +54,14 @@ final class ReleasedNode implements AutoCloseable {
 
     @Override
     public void close() throws Exception {
-        node.close();
+        Thread thread = Thread.currentThread();
+        ClassLoader before = thread.getContextClassLoader();
+        // Closing starts threads too, and LeftoverCheck knows those of a release by their class loader.
+        thread.setContextClassLoader(node.getClass().getClassLoader());
+        try {
+            node.close();
+        } finally {
+            thread.setContextClassLoader(before);
+        }
     }
 }
