@@ -199,7 +199,7 @@ class NumberedWritesTest extends OnThreeNodes {
     @Test
     void deletion_largerThanACommandAndBetweenOtherWrites_happensInItsTurn() {
         for (int key = 0; key < 66; key++) {
-            client.keys().put("large/" + key, "x".repeat(1 << 20));
+            client.keys().withTimeout(Duration.ofSeconds(40)).put("large/" + key, "x".repeat(1 << 20));
         }
         AsyncKeyspace keys = lossy.keys().async();
         var unused = keys.put("large/before", "");

@@ -115,9 +115,13 @@ class LeaderElectionOverJsonTest {
 
     @Test
     void holderThatIsGone_isSucceededByTheOneThatWatches() {
+        // The first call of each kind loads classes, which must not count against the leases.
+        List<String> seenByTwo = watch(1);
+        assertThat(take(0, "nobody", "1")).isFalse();
+        assertThat(keepAlive(0, "1")).isFalse();
+
         String leaseOfOne = grant(0);
         assertThat(take(0, "one", leaseOfOne)).isTrue();
-        List<String> seenByTwo = watch(1);
         String leaseOfTwo = grant(1);
         assertThat(take(1, "two", leaseOfTwo)).isFalse();
 
