@@ -27,6 +27,7 @@ class ClusterCommandTest {
     private final StringWriter err = new StringWriter();
 
     @Test
+    @Tag("soak")
     void list_ofAFewChunks_equalsTheSingleAnswer() {
         assertThat(execute("list --megabytes 2")).as(err.toString()).isZero();
         assertThat(out.toString())
@@ -35,6 +36,7 @@ class ClusterCommandTest {
     }
 
     @Test
+    @Tag("soak")
     void growth_ofFewKeys_printsAllItsTables() {
         int exit = execute(
                 "growth --system null --keys 5000 --few 100 --pairs 1 --seconds 1 --first-warmup 0 --clients 4");
@@ -51,6 +53,7 @@ class ClusterCommandTest {
     }
 
     @Test
+    @Tag("soak")
     void upkeep_ofAShortHistory_measuresPutsBesideIt() {
         int exit = execute("upkeep --revisions 100 --seconds 1 --clients 4");
 
@@ -61,6 +64,7 @@ class ClusterCommandTest {
     }
 
     @Test
+    @Tag("soak")
     void large_ofFewKeys_measuresLoadsAndTasks() {
         int exit = execute("large --keys 600 --seconds 1");
 
@@ -71,6 +75,7 @@ class ClusterCommandTest {
     }
 
     @Test
+    @Tag("soak")
     void client_ofOneRound_comparesWithJetcd() {
         execute("client --peer null --rounds 1 --seconds 1 --first-warmup 0");
         assertThat(out.toString())
@@ -80,6 +85,7 @@ class ClusterCommandTest {
     }
 
     @Test
+    @Tag("soak")
     void outcomes_ofOneRound_countsTheAdditions() {
         // The exit code depends on the client's default timeout, and so on the speed of the machine.
         execute("outcomes --rounds 1");
@@ -108,6 +114,7 @@ class ClusterCommandTest {
     }
 
     @Test
+    @Tag("soak")
     void standby_underBothLoads_catchesUpAndIsMeasured() {
         int exit = execute("standby --rate 50 --clients 4 --pairs 1 --seconds 1 --first-warmup 1");
 
