@@ -1,6 +1,8 @@
 package io.lockstep.node.apply;
 
+import io.lockstep.node.clock.UpkeepClock;
 import io.lockstep.node.loops.DaemonThreads;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
@@ -20,8 +22,11 @@ final class HousekeepingThread implements Executor, AutoCloseable {
         executor.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
     }
 
-    void drive(Runnable tick) {
+    void drive(Runnable tick, UpkeepClock clock) {
         executor.scheduleWithFixedDelay(guarded(tick), TICK_MILLIS, TICK_MILLIS, TimeUnit.MILLISECONDS);
+        clock.onAdvance(() -> CompletableFuture.runAsync(tick, executor)
+                .thenRunAsync(() -> {}, executor) // after the tasks that the tick has queued
+                .join());
     }
 
     @Override

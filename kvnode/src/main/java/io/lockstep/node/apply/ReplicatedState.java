@@ -3,6 +3,7 @@ package io.lockstep.node.apply;
 import com.google.protobuf.ByteString;
 import io.lockstep.api.AlarmMember;
 import io.lockstep.api.RangeRequest;
+import io.lockstep.node.clock.UpkeepClock;
 import io.lockstep.node.mvcc.KeyRange;
 import io.lockstep.node.mvcc.ReadView;
 import io.lockstep.node.storage.Damage;
@@ -75,10 +76,15 @@ public final class ReplicatedState implements AutoCloseable {
      * Opens or creates the state. Starts a thread that flushes, compacts, and invalidates views that are held too long.
      */
     public static ReplicatedState open(StateConfig config, ApplyListener listener) {
+        return open(config, listener, UpkeepClock.SYSTEM);
+    }
+
+    /** Like {@link #open(StateConfig, ApplyListener)}, with the clock of a node. */
+    public static ReplicatedState open(StateConfig config, ApplyListener listener, UpkeepClock clock) {
         HousekeepingThread thread = new HousekeepingThread("lockstep-state");
         try {
-            ReplicatedState state = open(config, listener, System::nanoTime, thread);
-            thread.drive(state.housekeeping::tick);
+            ReplicatedState state = open(config, listener, clock::nanoTime, thread);
+            thread.drive(state.housekeeping::tick, clock);
             state.housekeeping.ownThread(thread);
             return state;
         } catch (RuntimeException e) {

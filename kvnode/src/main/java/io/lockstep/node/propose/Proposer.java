@@ -90,6 +90,11 @@ public final class Proposer implements AutoCloseable {
         Arrays.setAll(totals, total -> new LongAdder());
     }
 
+    /** See {@link Replication#wallMillis}. */
+    public long wallMillis() {
+        return replication.wallMillis();
+    }
+
     /**
      * Starts sending commands, including those that were queued before this call.
      *

@@ -28,6 +28,9 @@ public interface Replication {
     /** The number of unapplied entries in this node's log. Must be cheap, because it is called for every write. */
     long applyLag();
 
+    /** The time that entries and commands are stamped with. */
+    long wallMillis();
+
     /**
      * Who leads, as far as this node knows.
      *

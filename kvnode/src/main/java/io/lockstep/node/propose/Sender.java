@@ -127,7 +127,7 @@ final class Sender {
         List<Batch> batches = queue.next(leader, level, System.nanoTime());
         for (Batch batch : batches) {
             if (leader.self()) {
-                batch.stamp(level.allows(FeatureLevel.STAMPS) ? System.currentTimeMillis() : 0);
+                batch.stamp(level.allows(FeatureLevel.STAMPS) ? replication.wallMillis() : 0);
                 localLeader.append(batch);
                 // Process an immediate refusal by the log first, so that refused commands are not acknowledged.
                 readInbox();

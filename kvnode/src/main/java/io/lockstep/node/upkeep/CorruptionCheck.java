@@ -1,5 +1,6 @@
 package io.lockstep.node.upkeep;
 
+import io.lockstep.node.clock.UpkeepClock;
 import io.lockstep.node.error.KvException;
 import io.lockstep.node.mvcc.ReadView;
 import java.time.Duration;
@@ -99,6 +100,7 @@ public final class CorruptionCheck {
     private final Cluster cluster;
     private final long intervalNanos;
     private final Executor thread;
+    private final UpkeepClock clock;
 
     /** The time of the next comparison or notification. Guarded by this, like the next three fields. */
     private long nextNanos;
@@ -112,11 +114,12 @@ public final class CorruptionCheck {
     /**
      * @param interval the time between periodic comparisons; zero means to compare only after a member has started
      */
-    public CorruptionCheck(Cluster cluster, Duration interval, Executor thread) {
+    public CorruptionCheck(Cluster cluster, Duration interval, Executor thread, UpkeepClock clock) {
         this.cluster = cluster;
         this.intervalNanos = interval.toNanos();
         this.thread = thread;
-        this.nextNanos = System.nanoTime() + START_NANOS;
+        this.clock = clock;
+        this.nextNanos = clock.nanoTime() + START_NANOS;
     }
 
     /** Starts a comparison if one is due. The node's clock calls this every few milliseconds. */
@@ -150,7 +153,7 @@ public final class CorruptionCheck {
         if (!wanted) {
             wanted = true;
             tries = 0;
-            nextNanos = System.nanoTime() + START_NANOS;
+            nextNanos = clock.nanoTime() + START_NANOS;
         }
     }
 
@@ -163,10 +166,10 @@ public final class CorruptionCheck {
         }
         if (again) {
             wanted = true;
-            nextNanos = System.nanoTime() + RETRY_NANOS;
+            nextNanos = clock.nanoTime() + RETRY_NANOS;
         } else {
             tries = 0;
-            nextNanos = System.nanoTime() + (wanted ? START_NANOS : intervalNanos);
+            nextNanos = clock.nanoTime() + (wanted ? START_NANOS : intervalNanos);
         }
     }
 
@@ -228,7 +231,7 @@ public final class CorruptionCheck {
     /** Postpones this member's next notification or comparison, because the leader has just asked for its hash. */
     private synchronized void asked() {
         if (!cluster.leads()) {
-            nextNanos = System.nanoTime() + ANSWER_TIMEOUT.toNanos();
+            nextNanos = clock.nanoTime() + ANSWER_TIMEOUT.toNanos();
         }
     }
 
@@ -236,7 +239,7 @@ public final class CorruptionCheck {
         if (!cluster.leads() && (hash.isPresent() || ++tries >= MAX_TRIES)) {
             wanted = false;
             tries = 0;
-            nextNanos = System.nanoTime() + intervalNanos;
+            nextNanos = clock.nanoTime() + intervalNanos;
         }
         return hash;
     }

@@ -1,6 +1,7 @@
 package io.lockstep.node.wiring;
 
 import com.google.protobuf.ByteString;
+import io.lockstep.node.clock.UpkeepClock;
 import io.lockstep.node.error.KvError;
 import io.lockstep.node.error.KvException;
 import io.lockstep.node.identity.NodeIdentity;
@@ -29,6 +30,7 @@ final class GroupLink implements Replication, CommittedIndex.Group {
     private static final String READ_INDEX = "read-index";
 
     private final long memberId;
+    private final UpkeepClock clock;
 
     /** Written during startup and then by the apply thread; read by the threads that serve clients. */
     private volatile boolean learner;
@@ -42,8 +44,14 @@ final class GroupLink implements Replication, CommittedIndex.Group {
     /** Written once, when the Raft group has started. Until then, this link reports that no leader is known. */
     private volatile @Nullable RaftGroup group;
 
-    GroupLink(long memberId) {
+    GroupLink(long memberId, UpkeepClock clock) {
         this.memberId = memberId;
+        this.clock = clock;
+    }
+
+    @Override
+    public long wallMillis() {
+        return clock.wallMillis();
     }
 
     /** Whether this member is a learner, according to the member list that this node has applied. */

@@ -3,6 +3,7 @@ package io.lockstep.node.wiring;
 import com.google.common.base.Throwables;
 import io.grpc.Channel;
 import io.lockstep.node.apply.StateOpenException;
+import io.lockstep.node.clock.UpkeepClock;
 import io.lockstep.node.config.HostPort;
 import io.lockstep.node.config.NodeConfig;
 import io.lockstep.node.loops.DaemonThreads;
@@ -43,6 +44,7 @@ public final class Node implements AutoCloseable {
     private final NodeConfig config;
     private final FatalListener fatal;
     private final Consumer<String> logLevel;
+    private final UpkeepClock clock;
     /** Written under the lock by the starting thread, and by {@link #rejoin}; read by callers' threads. */
     private volatile Running running;
     /** The thread of {@link #rejoin}, which holds the lock while it waits. The closing thread interrupts it. */
@@ -58,12 +60,13 @@ public final class Node implements AutoCloseable {
     private record Running(
             NodeStorage storage, NodeReplication replication, NodeBackground background, ClientSide clients) {}
 
-    private Node(NodeConfig config, FatalListener fatal, Consumer<String> logLevel, PeerCut cut)
+    private Node(NodeConfig config, FatalListener fatal, Consumer<String> logLevel, PeerCut cut, UpkeepClock clock)
             throws IOException, RaftStartException {
         this.config = config;
         this.fatal = fatal;
         this.logLevel = logLevel;
         this.cut = cut;
+        this.clock = clock;
         try {
             running = open();
         } catch (Throwable e) {
@@ -76,7 +79,7 @@ public final class Node implements AutoCloseable {
     }
 
     private Running open() throws IOException, RaftStartException {
-        NodeSetup setup = new NodeSetup(config, this::onFatal, logLevel, cut, new PrometheusRegistry(), parts);
+        NodeSetup setup = new NodeSetup(config, this::onFatal, logLevel, cut, clock, new PrometheusRegistry(), parts);
         NodeStorage storage = new NodeStorage(setup);
         NodeReplication replication = new NodeReplication(setup, storage);
         NodeBackground background = new NodeBackground(setup, storage, replication);
@@ -156,8 +159,15 @@ public final class Node implements AutoCloseable {
      */
     public static Node start(NodeConfig config, FatalListener fatal, Consumer<String> logLevel, PeerCut cut)
             throws NotStarted {
+        return start(config, fatal, logLevel, cut, UpkeepClock.SYSTEM);
+    }
+
+    /** Starts a node whose upkeep follows a test's clock. */
+    public static Node start(
+            NodeConfig config, FatalListener fatal, Consumer<String> logLevel, PeerCut cut, UpkeepClock clock)
+            throws NotStarted {
         try {
-            return new Node(config, fatal, logLevel, cut);
+            return new Node(config, fatal, logLevel, cut, clock);
         } catch (FileSystemException | UncheckedIOException e) {
             throw new NotStarted(Reason.of(e), e);
         } catch (IOException | RaftStartException | StateOpenException | StorageException e) {

@@ -45,7 +45,8 @@ final class NodeArchive {
                 storage.state,
                 replication.group,
                 replication.gate,
-                storage.directory.resolve(OpenBackups.FOLDER));
+                storage.directory.resolve(OpenBackups.FOLDER),
+                storage.clock);
         Archiver archiver = setup.parts().opened(Archiver.start(settings, open(settings), source));
         LiveMetrics metrics = new LiveMetrics(setup.metrics());
         metrics.gauge(

@@ -41,8 +41,8 @@ final class NodeBackground {
         members = new NodeMembers(storage, replication, config.limits().maxLearners());
         parts.opened(new MemberKeeper(members)).start();
         replication.group.answerJoins(new NodeJoins(config, storage, replication)::answer);
-        SourceFollower follower =
-                parts.opened(new SourceFollower(replication.site, new NodeSource(storage.state, replication)));
+        SourceFollower follower = parts.opened(
+                new SourceFollower(replication.site, new NodeSource(storage.state, replication), storage.clock));
         sites = new NodeSites(replication, follower);
         shares = new NodeShares(config, storage.state, replication, upkeep);
         Links links = parts.opened(shares.links);
@@ -58,14 +58,15 @@ final class NodeBackground {
         List<NodeClock.Ticked> ticked = new ArrayList<>(replication.ticked());
         ticked.addAll(List.of(
                 lag::onTick,
-                upkeep::onTick,
-                comparison::onTick,
+                nowNanos -> upkeep.onTick(storage.clock.nanoTime()),
+                nowNanos -> comparison.onTick(storage.clock.nanoTime()),
                 moves::onTick,
                 members::onTick,
                 sites::onTick,
-                writers::onTick,
+                nowNanos -> writers.onTick(storage.clock.nanoTime()),
                 nowNanos -> links.onTick()));
         clock.start(ticked, new Idleness(storage.state, replication));
+        storage.clock.onAdvance(() -> clock.tickNow(ticked));
         lag.register(setup.metrics());
         LiveMetrics metrics = new LiveMetrics(setup.metrics());
         members.register(metrics);

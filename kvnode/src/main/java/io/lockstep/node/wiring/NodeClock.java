@@ -3,6 +3,7 @@ package io.lockstep.node.wiring;
 import io.lockstep.node.loops.DaemonThreads;
 import io.lockstep.node.loops.EventLoops;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
@@ -26,6 +27,11 @@ final class NodeClock implements AutoCloseable {
 
     void start(List<Ticked> all, Idleness idleness) {
         thread.execute(() -> tickAll(all, idleness));
+    }
+
+    /** Adds a tick, and waits for it. */
+    void tickNow(List<Ticked> all) {
+        CompletableFuture.runAsync(() -> all.forEach(NodeClock::tick), thread).join();
     }
 
     private void tickAll(List<Ticked> all, Idleness idleness) {

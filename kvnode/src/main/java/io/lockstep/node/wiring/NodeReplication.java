@@ -1,5 +1,6 @@
 package io.lockstep.node.wiring;
 
+import io.lockstep.node.clock.UpkeepClock;
 import io.lockstep.node.config.NodeConfig;
 import io.lockstep.node.directory.GroupState;
 import io.lockstep.node.expiry.Expiry;
@@ -39,6 +40,7 @@ import java.util.List;
  * The second part of a node to start: the write path, the read gate, lease expiry, and the Raft group below them.
  */
 final class NodeReplication {
+    final UpkeepClock clock;
     final EventLoops clientLoops;
     final FollowedSite site;
     final ThisSite thisSite;
@@ -66,12 +68,13 @@ final class NodeReplication {
         OpenParts parts = setup.parts();
         long memberId = storage.identity.memberId();
         AnswerThreads answers = storage.answers;
+        clock = storage.clock;
 
         clientLoops = parts.opened(EventLoops.forClients());
         answers.serve(clientLoops::here);
         site = parts.opened(new FollowedSite(config.site(), clientLoops));
 
-        link = new GroupLink(memberId);
+        link = new GroupLink(memberId, clock);
         proposer = parts.opened(newProposer(config, storage));
 
         double drift = config.maxClockDrift();
@@ -87,7 +90,8 @@ final class NodeReplication {
                 config.site().lease(),
                 bootstrap.revision(),
                 bootstrap.level(),
-                storage::level);
+                storage::level,
+                clock);
         thisSite = new ThisSite(siteSetup, storage::view, proposer::propose, clientLoops::any);
         lead = parts.opened(new LeadCheck(thisSite, site, gate::awaitCluster));
         probe = new BoundProbe(gate, bound);

@@ -1,5 +1,6 @@
 package io.lockstep.node.wiring;
 
+import io.lockstep.node.clock.UpkeepClock;
 import io.lockstep.node.config.NodeConfig;
 import io.lockstep.node.raft.FatalListener;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
@@ -18,5 +19,6 @@ record NodeSetup(
         FatalListener fatal,
         Consumer<String> logLevel,
         PeerCut cut,
+        UpkeepClock clock,
         PrometheusRegistry metrics,
         OpenParts parts) {}

@@ -8,6 +8,7 @@ import io.lockstep.node.apply.CommandKind;
 import io.lockstep.node.apply.CommandResult;
 import io.lockstep.node.apply.MemberRules;
 import io.lockstep.node.apply.ReplicatedState;
+import io.lockstep.node.clock.UpkeepClock;
 import io.lockstep.node.config.NodeConfig;
 import io.lockstep.node.error.KvError;
 import io.lockstep.node.error.KvException;
@@ -67,6 +68,11 @@ final class NodeShares implements SharingSite, ShareLinks {
     }
 
     @Override
+    public UpkeepClock clock() {
+        return replication.clock;
+    }
+
+    @Override
     public boolean leads() {
         return replication.leadsAllSites();
     }
@@ -105,7 +111,7 @@ final class NodeShares implements SharingSite, ShareLinks {
         try (ReadView view = state.acquireView()) {
             return view.shares().stream()
                     .filter(share -> share.getPrefix().equals(prefix))
-                    .anyMatch(share -> view.shared(reader -> reader.isDue(share, System.currentTimeMillis())));
+                    .anyMatch(share -> view.shared(reader -> reader.isDue(share, clock().wallMillis())));
         }
     }
 

@@ -3,6 +3,7 @@ package io.lockstep.node.wiring;
 import io.lockstep.node.apply.ClusterLevel;
 import io.lockstep.node.apply.FeatureLevel;
 import io.lockstep.node.apply.ReplicatedState;
+import io.lockstep.node.clock.UpkeepClock;
 import io.lockstep.node.config.NodeConfig;
 import io.lockstep.node.directory.DataDirectory;
 import io.lockstep.node.directory.NativeCode;
@@ -35,7 +36,8 @@ final class NodeStorage {
 
     final AnswerThreads answers;
     final LogIns logIns;
-    final LeaseClock leaseClock = new LeaseClock(System::nanoTime);
+    final UpkeepClock clock;
+    final LeaseClock leaseClock;
     final WatchHub watches;
     final AppliedEvents events;
     final ReplicatedState state;
@@ -43,6 +45,8 @@ final class NodeStorage {
     NodeStorage(NodeSetup setup) throws IOException, RaftStartException {
         NodeConfig config = setup.config();
         OpenParts parts = setup.parts();
+        clock = setup.clock();
+        leaseClock = new LeaseClock(clock::nanoTime);
         NodeArchive.check(config);
         UnfinishedRestore.refuse(config.dataDirectory());
         directory = parts.opened(DataDirectory.open(config.dataDirectory())).path();
@@ -52,11 +56,11 @@ final class NodeStorage {
         new NodeTls(config).prepare();
         identity = NodeIdentity.of(config);
         answers = parts.opened(new AnswerThreads());
-        logIns = PartConfigs.logIns(config, new JwtTokens.Issuers(identity.clusterId(), this::hasFirstRelease));
+        logIns = PartConfigs.logIns(config, new JwtTokens.Issuers(identity.clusterId(), this::hasFirstRelease), clock);
         parts.opened(logIns.passwords());
         watches = parts.opened(new WatchHub(PartConfigs.watches(config), this::view));
         events = new AppliedEvents(leaseClock, logIns.tokens(), watches, new StateMetrics(setup.metrics()));
-        state = parts.opened(ReplicatedState.open(PartConfigs.state(identity, bootId, directory), events));
+        state = parts.opened(ReplicatedState.open(PartConfigs.state(identity, bootId, directory), events, clock));
         parts.opened(watches); // once more: it must close before the state, but also if that does not open
         StateMetrics.registerKeys(new LiveMetrics(setup.metrics()), this::view);
     }

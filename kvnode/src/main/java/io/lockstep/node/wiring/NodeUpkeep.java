@@ -6,6 +6,7 @@ import io.lockstep.api.AlarmType;
 import io.lockstep.api.CompactionRequest;
 import io.lockstep.api.DeleteRangeRequest;
 import io.lockstep.node.apply.ReplicatedState;
+import io.lockstep.node.clock.Deadlines;
 import io.lockstep.node.config.Upkeep;
 import io.lockstep.node.error.KvError;
 import io.lockstep.node.error.KvException;
@@ -147,13 +148,13 @@ final class NodeUpkeep implements Space, AutoCloseable {
      * Disarms the alarms of removed members, whose full or corrupt disks no longer matter. It uses the operator's
      * command, so that members of every release agree.
      */
-    private void disarmForRemoved(long nowNanos) {
+    private void disarmForRemoved() {
         try (ReadView view = state.acquireView()) {
             state.alarms().stream()
                     .filter(alarm -> view.goneMembers().contains(alarm.getMemberID()))
                     .findFirst()
-                    .ifPresent(alarm ->
-                            disarming = change(alarm, AlarmRequest.AlarmAction.DEACTIVATE, nowNanos + DISARM_NANOS));
+                    .ifPresent(alarm -> disarming =
+                            change(alarm, AlarmRequest.AlarmAction.DEACTIVATE, Deadlines.after(DISARM_NANOS)));
         }
     }
 
@@ -187,7 +188,7 @@ final class NodeUpkeep implements Space, AutoCloseable {
         space.onTick(nowNanos);
         compaction.ifPresent(rule -> rule.onTick(nowNanos));
         if (!state.alarms().isEmpty() && disarming.isDone() && leads.getAsBoolean()) {
-            disarmForRemoved(nowNanos);
+            disarmForRemoved();
         }
     }
 

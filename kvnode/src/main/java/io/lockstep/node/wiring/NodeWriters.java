@@ -1,6 +1,7 @@
 package io.lockstep.node.wiring;
 
 import io.lockstep.node.apply.ReplicatedState;
+import io.lockstep.node.clock.Deadlines;
 import io.lockstep.node.rpc.LiveMetrics;
 import io.lockstep.node.writer.Forgetting;
 import io.lockstep.proto.log.Command;
@@ -24,7 +25,7 @@ final class NodeWriters {
         if (upTo > 0 && replication.leads()) {
             // If this fails, the next step includes these writers.
             var unused = replication.proposer.propose(
-                    Command.newBuilder().setByCluster(true).setForgetWriters(upTo), nowNanos + PROPOSAL_NANOS);
+                    Command.newBuilder().setByCluster(true).setForgetWriters(upTo), Deadlines.after(PROPOSAL_NANOS));
         }
     }
 

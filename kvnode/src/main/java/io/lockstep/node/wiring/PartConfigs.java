@@ -2,6 +2,7 @@ package io.lockstep.node.wiring;
 
 import io.lockstep.node.apply.StateConfig;
 import io.lockstep.node.apply.StateLimits;
+import io.lockstep.node.clock.UpkeepClock;
 import io.lockstep.node.config.AuthSettings;
 import io.lockstep.node.config.ConfigException;
 import io.lockstep.node.config.NodeConfig;
@@ -85,22 +86,22 @@ final class PartConfigs {
                 .withTruncationLag(given.logMarginEntries());
     }
 
-    static LogIns logIns(NodeConfig config, JwtTokens.Issuers issuers) {
+    static LogIns logIns(NodeConfig config, JwtTokens.Issuers issuers, UpkeepClock clock) {
         AuthSettings auth = config.auth();
-        return new LogIns(tokens(auth, issuers), new Passwords(auth.bcryptCost()), auth.clientCertAuth());
+        return new LogIns(tokens(auth, issuers, clock), new Passwords(auth.bcryptCost()), auth.clientCertAuth());
     }
 
-    private static Tokens tokens(AuthSettings auth, JwtTokens.Issuers issuers) {
+    private static Tokens tokens(AuthSettings auth, JwtTokens.Issuers issuers, UpkeepClock clock) {
         TokenSettings tokens = auth.tokens();
         if (tokens.signMethod().isEmpty()) {
-            return new SimpleTokens(auth.tokenIdle(), System::nanoTime);
+            return new SimpleTokens(auth.tokenIdle(), clock::nanoTime);
         }
         try {
             JwtKeys keys = JwtKeys.load(
                     tokens.signMethod().get(),
                     tokens.publicKey().orElse(null),
                     tokens.privateKey().orElse(null));
-            return new JwtTokens(keys, tokens.ttl(), System::currentTimeMillis, issuers);
+            return new JwtTokens(keys, tokens.ttl(), clock::wallMillis, issuers);
         } catch (IllegalArgumentException e) {
             throw new ConfigException("--auth-token: " + e.getMessage());
         }

@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.lockstep.api.AlarmRequest;
 import io.lockstep.api.AlarmType;
+import io.lockstep.node.clock.Deadlines;
 import io.lockstep.node.mvcc.ReadView;
 import io.lockstep.node.upkeep.CorruptionCheck;
 import io.lockstep.proto.forward.StateHashRequest;
@@ -43,7 +44,7 @@ final class StateComparison implements CorruptionCheck.Cluster, AutoCloseable {
                 new ArrayBlockingQueue<>(MAX_WAITING),
                 task -> NodeUpkeep.newThread(task, "lockstep-compare"));
         thread.allowCoreThreadTimeOut(true);
-        this.check = new CorruptionCheck(this, interval, thread);
+        this.check = new CorruptionCheck(this, interval, thread, storage.clock);
         replication.group.messenger().handle(KIND, (from, payload) -> answer(payload));
         replication.group.messenger().handle(STARTED, (from, payload) -> {
             check.onStarted();
@@ -64,7 +65,7 @@ final class StateComparison implements CorruptionCheck.Cluster, AutoCloseable {
         }
         return replication
                 .gate
-                .awaitRevision(request.getRevision(), System.nanoTime() + WAIT_NANOS)
+                .awaitRevision(request.getRevision(), Deadlines.after(WAIT_NANOS))
                 .thenCompose(there ->
                         check.answer(new CorruptionCheck.Question(request.getRevision(), request.getCompactRevision())))
                 .thenApply(hash -> StateHashResponse.newBuilder()
@@ -101,7 +102,7 @@ final class StateComparison implements CorruptionCheck.Cluster, AutoCloseable {
 
     @Override
     public CompletableFuture<?> caughtUp() {
-        return replication.gate.awaitCluster(System.nanoTime() + WAIT_NANOS);
+        return replication.gate.awaitCluster(Deadlines.after(WAIT_NANOS));
     }
 
     @Override
@@ -144,7 +145,7 @@ final class StateComparison implements CorruptionCheck.Cluster, AutoCloseable {
                 .setAlarm(AlarmType.CORRUPT)
                 .build();
         return replication.proposer.propose(
-                Command.newBuilder().setByCluster(true).setAlarm(request), System.nanoTime() + WAIT_NANOS);
+                Command.newBuilder().setByCluster(true).setAlarm(request), Deadlines.after(WAIT_NANOS));
     }
 
     @Override

@@ -114,6 +114,11 @@ final class FakeLog implements Replication, Levels {
     }
 
     @Override
+    public long wallMillis() {
+        return System.currentTimeMillis();
+    }
+
+    @Override
     public long applyLag() {
         return 0;
     }

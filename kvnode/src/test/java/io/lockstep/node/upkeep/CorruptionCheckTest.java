@@ -2,6 +2,7 @@ package io.lockstep.node.upkeep;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.lockstep.node.clock.UpkeepClock;
 import io.lockstep.node.error.KvError;
 import io.lockstep.node.error.KvException;
 import io.lockstep.node.mvcc.ReadView;
@@ -31,7 +32,7 @@ class CorruptionCheckTest implements CorruptionCheck.Cluster {
     private int told;
 
     private CorruptionCheck check(Duration interval) {
-        return new CorruptionCheck(this, interval, Runnable::run);
+        return new CorruptionCheck(this, interval, Runnable::run, UpkeepClock.SYSTEM);
     }
 
     /** Returns the node's clock at this many seconds after the start. */

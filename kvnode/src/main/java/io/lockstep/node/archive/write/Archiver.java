@@ -45,7 +45,7 @@ public final class Archiver implements AutoCloseable {
     private final Source source;
     private final Thread thread = DaemonThreads.newThread(this::work, "lockstep-archive");
     private final Semaphore closing = new Semaphore(0);
-    private final long startedMillis = System.currentTimeMillis();
+    private final long startedMillis;
 
     /** Written by this thread. The closing thread reads it when it stops waiting. */
     private volatile @Nullable RunWriter writer;
@@ -67,12 +67,14 @@ public final class Archiver implements AutoCloseable {
         this.settings = settings;
         this.vault = vault;
         this.source = source;
+        this.startedMillis = source.clock().wallMillis();
     }
 
     /** Starts the thread, which closes the vault at its end. */
     public static Archiver start(ArchiveSettings settings, Vault vault, Source source) {
         Archiver archiver = new Archiver(settings, vault, source);
         archiver.thread.start();
+        source.clock().onAdvance(archiver::catchUp);
         return archiver;
     }
 
@@ -83,7 +85,7 @@ public final class Archiver implements AutoCloseable {
 
     /** Returns the age of {@link #restorableMillis}, or the time since the start if there is none. */
     public long lagMillis() {
-        return Math.max(0, System.currentTimeMillis() - (restorableMillis == 0 ? startedMillis : restorableMillis));
+        return Math.max(0, source.clock().wallMillis() - (restorableMillis == 0 ? startedMillis : restorableMillis));
     }
 
     /** Returns why the last step failed; empty if it did not. */
@@ -124,8 +126,14 @@ public final class Archiver implements AutoCloseable {
         }
     }
 
-    /** Returns whether more may be due at once. */
-    private boolean attempt() {
+    private void catchUp() {
+        while (attempt()) {
+            // Store all that is due.
+        }
+    }
+
+    /** Returns whether more may be due at once. The lock is shared with a test's thread that advances the clock. */
+    private synchronized boolean attempt() {
         try {
             return step();
         } catch (IOException | RuntimeException e) {
@@ -138,10 +146,10 @@ public final class Archiver implements AutoCloseable {
 
     private void onFailure(String why) {
         failures.incrementAndGet();
-        boolean isLasting = !problem.isEmpty() && System.nanoTime() - reportedNanos >= PATIENCE_NANOS;
+        boolean isLasting = !problem.isEmpty() && source.clock().nanoTime() - reportedNanos >= PATIENCE_NANOS;
         if (problem.isEmpty() || isLasting) {
             LOG.warn("the archive {} can't be written, so its newest time gets older: {}", settings.url(), why);
-            reportedNanos = System.nanoTime();
+            reportedNanos = source.clock().nanoTime();
         }
         problem = why;
         try {
@@ -185,7 +193,7 @@ public final class Archiver implements AutoCloseable {
 
     private @Nullable RunWriter beginRun(long term) throws IOException {
         if (source.state().level().inUse() < FeatureLevel.STAMPS) {
-            if (System.currentTimeMillis() - startedMillis < STARTING_MILLIS) {
+            if (source.clock().wallMillis() - startedMillis < STARTING_MILLIS) {
                 return null;
             }
             throw new IOException("it needs feature level 4: update all members, and run \"kv upgrade finish\"");
@@ -218,7 +226,8 @@ public final class Archiver implements AutoCloseable {
             Catalog catalog = new Catalog(vault.list());
             run.check(catalog);
             if (isBase) {
-                Instant windowStart = Instant.now().minus(settings.retention());
+                Instant windowStart =
+                        Instant.ofEpochMilli(source.clock().wallMillis()).minus(settings.retention());
                 expired.clear();
                 expired.addAll(Expired.of(catalog, run.run(), source.timelines(), windowStart));
                 undeleted = 0;

@@ -54,7 +54,7 @@ final class RunWriter implements Closeable {
     private boolean hasLostObjects;
     private boolean isFinishing;
     private long segmentNanos;
-    private long baseAllowedNanos = System.nanoTime();
+    private long baseAllowedNanos;
 
     /** The time of the newest base that leads up to this run; 0 if there is none. */
     private long baseMillis;
@@ -71,6 +71,7 @@ final class RunWriter implements Closeable {
         this.vault = vault;
         this.segments = segments;
         this.intervalNanos = interval.toNanos();
+        this.baseAllowedNanos = source.clock().nanoTime();
     }
 
     /** Takes over what the earlier runs of the chain have written. */
@@ -92,7 +93,7 @@ final class RunWriter implements Closeable {
         if (baseMillis != 0 && !isBaseAhead && catalog.stretchTo(newest).isEmpty()) {
             LOG.warn("the archive has lost objects of {}, so it needs a new base", run().chain());
             baseMillis = 0;
-            baseAllowedNanos = System.nanoTime() + (hasLostObjects ? BASE_RETRY_NANOS : 0);
+            baseAllowedNanos = source.clock().nanoTime() + (hasLostObjects ? BASE_RETRY_NANOS : 0);
             hasLostObjects = true;
             close();
         }
@@ -164,7 +165,7 @@ final class RunWriter implements Closeable {
             beginBase(cut.get().name().number(), confirmed.getAsLong());
         }
         isSegmentOwed = cut.get().name().millis() < confirmed.getAsLong();
-        segmentNanos = System.nanoTime();
+        segmentNanos = source.clock().nanoTime();
         return sealed(cut.get().name(), cut.get().content());
     }
 
@@ -180,7 +181,7 @@ final class RunWriter implements Closeable {
             return sealed(piece.name(), piece.content());
         } catch (IOException e) {
             dropBase();
-            baseAllowedNanos = System.nanoTime() + BASE_RETRY_NANOS;
+            baseAllowedNanos = source.clock().nanoTime() + BASE_RETRY_NANOS;
             throw e;
         }
     }
@@ -195,15 +196,15 @@ final class RunWriter implements Closeable {
             return segments.hasNews();
         }
         return isSegmentOwed
-                || System.nanoTime() - segmentNanos >= (segments.hasNews() ? intervalNanos : idleNanos)
+                || source.clock().nanoTime() - segmentNanos >= (segments.hasNews() ? intervalNanos : idleNanos)
                 || (segments.hasNews() && segments.waitingBytes() >= OBJECT_BYTES);
     }
 
     private boolean isBaseDue() {
         return base == null
                 && !isFinishing
-                && System.nanoTime() - baseAllowedNanos >= 0
-                && (Math.abs(System.currentTimeMillis() - baseMillis) >= BASE_MILLIS
+                && source.clock().nanoTime() - baseAllowedNanos >= 0
+                && (Math.abs(source.clock().wallMillis() - baseMillis) >= BASE_MILLIS
                         || bytesSinceBase > Math.max(baseBytes, MIN_BYTES_BETWEEN_BASES))
                 && source.state().alarms().stream().noneMatch(alarm -> alarm.getAlarm() == AlarmType.CORRUPT);
     }
@@ -211,7 +212,7 @@ final class RunWriter implements Closeable {
     /** Gives up the base in progress, so that a store that fails for long pins no files on this member's disk. */
     void dropBase() throws IOException {
         if (base != null && baseMillis != 0) {
-            baseAllowedNanos = System.nanoTime() + BASE_RETRY_NANOS;
+            baseAllowedNanos = source.clock().nanoTime() + BASE_RETRY_NANOS;
         }
         if (upload != null && upload.name().kind() != Name.Kind.SEGMENT) {
             upload = null;

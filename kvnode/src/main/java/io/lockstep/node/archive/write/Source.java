@@ -4,6 +4,8 @@ import com.google.common.hash.Hashing;
 import com.google.protobuf.ByteString;
 import io.lockstep.node.apply.LogEntry;
 import io.lockstep.node.apply.ReplicatedState;
+import io.lockstep.node.clock.Deadlines;
+import io.lockstep.node.clock.UpkeepClock;
 import io.lockstep.node.raft.RaftGroup;
 import io.lockstep.node.raft.RaftLeadership;
 import io.lockstep.node.read.ReadBarrier;
@@ -23,7 +25,13 @@ import java.util.concurrent.TimeUnit;
  * @param scratch a folder on the disk of the state, which the node empties at its start
  */
 public record Source(
-        long clusterId, long memberId, ReplicatedState state, RaftGroup group, ReadBarrier gate, Path scratch) {
+        long clusterId,
+        long memberId,
+        ReplicatedState state,
+        RaftGroup group,
+        ReadBarrier gate,
+        Path scratch,
+        UpkeepClock clock) {
     private static final long CONFIRMATION_NANOS = TimeUnit.SECONDS.toNanos(5);
 
     /** Returns the term in which this member leads; 0 if it does not. */
@@ -45,8 +53,8 @@ public record Source(
      * elected. Empty if a majority does not confirm that this member leads in the term.
      */
     OptionalLong confirm(long term) {
-        long millis = System.currentTimeMillis();
-        boolean isConfirmed = gate.awaitCluster(System.nanoTime() + CONFIRMATION_NANOS)
+        long millis = clock.wallMillis();
+        boolean isConfirmed = gate.awaitCluster(Deadlines.after(CONFIRMATION_NANOS))
                 .handle((index, failure) -> failure == null)
                 .completeOnTimeout(false, 2 * CONFIRMATION_NANOS, TimeUnit.NANOSECONDS)
                 .join();

@@ -53,7 +53,7 @@ public record FencedWrites(
                 || command.hasResolve()
                 || (changesKeys && !state.shares().isEmpty())) {
             // Versions of shared keys get their clock from the command.
-            command.setProposerWallMillis(System.currentTimeMillis());
+            command.setProposerWallMillis(proposer.wallMillis());
         }
         return changesKeys ? lead.write(deadlineNanos, work) : lead.afterFirstCheck(deadlineNanos, work);
     }

@@ -1,6 +1,7 @@
 package io.lockstep.node.site.follow;
 
 import io.lockstep.api.CompactionRequest;
+import io.lockstep.node.clock.UpkeepClock;
 import io.lockstep.node.loops.DaemonThreads;
 import io.lockstep.node.site.follow.RevisionFeed.End;
 import io.lockstep.node.site.source.FollowedSite;
@@ -53,6 +54,7 @@ public final class SourceFollower implements AutoCloseable {
 
     private final FollowedSite site;
     private final Standby here;
+    private final UpkeepClock clock;
     /**
      * The pool's queue needs no limit. At most one tick, one check and one watch answer are queued, plus the outcomes
      * of the commands in flight.
@@ -88,7 +90,7 @@ public final class SourceFollower implements AutoCloseable {
 
     private long pauseNanos = MIN_PAUSE_NANOS;
     private long pausedUntilNanos = System.nanoTime();
-    private long compactedNanos = System.nanoTime() - COMPACTION_NANOS;
+    private long compactedNanos;
 
     /** Why replication is stalled; empty if it is not. Written by {@code lockstep-site}, read by any thread. */
     private volatile String problem = "";
@@ -96,9 +98,11 @@ public final class SourceFollower implements AutoCloseable {
     /** The number of completed copies. Written by {@code lockstep-site}, read by any thread. */
     private final AtomicLong copies = new AtomicLong();
 
-    public SourceFollower(FollowedSite site, Standby here) {
+    public SourceFollower(FollowedSite site, Standby here, UpkeepClock clock) {
         this.site = site;
         this.here = here;
+        this.clock = clock;
+        this.compactedNanos = clock.nanoTime() - COMPACTION_NANOS;
         pool.allowCoreThreadTimeOut(true);
     }
 
@@ -130,7 +134,7 @@ public final class SourceFollower implements AutoCloseable {
                 attempt = null;
                 end(current, known, nowNanos);
             } else if (current instanceof Following following) {
-                follow(following, known, nowNanos);
+                follow(following, known);
             }
         } else if (!follows) {
             problem = "";
@@ -140,12 +144,12 @@ public final class SourceFollower implements AutoCloseable {
         }
     }
 
-    private void follow(Following following, Link known, long nowNanos) {
+    private void follow(Following following, Link known) {
         if (following.isConnected()) {
             problem = "";
         }
-        if (nowNanos - compactedNanos >= COMPACTION_NANOS) {
-            compactedNanos = nowNanos;
+        if (clock.nanoTime() - compactedNanos >= COMPACTION_NANOS) {
+            compactedNanos = clock.nanoTime();
             compactLike(known);
         }
     }

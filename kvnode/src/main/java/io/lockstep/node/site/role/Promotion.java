@@ -77,6 +77,6 @@ public final class Promotion {
             return self.later(deadlineNanos, waits, () -> lead(looks, deadlineNanos));
         }
         return self.undoCopy(here.record(), deadlineNanos)
-                .thenApply(undone -> PromotionRules.promote(here, looks, ThisSite.freshTimeline()));
+                .thenApply(undone -> PromotionRules.promote(here, looks, self.freshTimeline()));
     }
 }

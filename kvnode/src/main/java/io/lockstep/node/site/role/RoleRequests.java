@@ -107,7 +107,7 @@ public final class RoleRequests {
     }
 
     public SetSite detach() {
-        return PromotionRules.detach(self.state(), ThisSite.freshTimeline());
+        return PromotionRules.detach(self.state(), self.freshTimeline());
     }
 
     /** Asks a former source to forget this site. Returns a warning if that fails, and otherwise an empty string. */

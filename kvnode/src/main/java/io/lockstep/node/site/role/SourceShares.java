@@ -74,7 +74,7 @@ public record SourceShares(ThisSite self, SourceClient source) {
             return CompletableFuture.completedFuture(revision);
         }
         return self.propose(Command.newBuilder()
-                        .setProposerWallMillis(System.currentTimeMillis())
+                        .setProposerWallMillis(self.setup().clock().wallMillis())
                         .setInherit(
                                 Inherit.newBuilder().setEpoch(record.getEpoch()).setRows(rows)))
                 .thenApply(stored -> rows.getMore() ? MORE : revision);

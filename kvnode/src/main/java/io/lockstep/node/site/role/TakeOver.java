@@ -166,7 +166,7 @@ public final class TakeOver {
         if (!isSame(here, before)) {
             return prepare(deadlineNanos);
         }
-        return SwitchRules.takeOver(here, last.source(), last.leases(), ThisSite.freshTimeline())
+        return SwitchRules.takeOver(here, last.source(), last.leases(), self.freshTimeline())
                 .map(CompletableFuture::completedFuture)
                 .orElseGet(() -> self.later(
                         deadlineNanos,

@@ -4,6 +4,7 @@ import io.lockstep.node.apply.ClusterLevel;
 import io.lockstep.node.apply.CommandResult;
 import io.lockstep.node.apply.FeatureLevel;
 import io.lockstep.node.apply.MemberRules;
+import io.lockstep.node.clock.UpkeepClock;
 import io.lockstep.node.error.KvError;
 import io.lockstep.node.error.KvException;
 import io.lockstep.node.mvcc.ReadView;
@@ -49,7 +50,12 @@ public record ThisSite(
      * @param bootstrapLevel the highest feature level of the software with which it did so; 0 if that is not known
      */
     public record Setup(
-            long clusterId, Duration lease, long bootstrapRevision, int bootstrapLevel, Supplier<ClusterLevel> level) {}
+            long clusterId,
+            Duration lease,
+            long bootstrapRevision,
+            int bootstrapLevel,
+            Supplier<ClusterLevel> level,
+            UpkeepClock clock) {}
 
     /** Proposes a command. The future completes once this node has applied it. */
     @FunctionalInterface
@@ -116,10 +122,10 @@ public record ThisSite(
     }
 
     /** Returns a new timeline with a random id and the current time. */
-    static Timeline freshTimeline() {
+    Timeline freshTimeline() {
         return Timeline.newBuilder()
                 .setId(RANDOM.nextLong() | 1) // never 0, which means "no timeline"
-                .setStartedMillis(System.currentTimeMillis())
+                .setStartedMillis(setup.clock().wallMillis())
                 .build();
     }
 

@@ -105,7 +105,8 @@ public final class Links implements AutoCloseable {
         tendings.keySet().retainAll(shares.stream().map(Share::getPrefix).toList());
         for (Share share : shares) {
             tendings.computeIfAbsent(
-                            share.getPrefix(), prefix -> new TendingLoop(site, prefix, this::execute, System::nanoTime))
+                            share.getPrefix(),
+                            prefix -> new TendingLoop(site, prefix, this::execute, site.clock()::nanoTime))
                     .onTick(share);
         }
     }

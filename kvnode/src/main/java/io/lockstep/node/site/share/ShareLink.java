@@ -71,7 +71,7 @@ final class ShareLink implements AutoCloseable {
         event.accept(nowNanos);
         if (isListed && setup.site().leads()) {
             connection.use(detours.current().isEmpty() ? peer.getEndpointsList() : detours.current());
-            core.nextMerge(nowNanos, System.currentTimeMillis()).ifPresent(this::merge);
+            core.nextMerge(nowNanos, setup.site().clock().wallMillis()).ifPresent(this::merge);
             core.nextPull(nowNanos, setup.clock().mark()::ageMillis).ifPresent(this::pull);
         }
         health.nextLogLine(nowNanos).ifPresent(this::log);

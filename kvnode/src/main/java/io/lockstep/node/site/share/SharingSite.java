@@ -1,6 +1,7 @@
 package io.lockstep.node.site.share;
 
 import com.google.protobuf.ByteString;
+import io.lockstep.node.clock.UpkeepClock;
 import io.lockstep.proto.log.Command;
 import io.lockstep.proto.share.PullRequest;
 import io.lockstep.proto.share.Share;
@@ -9,6 +10,8 @@ import java.util.concurrent.CompletableFuture;
 
 /** What the links need from this node. */
 public interface SharingSite {
+    UpkeepClock clock();
+
     /** Whether this node leads its cluster, and the cluster accepts writes. Any thread may call. */
     boolean leads();
 

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.lockstep.node.apply.ClusterLevel;
 import io.lockstep.node.apply.CommandResult;
+import io.lockstep.node.clock.UpkeepClock;
 import io.lockstep.node.config.SiteAccess;
 import io.lockstep.node.rpc.FakeNode;
 import io.lockstep.node.site.source.FollowedSite;
@@ -27,7 +28,7 @@ class PromotionTest {
 
     private final List<Command> proposed = new ArrayList<>();
     private final ThisSite self = new ThisSite(
-            new ThisSite.Setup(1, Duration.ZERO, 0, 0, () -> new ClusterLevel(2, List.of())),
+            new ThisSite.Setup(1, Duration.ZERO, 0, 0, () -> new ClusterLevel(2, List.of()), UpkeepClock.SYSTEM),
             node::acquire,
             this::propose,
             () -> {

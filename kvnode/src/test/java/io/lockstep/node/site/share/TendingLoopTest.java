@@ -3,6 +3,7 @@ package io.lockstep.node.site.share;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
+import io.lockstep.node.clock.UpkeepClock;
 import io.lockstep.node.error.KvError;
 import io.lockstep.node.error.KvException;
 import io.lockstep.proto.log.Command;
@@ -22,6 +23,11 @@ class TendingLoopTest implements SharingSite {
     private long nanos;
     private final TendingLoop tending =
             new TendingLoop(this, ByteString.copyFromUtf8("p/"), Runnable::run, () -> nanos);
+
+    @Override
+    public UpkeepClock clock() {
+        return UpkeepClock.SYSTEM;
+    }
 
     @Override
     public boolean leads() {
