@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
+import java.util.LongSummaryStatistics;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -106,9 +107,16 @@ public final class SnapshotFiles {
         return bytes;
     }
 
-    /** Whether these are all files of a snapshot that is being copied. */
-    static boolean isComplete(Path snapshot, Set<String> arrived) throws IOException {
-        return arrived.contains(MANIFEST) && arrived.size() > read(snapshot).getFilesCount();
+    /** Returns how many files a snapshot that is being copied will have; 0 until their list has arrived. */
+    static int expectedFiles(Path snapshot, Set<String> arrived) throws IOException {
+        return arrived.contains(MANIFEST) ? read(snapshot).getFilesCount() + 1 : 0;
+    }
+
+    /** Returns the number and the sizes of the files of a snapshot's checkpoint. */
+    public static LongSummaryStatistics sizesIn(Path snapshot) throws IOException {
+        return read(snapshot).getFilesList().stream()
+                .mapToLong(SnapshotFile::getSizeBytes)
+                .summaryStatistics();
     }
 
     /** Whether this snapshot was made by another member. */

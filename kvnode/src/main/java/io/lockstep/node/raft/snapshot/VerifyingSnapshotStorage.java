@@ -83,6 +83,8 @@ public final class VerifyingSnapshotStorage extends LocalSnapshotStorage {
         /** Whether files have arrived that were not verified as a whole. Used by the same thread. */
         private boolean hasReceived;
 
+        private int expectedFiles;
+
         Writer(String path, LocalSnapshotStorage storage, RaftOptions options) {
             super(path, storage, options);
         }
@@ -115,11 +117,21 @@ public final class VerifyingSnapshotStorage extends LocalSnapshotStorage {
                 throw new IOException(damage);
             }
             // JRaft syncs after each file, and would ignore an exception from closing the writer.
-            if (hasReceived && SnapshotFiles.isComplete(Path.of(getPath()), listFiles())) {
+            if (hasReceived) {
+                if (!isComplete()) {
+                    return true; // an interrupted copy is dropped, so nobody reads its list of files
+                }
                 hasReceived = false;
                 contents.verifyReceived(SnapshotFiles.checkpointIn(Path.of(getPath())));
             }
             return super.sync();
+        }
+
+        private boolean isComplete() throws IOException {
+            if (expectedFiles == 0) {
+                expectedFiles = SnapshotFiles.expectedFiles(Path.of(getPath()), listFiles());
+            }
+            return expectedFiles > 0 && listFiles().size() >= expectedFiles;
         }
     }
 }
