@@ -22,9 +22,11 @@ import org.rocksdb.TablePropertiesCollectorFactory;
 
 /** The RocksDB options of the state database. It has no write-ahead log, because the Raft log serves as one. */
 final class DatabaseOptions implements AutoCloseable {
+    static final CompressionType COMPRESSION = CompressionType.LZ4_COMPRESSION;
+
     private static final int BACKGROUND_JOBS = 2;
     private static final int OPEN_FILES = 512;
-    private static final long MANIFEST_STEP_BYTES = 256 << 10;
+    private static final long MANIFEST_BYTES = 256 << 10;
     private static final double BLOOM_BITS_PER_KEY = 10;
 
     /** A key that the row cache lacks is rarely in a memtable. A filter of this share of its size saves the search. */
@@ -44,7 +46,7 @@ final class DatabaseOptions implements AutoCloseable {
     private static final long DELETION_TRIGGER_ROWS = 2048;
 
     /**
-     * How many flushed tables accumulate before RocksDB merges them. A flush comes every few seconds and a merge
+     * How many flushed tables accumulate before RocksDB merges them. Under load a flush comes every few seconds, and a merge
      * rewrites much data, so the number is high. It is low for the current versions, because a range reads every
      * unmerged table: 3 instead of 8 gave 1.56 times as many ranges a second.
      */
@@ -110,9 +112,14 @@ final class DatabaseOptions implements AutoCloseable {
     /**
      * By default, RocksDB starts 15 threads for each family to open its tables, and reserves 4 MiB for the manifest. With
      * a limit on open files it opens only a few tables at the start, so the threads cost more than they save.
+     *
+     * <p>The manifest gets a record for each flush and merge. A start reads them all, and each checkpoint copies them. By
+     * default it is rewritten at 1 GiB. RocksDB raises our limit by itself if the list of tables needs more.
      */
     static DBOptions quickToOpen(DBOptions options) {
-        return options.setMaxFileOpeningThreads(1).setManifestPreallocationSize(MANIFEST_STEP_BYTES);
+        return options.setMaxFileOpeningThreads(1)
+                .setManifestPreallocationSize(MANIFEST_BYTES)
+                .setMaxManifestFileSize(MANIFEST_BYTES);
     }
 
     private ColumnFamilyOptions familyOptions(Family family, StorageMemory memory) {
@@ -142,7 +149,9 @@ final class DatabaseOptions implements AutoCloseable {
                     .setLevel0FileNumCompactionTrigger(FLUSHES_A_MERGE)
                     .setLevel0SlowdownWritesTrigger(SLOW_FROM_FLUSHES)
                     .setLevel0StopWritesTrigger(STOP_FROM_FLUSHES)
-                    .setCompressionType(CompressionType.LZ4_COMPRESSION)
+                    .setCompressionType(COMPRESSION)
+                    // By default, a table that is 30 days old is merged with all that it overlaps, however small it is.
+                    .setTtl(0)
                     .setLevelCompactionDynamicLevelBytes(true));
             if (family == Family.CURRENT) {
                 how.setLevel0FileNumCompactionTrigger(FLUSHES_A_MERGE_OF_CURRENT)

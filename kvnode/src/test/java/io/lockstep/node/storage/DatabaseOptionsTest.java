@@ -63,6 +63,25 @@ final class DatabaseOptionsTest {
         }
     }
 
+    /** Each record has the first and the last key of a table, so a long key stands in for many flushes. */
+    @Test
+    void manifest_afterManyFlushes_staysSmall() throws IOException {
+        try (OpenDatabase opened = OpenDatabase.in(temp)) {
+            Database database = opened.database();
+            for (int flush = 0; flush < 40; flush++) {
+                try (Mutations mutations = database.newMutations()) {
+                    mutations.put(Family.CURRENT, new byte[20_000], new byte[1]);
+                    database.write(mutations);
+                }
+                database.compact();
+            }
+            Path db = temp.resolve("db");
+            assertThat(Files.size(
+                            db.resolve(Files.readString(db.resolve("CURRENT")).strip())))
+                    .isLessThan(1 << 20);
+        }
+    }
+
     @Test
     void mergesOfCurrent_waitForMoreTables_onlyWhileFlushesAreLarge() throws IOException {
         try (OpenDatabase opened = OpenDatabase.in(temp)) {
