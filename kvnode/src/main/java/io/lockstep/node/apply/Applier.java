@@ -5,6 +5,7 @@ import io.lockstep.node.mvcc.KeyChange;
 import io.lockstep.node.mvcc.Revisions;
 import io.lockstep.proto.log.Command;
 import io.lockstep.proto.log.CommandBatch;
+import io.lockstep.proto.log.MemberRecord;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -24,7 +25,7 @@ import java.util.List;
  *   <li>Only then are the results and the changes reported to the {@link ApplyListener}, which answers callers and notifies watchers (I6).
  * </ol>
  *
- * <p>The database has no write-ahead log of its own. After a crash it is as old as its last flush, and says which entry it ends with. Raft
+ * <p>The database has no write-ahead log of its own. After a crash it is as old as its last flush, and says which entry it ends with. A start
  * then applies the log again, and {@link #apply} skips the entries that the database already has (I4).
  */
 @ApplyThread
@@ -49,6 +50,10 @@ final class Applier {
     /** The revisions of the newest view. */
     private Revisions published;
 
+    /** The feature level of the newest view. */
+    private int publishedLevel;
+
+    private long batchBeganNanos;
     private boolean hasUnpublished;
     private boolean failed;
 
@@ -59,6 +64,7 @@ final class Applier {
         this.housekeeping = housekeeping;
         this.reached = state.position();
         this.published = state.revisions();
+        this.publishedLevel = state.level().inUse();
     }
 
     /**
@@ -70,6 +76,9 @@ final class Applier {
         requireSound();
         if (index <= reached.index()) {
             return;
+        }
+        if (!hasUnpublished) {
+            batchBeganNanos = setup.nanoTime().getAsLong();
         }
         try {
             CommandBatch batch = LogEntry.decode(entry);
@@ -153,6 +162,7 @@ final class Applier {
         long bytes = state.batchBytes();
         int commands = commandsInBatch;
         Revisions before = published;
+        List<MemberRecord> membersBefore = views.newest().members();
         long beginNanos = setup.nanoTime().getAsLong();
         List<KeyChange> changes = views.writeAndPublish(reached);
         long writeNanos = setup.nanoTime().getAsLong() - beginNanos;
@@ -161,7 +171,11 @@ final class Applier {
         batchIsClosed = false;
         commandsInBatch = 0;
         report(new AppliedChanges(before.current(), published.current(), changes), writeNanos);
-        housekeeping.written(bytes, commands);
+        boolean changesCluster = state.level().inUse() != publishedLevel
+                || !views.newest().members().equals(membersBefore);
+        housekeeping.written(new FlushRule.Batch(bytes, commands, beginNanos - batchBeganNanos, changesCluster));
+        publishedLevel = state.level().inUse();
+        batchBeganNanos = beginNanos + writeNanos;
         if (published.compact() > before.compact()) {
             housekeeping.compactTo(state, published.compact());
         }

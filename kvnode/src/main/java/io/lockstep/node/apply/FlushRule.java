@@ -1,10 +1,12 @@
 package io.lockstep.node.apply;
 
 import java.util.SplittableRandom;
+import java.util.concurrent.TimeUnit;
 
 /**
- * Decides when memtables are flushed to disk: by bytes, by commands, and by the age of the oldest unflushed write. This
- * limits how much of the log a node replays after a crash, and how stale its state is if it restarts without a quorum.
+ * Decides when memtables are flushed to disk. The log has the writes, so a flush only shortens the replay after a crash
+ * and frees memory. It also leaves a table in each family that has changed. So a few writes wait for an hour, and only
+ * a replay that would be felt is avoided within seconds.
  *
  * <p>All members apply the same writes. With fixed limits they would all flush at the same moment, and every write
  * would wait for a flushing member. So each flush starts early, at a random fraction of the limits that differs between
@@ -15,6 +17,20 @@ import java.util.SplittableRandom;
 final class FlushRule {
     private static final double MIN_SHARE = 0.7;
 
+    /** A replay is felt from this share of the limits on, or if its commands took this long the first time. */
+    private static final double FELT_SHARE = 0.125;
+
+    private static final long FELT_NANOS = TimeUnit.SECONDS.toNanos(2);
+    private static final long MAX_AGE_NANOS = TimeUnit.HOURS.toNanos(1);
+
+    /**
+     * A batch that the apply thread has written.
+     *
+     * @param nanos how long it took to execute
+     * @param changesCluster whether it changed the members or the feature level, which a start reads before the replay
+     */
+    record Batch(long bytes, long commands, long nanos, boolean changesCluster) {}
+
     private final StateLimits.Flush limits;
     private final SplittableRandom random;
     /** The next flush is due at this share of the limits. */
@@ -22,6 +38,8 @@ final class FlushRule {
 
     private long bytes;
     private long commands;
+    private long nanos;
+    private boolean changesCluster;
     private boolean dirty;
     private long firstWriteNanos;
 
@@ -36,21 +54,25 @@ final class FlushRule {
         return MIN_SHARE + (1 - MIN_SHARE) * random.nextDouble();
     }
 
-    synchronized void written(long moreBytes, long moreCommands, long nowNanos) {
+    synchronized void written(Batch batch, long nowNanos) {
         if (!dirty) {
             dirty = true;
             firstWriteNanos = nowNanos;
         }
-        bytes += moreBytes;
-        commands += moreCommands;
+        bytes += batch.bytes();
+        commands += batch.commands();
+        nanos += batch.nanos();
+        changesCluster |= batch.changesCluster();
     }
 
     synchronized boolean isDue(long nowNanos) {
-        return dirty
-                && (bytes >= share * limits.bytes()
-                        || commands >= share * limits.commands()
-                        || nowNanos - firstWriteNanos
-                                >= share * limits.interval().toNanos());
+        boolean isUrgent = changesCluster || nanos >= FELT_NANOS || reaches(share * FELT_SHARE);
+        long maxAgeNanos = isUrgent ? limits.interval().toNanos() : MAX_AGE_NANOS;
+        return dirty && (reaches(share) || nowNanos - firstWriteNanos >= share * maxAgeNanos);
+    }
+
+    private boolean reaches(double part) {
+        return bytes >= part * limits.bytes() || commands >= part * limits.commands();
     }
 
     /** Notes that a flush is starting, and returns its size. Later writes count towards the next flush. */
@@ -59,6 +81,8 @@ final class FlushRule {
         dirty = false;
         bytes = 0;
         commands = 0;
+        nanos = 0;
+        changesCluster = false;
         share = nextShare();
         return flushed;
     }

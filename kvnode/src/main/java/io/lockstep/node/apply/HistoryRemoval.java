@@ -1,18 +1,15 @@
 package io.lockstep.node.apply;
 
-import io.lockstep.node.mvcc.DeadValues;
 import java.util.NavigableMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.LongSupplier;
 
 /**
  * Removes compacted history from disk. Rows are deleted in short steps ({@link io.lockstep.node.mvcc.Compactor}), so
- * that flushes on the same thread never wait long. Disk space is freed by a later merge, which rewrites all remaining
- * history on a thread of its own.
+ * that flushes on the same thread never wait long. Disk space is freed later, by {@link Merges}.
  */
 final class HistoryRemoval {
     /** After each step the thread rests this many times as long as the step took: writes need the same database and the same cores. */
@@ -21,32 +18,21 @@ final class HistoryRemoval {
     /** Limits the pause between two steps, because flushes run on the same thread and have to wait for it. */
     private static final long MAX_REST_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
 
-    /** If fewer revisions were removed, freeing their space is left to RocksDB's own merges. */
-    private static final int MIN_REVISIONS_PER_MERGE = 10_000;
-
     private final LongSupplier nanoTime;
     private final PublishedViews views;
     private final Executor background;
-    private final Executor merges;
-    /** Set by the background thread when it asks for a merge, cleared by the merge thread when it starts one: at most one waits. */
-    private final AtomicBoolean mergeQueued = new AtomicBoolean();
-    /** The same for a merge of large values, but cleared when it ends. */
-    private final AtomicBoolean valuesQueued = new AtomicBoolean();
+    private final Runnable afterRemoval;
     /**
      * The futures that wait for history to be removed, by revision. Guarded by itself: callers of {@link #removed} add
      * them, and the background thread completes them.
      */
     private final NavigableMap<Long, CompletableFuture<Void>> waiters = new TreeMap<>();
 
-    /** The revision up to which history had been removed at the last merge. Background thread only. */
-    private long mergedTo;
-
-    HistoryRemoval(StateSetup setup, PublishedViews views, Executor background, Executor merges) {
+    HistoryRemoval(StateSetup setup, PublishedViews views, Executor background, Runnable afterRemoval) {
         this.nanoTime = setup.nanoTime();
         this.views = views;
         this.background = background;
-        this.merges = merges;
-        this.mergedTo = views.live().compactor().doneTo();
+        this.afterRemoval = afterRemoval;
     }
 
     /** Starts or continues to remove history up to a compact revision that is published. */
@@ -66,8 +52,7 @@ final class HistoryRemoval {
             removeUpTo(state, revision);
         } else {
             completeWaiters(doneTo);
-            mergeIfWorthwhile(revision);
-            mergeValuesIfDue();
+            afterRemoval.run();
         }
     }
 
@@ -77,68 +62,6 @@ final class HistoryRemoval {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
-    }
-
-    /**
-     * Merges only if at least as many revisions were removed since the last merge as remain, because a merge rewrites
-     * all that remain.
-     */
-    private void mergeIfWorthwhile(long revision) {
-        long kept = views.newest().revision() - revision;
-        if (revision - mergedTo >= Math.max(MIN_REVISIONS_PER_MERGE, kept)) {
-            mergedTo = revision;
-            if (mergeQueued.compareAndSet(false, true)) {
-                merges.execute(() -> {
-                    mergeQueued.set(false);
-                    merge(views.live());
-                });
-            }
-        }
-    }
-
-    /**
-     * Merges if history is spread over too many table files. Called after each flush, which adds one, however small.
-     */
-    void mergeIfScattered() {
-        mergeValuesIfDue();
-        if (views.live().compactor().isScattered()) {
-            merges.execute(() -> {
-                LiveState state = views.live();
-                state.use(() -> {
-                    // Check again: another merge may have been running when this one was requested.
-                    if (state.compactor().isScattered()) {
-                        merge(state);
-                    }
-                });
-            });
-        }
-    }
-
-    private void mergeValuesIfDue() {
-        LiveState state = views.live();
-        DeadValues values = state.compactor().deadValues();
-        state.use(() -> {
-            if (values.isMergeDue() && valuesQueued.compareAndSet(false, true)) {
-                merges.execute(() -> {
-                    try {
-                        state.use(() -> {
-                            views.refresh();
-                            values.merge();
-                        });
-                    } finally {
-                        valuesQueued.set(false);
-                    }
-                });
-            }
-        });
-    }
-
-    private void merge(LiveState state) {
-        state.use(() -> {
-            // The newest view would keep the removed rows on disk.
-            views.refresh();
-            state.compactor().merge();
-        });
     }
 
     /** Completes once all history up to this revision is removed. Any thread. */

@@ -17,8 +17,9 @@ final class Housekeeping implements AutoCloseable {
     private final Executor background;
     private final FlushRule flushRule;
     private final HistoryRemoval history;
+    private final Merges merges;
     /** Merges have their own thread: they take longer the more history is kept, and flushes must not wait for them. */
-    private final HousekeepingThread merges = new HousekeepingThread("lockstep-merge");
+    private final HousekeepingThread mergeThread = new HousekeepingThread("lockstep-merge");
 
     /**
      * Ensures that at most one flush is queued. Set by the apply thread or the caller of {@link #tick}, cleared by the
@@ -38,7 +39,8 @@ final class Housekeeping implements AutoCloseable {
         this.views = views;
         this.background = untilClosed(background);
         this.flushRule = new FlushRule(setup.limits().flush(), setup.config().memberId());
-        this.history = new HistoryRemoval(setup, views, this.background, untilClosed(merges));
+        this.merges = new Merges(views, untilClosed(mergeThread), nanoTime);
+        this.history = new HistoryRemoval(setup, views, this.background, merges::request);
     }
 
     private Executor untilClosed(Executor executor) {
@@ -55,14 +57,15 @@ final class Housekeeping implements AutoCloseable {
     }
 
     /** Counts a batch that the apply thread has written, and schedules a flush if one is due. */
-    void written(long bytes, long commands) {
-        flushRule.written(bytes, commands, nanoTime.getAsLong());
+    void written(FlushRule.Batch batch) {
+        flushRule.written(batch, nanoTime.getAsLong());
         flushIfDue();
     }
 
     void tick() {
         flushIfDue();
         views.cutOffOld();
+        merges.tick();
     }
 
     private void flushIfDue() {
@@ -89,7 +92,7 @@ final class Housekeeping implements AutoCloseable {
         state.use(() -> {
             state.database().flush();
             state.database().adaptMerges(bytes);
-            history.mergeIfScattered();
+            merges.flushed();
         });
     }
 
@@ -106,7 +109,7 @@ final class Housekeeping implements AutoCloseable {
     public void close() {
         closed = true;
         views.live().database().cancelCompaction();
-        merges.close();
+        mergeThread.close();
         if (ownThread != null) {
             ownThread.close();
         }

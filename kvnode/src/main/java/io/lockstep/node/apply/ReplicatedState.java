@@ -3,6 +3,7 @@ package io.lockstep.node.apply;
 import com.google.protobuf.ByteString;
 import io.lockstep.api.AlarmMember;
 import io.lockstep.api.RangeRequest;
+import io.lockstep.node.auth.AuthEvent;
 import io.lockstep.node.clock.UpkeepClock;
 import io.lockstep.node.mvcc.KeyRange;
 import io.lockstep.node.mvcc.ReadView;
@@ -131,6 +132,14 @@ public final class ReplicatedState implements AutoCloseable {
             requireOpen();
             applier.endOfBatch();
         }
+    }
+
+    /** Ends the replay at a start, and calls {@link #handOver}. Replayed log-ins don't count: they may have expired. */
+    @ApplyThread
+    public void endOfReplay() {
+        endOfBatch();
+        setup.listener().onAuthEvents(List.of(new AuthEvent.AllEnded()));
+        handOver();
     }
 
     /** Publishes the executed commands, then hard-links the state into a directory that does not exist yet. */
@@ -343,6 +352,16 @@ public final class ReplicatedState implements AutoCloseable {
     /** Roughly how much disk the newest versions of a range of keys take. Any thread. */
     public long diskBytes(KeyRange range) {
         return views.live().database().approximateBytes(Family.CURRENT, range.start(), range.end());
+    }
+
+    /** The number of RocksDB's table files. Any thread. */
+    public int tables() {
+        return views.live().database().tables();
+    }
+
+    /** What flushes and merges have written since the start, or since a snapshot was installed. Any thread. */
+    public long upkeepBytes() {
+        return views.live().database().writtenBytes();
     }
 
     public StateSizes sizes() {

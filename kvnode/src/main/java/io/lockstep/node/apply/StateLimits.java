@@ -24,7 +24,7 @@ public record StateLimits(Batch batch, Flush flush, Memory memory, Upkeep upkeep
      *
      * @param bytes the size of the changes since the last flush
      * @param commands the number of commands since the last flush
-     * @param interval the age of the oldest unflushed write
+     * @param interval the age of the oldest unflushed write, unless there is little to flush ({@link FlushRule})
      */
     public record Flush(long bytes, long commands, Duration interval) {}
 

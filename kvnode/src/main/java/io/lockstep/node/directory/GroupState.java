@@ -36,6 +36,11 @@ public final class GroupState implements StateMachine {
         state.endOfBatch();
     }
 
+    @Override
+    public void endOfReplay() {
+        state.endOfReplay();
+    }
+
     public void hold(CountDownLatch until) {
         held = until;
     }

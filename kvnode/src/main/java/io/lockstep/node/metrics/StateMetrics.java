@@ -3,6 +3,7 @@ package io.lockstep.node.metrics;
 import com.google.protobuf.ByteString;
 import io.lockstep.api.RangeRequest;
 import io.lockstep.node.apply.AppliedChanges;
+import io.lockstep.node.apply.ReplicatedState;
 import io.lockstep.node.mvcc.KeyChange;
 import io.lockstep.node.mvcc.ReadView;
 import io.lockstep.node.rpc.LiveMetrics;
@@ -51,6 +52,14 @@ public final class StateMetrics {
                 return view.rangeWithCopy(COUNT_ALL).count();
             }
         });
+    }
+
+    public static void registerFiles(LiveMetrics metrics, ReplicatedState state) {
+        metrics.gauge("lockstep_state_tables", "Table files of the state.", state::tables);
+        metrics.counter(
+                "lockstep_state_upkeep_written_bytes_total",
+                "Bytes that flushes and merges of the state have written.",
+                state::upkeepBytes);
     }
 
     public void written(long nanos) {

@@ -25,18 +25,16 @@ public final class Compactor {
     /** About how many bytes a compaction step reads. Values count too: RocksDB must read them to skip them. */
     private static final long BYTES_A_STEP = 8 << 20;
 
-    private static final int MOST_NEW_TABLES = 512;
+    /** Less deleted history is not worth a merge. */
+    private static final long MIN_DEAD_BYTES = 256 << 10;
 
     private final Database database;
     private final int changesPerStep;
     private final DeadValues deadValues;
     /** Written by the compacting thread, read by the threads that wait for a compaction. */
     private volatile long doneTo;
-    /**
-     * The number of history tables after the last merge, or at startup. It is the baseline for {@link #isScattered},
-     * because a long history has many tables even when merged. Any thread reads it.
-     */
-    private volatile int mergedTables;
+    /** The value of {@link #doneTo} at the last merge, which is not tried twice. Only the merging thread uses it. */
+    private long mergedTo;
 
     public Compactor(Database database, int changesPerStep) {
         this.database = database;
@@ -44,7 +42,6 @@ public final class Compactor {
         this.deadValues = new DeadValues(database);
         byte[] row = database.get(Family.META, PROGRESS_ROW);
         this.doneTo = row == null ? 0 : ByteBuffer.wrap(row).getLong();
-        this.mergedTables = database.tables(Family.HISTORY);
     }
 
     public DeadValues deadValues() {
@@ -73,22 +70,21 @@ public final class Compactor {
         }
     }
 
-    /**
-     * Returns whether history has gained so many tables that a snapshot would be slow. Each flush adds a table, however
-     * small, and RocksDB never merges them because they do not overlap.
-     */
-    public boolean isScattered() {
-        return database.tables(Family.HISTORY) - mergedTables > MOST_NEW_TABLES;
+    /** Returns whether a merge would free at least as much history as it rewrites. */
+    public boolean isMergeDue() {
+        if (doneTo == mergedTo) {
+            return false;
+        }
+        byte[] firstKept = Change.firstKeyOf(doneTo + 1);
+        long dead = database.approximateBytes(Family.HISTORY, Change.firstKeyOf(0), firstKept);
+        return dead >= Math.max(MIN_DEAD_BYTES, database.approximateBytes(Family.HISTORY, firstKept, null));
     }
 
-    /**
-     * Frees the disk space of deleted history, and merges small tables. The time needed grows with the size of the
-     * history. Any thread may call this.
-     */
+    /** Frees the disk space of deleted history, in a time that grows with the rest. It may run next to {@link #step}. */
     public void merge() {
+        mergedTo = doneTo;
         database.merge(Family.HISTORY);
         database.merge(Family.LANDMARKS);
-        mergedTables = database.tables(Family.HISTORY);
     }
 
     /**

@@ -14,10 +14,7 @@ import java.nio.charset.StandardCharsets;
 public final class DeadValues {
     private static final byte[] ROW = "dead_values".getBytes(StandardCharsets.UTF_8);
 
-    /** Each flush adds a table, however small. So many may be smaller than the average below. */
-    private static final int MOST_SMALL_TABLES = 512;
-
-    private static final long TABLE_BYTES = 4 << 20;
+    private static final long MIN_DEAD_BYTES = 4 << 20;
 
     private final Database database;
 
@@ -38,12 +35,7 @@ public final class DeadValues {
 
     /** Any thread may call this, like the next method. */
     public synchronized boolean isMergeDue() {
-        if (!database.has(Family.VALUES)) {
-            return false;
-        }
-        long stored = database.bytes(Family.VALUES);
-        return (bytes >= TABLE_BYTES && 2 * bytes >= stored)
-                || database.tables(Family.VALUES) > MOST_SMALL_TABLES + stored / TABLE_BYTES;
+        return bytes >= MIN_DEAD_BYTES && 2 * bytes >= database.bytes(Family.VALUES);
     }
 
     /** Blocks for a time that grows with the size of all large values. */
@@ -57,7 +49,7 @@ public final class DeadValues {
         }
         long before = database.bytes(Family.VALUES);
         boolean hadSpace = database.pushDown(Family.VALUES);
-        // That neither joins small tables, nor drops the values that a view has kept during an earlier merge.
+        // That does not drop the values that a view has kept during an earlier merge.
         if (hadSpace && database.bytes(Family.VALUES) > before / 4 * 3) {
             database.merge(Family.VALUES);
         }

@@ -100,7 +100,7 @@ final class NodeStart implements Lifecycle.Starter {
                     context.metrics(),
                     this::fail);
             log.useSegments(context.state()::excludesOldReleases, context.state()::spareDiskBytes);
-            compare(log);
+            checkAndReplay(log);
             accepted = true;
             return log;
         } catch (IOException e) {
@@ -113,12 +113,16 @@ final class NodeStart implements Lifecycle.Starter {
         }
     }
 
-    private void compare(GuardedLogStorage log) throws IOException, RaftStartException {
+    private void checkAndReplay(GuardedLogStorage log) throws IOException, RaftStartException {
         Optional<Path> snapshot = SnapshotFiles.newestIn(config.snapshotDirectory());
         long snapshotIndex = snapshot.map(SnapshotFiles::indexOf).orElse(0L);
         long appliedIndex = context.state().appliedIndex();
         boolean isInstalled = snapshot.isPresent() && snapshots.files().isForeign(snapshot.get());
         StartChecks.check(log, config.voteDirectory(), new StartFacts(appliedIndex, snapshotIndex, isInstalled));
+        if (appliedIndex >= snapshotIndex) { // otherwise JRaft installs the snapshot first
+            AppliedEntries.replay(log, context.state());
+            appliedIndex = context.state().appliedIndex();
+        }
         snapshots
                 .trigger()
                 .resume(

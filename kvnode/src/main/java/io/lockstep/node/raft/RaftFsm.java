@@ -59,6 +59,7 @@ final class RaftFsm extends StateMachineAdapter {
                 }
                 int bytes = entries.getData().remaining();
                 state.apply(index, entries.getTerm(), entries.getData());
+                log.noteApplied(index, entries.getTerm());
                 applying.begin();
                 snapshots.trigger().count(bytes);
                 Closure closure = entries.done();

@@ -17,6 +17,11 @@ public interface StateMachine {
     /** Makes the applied entries visible. Called at the end of each batch of committed entries. */
     void endOfBatch();
 
+    /** Ends the entries that the starting thread has applied again. Afterwards the apply thread takes over. */
+    default void endOfReplay() {
+        endOfBatch();
+    }
+
     /** Writes the applied state into this directory, which does not exist yet. */
     void checkpoint(Path target) throws IOException;
 

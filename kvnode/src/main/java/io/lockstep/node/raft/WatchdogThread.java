@@ -17,7 +17,7 @@ import org.slf4j.LoggerFactory;
 /**
  * The threads of the watchdogs. One checks once a second for a silent leader, and acts on the verdicts of {@link
  * ReplicationWatchdog}; it may wait for JRaft's lock. The other one runs the {@link StallWatchdog}, which must not wait.
- * Both also drive the {@link RunKeeper}.
+ * Both also drive the {@link RunKeeper}, and the second one {@link AppliedEntries}.
  */
 final class WatchdogThread implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(WatchdogThread.class);
@@ -53,6 +53,9 @@ final class WatchdogThread implements AutoCloseable {
         var unused = timer.scheduleWithFixedDelay(check, 1, 1, TimeUnit.SECONDS);
         Runnable tick = DaemonThreads.loggingFailure(LOG, "a check for a stall failed", this::tick);
         var unusedToo = stallTimer.scheduleWithFixedDelay(tick, 0, Pace.TICK_MILLIS, TimeUnit.MILLISECONDS);
+        Runnable sync = DaemonThreads.loggingFailure(
+                LOG, "the log's mark was not synced", new AppliedEntries(context)::syncSoon);
+        var unusedAsWell = stallTimer.scheduleWithFixedDelay(sync, 1, AppliedEntries.SYNC_SECONDS, TimeUnit.SECONDS);
     }
 
     private void tick() {

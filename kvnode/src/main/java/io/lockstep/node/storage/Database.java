@@ -319,16 +319,33 @@ public final class Database implements Reader, AutoCloseable {
         return hadSpace[0];
     }
 
-    /** Returns the number of SST files of a family. */
-    public int tables(Family family) {
-        int[] tables = new int[1];
-        withReference(() -> {
-            ColumnFamilyHandle handle = handle(family);
-            for (int level = 0; level < rocks.numberLevels(handle); level++) {
-                tables[0] += Integer.parseInt(rocks.getProperty(handle, "rocksdb.num-files-at-level" + level));
-            }
-        });
-        return tables[0];
+    /** Joins {@link SmallTables}. Blocks until it is done, or until the join during {@link #cancelCompaction} ends. */
+    public void joinSmallTables() {
+        forEachFamily(tables -> tables.joinSmall(merges::mayWrite));
+    }
+
+    /** Returns the number of SST files. */
+    public int tables() {
+        int[] count = new int[1];
+        forEachFamily(tables -> count[0] += tables.count());
+        return count[0];
+    }
+
+    /** See {@link FamilyTables#writtenBytes}. */
+    public long writtenBytes() {
+        long[] bytes = new long[1];
+        forEachFamily(tables -> bytes[0] += tables.writtenBytes());
+        return bytes[0];
+    }
+
+    private interface FamilyCall {
+        void run(FamilyTables tables) throws RocksDBException;
+    }
+
+    private void forEachFamily(FamilyCall call) {
+        for (ColumnFamilyHandle family : handles) {
+            withReference(() -> call.run(new FamilyTables(rocks, family)));
+        }
     }
 
     /** Makes running and future calls of {@link #compact} and {@link #merge} return early. */

@@ -81,6 +81,11 @@ final class ManualMerges {
         }
     }
 
+    /** Returns whether a merge that can't be cancelled may start, if it writes about this much. */
+    boolean mayWrite(long bytes) {
+        return !ended && bytes < freeBytes.getAsLong() / 4;
+    }
+
     /** Cancels the running merges, and all later ones. */
     void end() {
         ended = true;

@@ -63,6 +63,7 @@ final class NodeStorage {
         state = parts.opened(ReplicatedState.open(PartConfigs.state(identity, bootId, directory), events, clock));
         parts.opened(watches); // once more: it must close before the state, but also if that does not open
         StateMetrics.registerKeys(new LiveMetrics(setup.metrics()), this::view);
+        StateMetrics.registerFiles(new LiveMetrics(setup.metrics()), state);
     }
 
     private boolean hasFirstRelease() {

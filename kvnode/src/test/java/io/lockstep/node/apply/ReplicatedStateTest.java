@@ -299,18 +299,20 @@ class ReplicatedStateTest {
     }
 
     @Test
-    void flush_isDueWithinItsInterval_andOnlyForWrites() {
+    void flush_isDueWithinAnHour_andOnlyForWrites() {
         try (StateHarness node = open()) {
+            node.run(put("a", "0")); // the first entry sets the feature level
+            node.state.flush();
             node.runBackground();
             node.run(put("a", "1"));
-            node.nowNanos += Duration.ofSeconds(6).toNanos();
+            node.nowNanos += Duration.ofMinutes(40).toNanos();
             node.state.tick();
             assertThat(node.background).isEmpty();
-            node.nowNanos += Duration.ofSeconds(4).toNanos();
+            node.nowNanos += Duration.ofMinutes(20).toNanos();
             node.state.tick();
             assertThat(node.background).hasSize(1);
             node.runBackground();
-            node.nowNanos += Duration.ofSeconds(20).toNanos();
+            node.nowNanos += Duration.ofHours(2).toNanos();
             node.state.tick();
             assertThat(node.background).isEmpty();
         }
@@ -389,11 +391,15 @@ class ReplicatedStateTest {
     @Test
     void flushesOfLittle_doNotAddUpToManyFiles() throws Exception {
         try (StateHarness node = new StateHarness(temp.resolve("state"))) {
-            for (int flush = 0; flush < 520; flush++) {
-                node.run(put("key", "value"));
+            for (int flush = 0; flush < 128; flush++) {
+                node.run(put("orders/%06d".formatted(flush), "value"));
                 node.state.flush();
             }
-            await().atMost(Duration.ofSeconds(20)).until(() -> tables() < 200);
+            await().atMost(Duration.ofSeconds(20)).untilAsserted(() -> {
+                node.nowNanos += Duration.ofMinutes(1).toNanos();
+                node.state.tick();
+                assertThat(tables()).isLessThan(30).isEqualTo(node.state.tables());
+            });
         }
     }
 

@@ -128,6 +128,21 @@ public final class GuardedLogStorage implements LogStorage {
         return mark.index();
     }
 
+    /** Notes an applied entry, so that it outlasts a kill of the process. Apply thread only; does not wait for the disk. */
+    public void noteApplied(long index, long term) {
+        mark.noteApplied(index, term);
+    }
+
+    /** Makes the note of {@link #noteApplied} outlast a power cut too. Blocks; any thread may call this. */
+    public void syncApplied() {
+        mark.sync();
+    }
+
+    /** The last entry of this log that is known to have been applied; 0 for none. */
+    public long notedApplied() {
+        return mark.applied(this::getTerm);
+    }
+
     /** Returns the tracker of the log's disk writes, with which a stalled disk is detected. */
     public Activity writes() {
         return writes;

@@ -10,11 +10,12 @@ import java.nio.ByteBuffer;
 import java.nio.MappedByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Path;
+import java.util.function.LongUnaryOperator;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Remembers the last entry that is durable in the log, in a file of its own.
+ * Remembers the last durable entry of the log, and the last applied one, in a file of its own.
  *
  * <p><b>Problem.</b> If the end of the log is cut off at a record boundary, or its last record is damaged, the rest
  * looks like a sound but shorter log. RocksDB can't tell. If the lost part had replaced entries, those return, and the
@@ -27,15 +28,22 @@ import org.jspecify.annotations.Nullable;
  * <p>One aligned word holds the index (48 bits) and its checksum (16 bits), so a half-written mark is never read.
  * A second word holds the term and a checksum (32 bits each). That covers the index too, because releases before 0.5.0
  * write only the first word. A term that does not fit the index is unknown.
+ *
+ * <p>A third word has the last applied entry, for {@link #applied}: its index (48 bits), and a checksum of index and
+ * term (16 bits). The apply thread writes that word, and the log thread the others.
  */
 final class LogMark implements AutoCloseable {
-    private static final int SIZE = 16;
+    private static final int SIZE = 24;
     private static final int TERM_AT = 8;
+    private static final int APPLIED_AT = 16;
 
     private final ByteBuffer memory;
 
     /** Null if the memory is the mapped file. Windows can't delete a mapped file, and Java can't end a mapping. */
     private final @Nullable RandomAccessFile unmapped;
+
+    /** Guarded by this, like the unmapped file: the log thread, the apply thread and a background thread use it. */
+    private boolean closed;
 
     private LogMark(ByteBuffer memory, @Nullable RandomAccessFile unmapped) {
         this.memory = memory;
@@ -51,7 +59,10 @@ final class LogMark implements AutoCloseable {
             return Posix.isAt(file)
                     ? new LogMark(access.getChannel().map(FileChannel.MapMode.READ_WRITE, 0, SIZE), null)
                     : new LogMark(
-                            ByteBuffer.allocate(SIZE).putLong(access.readLong()).putLong(access.readLong()),
+                            ByteBuffer.allocate(SIZE)
+                                    .putLong(access.readLong())
+                                    .putLong(access.readLong())
+                                    .putLong(access.readLong()),
                             new RandomAccessFile(file.toFile(), "rw"));
         }
     }
@@ -73,13 +84,34 @@ final class LogMark implements AutoCloseable {
     /** Raises the mark. Call it only after the log is durable up to the index. */
     void raise(long index, long term) {
         memory.putLong(0, wordOf(index)).putLong(TERM_AT, wordOf(index, term));
+        writeUnmapped();
+    }
+
+    /** Notes that an entry of this log is applied, and so committed. */
+    void noteApplied(long index, long term) {
+        memory.putLong(APPLIED_AT, appliedWordOf(index, term));
+        writeUnmapped();
+    }
+
+    /** Returns the noted index; 0 if the note is damaged, or if the log has another entry there, or none. */
+    long applied(LongUnaryOperator termInLog) {
+        long word = memory.getLong(APPLIED_AT);
+        long index = word >>> 16;
+        long term = index == 0 ? 0 : termInLog.applyAsLong(index);
+        return term != 0 && word == appliedWordOf(index, term) ? index : 0;
+    }
+
+    private void writeUnmapped() {
         if (unmapped != null) {
-            onFile(() -> {
+            onOpenFile(() -> {
                 unmapped.seek(0);
-                unmapped.write(
-                        Bytes.concat(Longs.toByteArray(memory.getLong(0)), Longs.toByteArray(memory.getLong(TERM_AT))));
+                unmapped.write(Bytes.concat(wordAt(0), wordAt(TERM_AT), wordAt(APPLIED_AT)));
             });
         }
+    }
+
+    private byte[] wordAt(int offset) {
+        return Longs.toByteArray(memory.getLong(offset));
     }
 
     /** Lowers the mark durably. Call it before removing the entries after the index. */
@@ -90,11 +122,12 @@ final class LogMark implements AutoCloseable {
         }
     }
 
-    private void sync() {
+    /** Blocks. Any thread may call this. */
+    void sync() {
         if (unmapped == null) {
             ((MappedByteBuffer) memory).force();
         } else {
-            onFile(() -> unmapped.getFD().sync());
+            onOpenFile(() -> unmapped.getFD().sync());
         }
     }
 
@@ -102,7 +135,10 @@ final class LogMark implements AutoCloseable {
     public void close() {
         sync();
         if (unmapped != null) {
-            onFile(unmapped::close);
+            onOpenFile(() -> {
+                closed = true;
+                unmapped.close();
+            });
         }
     }
 
@@ -110,9 +146,11 @@ final class LogMark implements AutoCloseable {
         void run() throws IOException;
     }
 
-    private static void onFile(FileStep step) {
+    private synchronized void onOpenFile(FileStep step) {
         try {
-            step.run();
+            if (!closed) {
+                step.run();
+            }
         } catch (IOException e) {
             throw new UncheckedIOException("the mark of the log can't be written", e);
         }
@@ -124,6 +162,10 @@ final class LogMark implements AutoCloseable {
 
     private static long wordOf(long index, long term) {
         return term << Integer.SIZE | crcOf(index, term);
+    }
+
+    private static long appliedWordOf(long index, long term) {
+        return index << 16 | (crcOf(index, term) & 0xffff);
     }
 
     private static long crcOf(long... numbers) {

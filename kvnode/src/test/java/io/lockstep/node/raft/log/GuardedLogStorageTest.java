@@ -156,6 +156,20 @@ class GuardedLogStorageTest {
     }
 
     @Test
+    void notedApplied_countsOnlyIfTheLogHasThatVeryEntry() throws Exception {
+        append(1, 10);
+        log.noteApplied(7, 1);
+        log.shutdown();
+        open();
+        assertThat(log.notedApplied()).isEqualTo(7);
+
+        log.noteApplied(7, 2);
+        assertThat(log.notedApplied()).isZero();
+        log.noteApplied(11, 1);
+        assertThat(log.notedApplied()).isZero();
+    }
+
+    @Test
     void append_withAHoleInside_isRefusedWhole() {
         assertThat(log.appendEntries(List.of(entry(1, 1), entry(3, 1)))).isZero();
         assertThat(log.getLastLogIndex()).isZero();

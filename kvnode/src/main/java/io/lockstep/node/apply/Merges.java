@@ -1,0 +1,78 @@
+package io.lockstep.node.apply;
+
+import io.lockstep.node.mvcc.Compactor;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
+
+/**
+ * Runs the merges that RocksDB would never start: it frees the space of compacted history and values, and joins small
+ * tables. Each round decides by what is on disk, so a restart forgets nothing, and a store of any age is put in order.
+ *
+ * <p>Synchronized: the merge thread runs the rounds, and any other thread asks for one.
+ */
+final class Merges {
+    private static final long ROUND_NANOS = TimeUnit.MINUTES.toNanos(1);
+    private static final int MOST_FLUSHES_A_ROUND = 32;
+
+    private final PublishedViews views;
+    private final Executor thread;
+    private final LongSupplier nanoTime;
+
+    private boolean queued;
+    private long requestedNanos;
+    private int flushes;
+
+    Merges(PublishedViews views, Executor thread, LongSupplier nanoTime) {
+        this.views = views;
+        this.thread = thread;
+        this.nanoTime = nanoTime;
+        this.requestedNanos = nanoTime.getAsLong();
+    }
+
+    synchronized void tick() {
+        if (nanoTime.getAsLong() - requestedNanos >= ROUND_NANOS) {
+            request();
+        }
+    }
+
+    synchronized void flushed() {
+        if (++flushes >= MOST_FLUSHES_A_ROUND) {
+            request();
+        }
+    }
+
+    /** Asks for a round. At most one waits. */
+    synchronized void request() {
+        requestedNanos = nanoTime.getAsLong();
+        flushes = 0;
+        if (!queued) {
+            queued = true;
+            thread.execute(this::round);
+        }
+    }
+
+    private void round() {
+        synchronized (this) {
+            queued = false;
+        }
+        LiveState state = views.live();
+        // A merge that meets the damage would stop the node, which can still vote.
+        if (!state.database().damage().isFound()) {
+            state.use(() -> merge(state));
+        }
+    }
+
+    private void merge(LiveState state) {
+        Compactor compactor = state.compactor();
+        if (compactor.isMergeDue()) {
+            views.refresh();
+            compactor.merge();
+        }
+        if (compactor.deadValues().isMergeDue()) {
+            views.refresh();
+            compactor.deadValues().merge();
+        }
+        state.database().joinSmallTables();
+    }
+}
