@@ -11,6 +11,8 @@ import io.lockstep.node.raft.snapshot.SnapshotFiles;
 import io.lockstep.node.raft.transport.PeerTransport;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.LongSummaryStatistics;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -98,6 +100,16 @@ public final class Snapshots {
      */
     public CompletableFuture<Void> renew() {
         return hasAny() ? save().exceptionally(declined -> null) : CompletableFuture.completedFuture(null);
+    }
+
+    /** Returns the number and the sizes of the newest snapshot's files; none if it is just being replaced. Reads the disk. */
+    public LongSummaryStatistics newestFiles() {
+        try {
+            Optional<Path> newest = SnapshotFiles.newestIn(context.config().snapshotDirectory());
+            return newest.isPresent() ? SnapshotFiles.sizesIn(newest.get()) : new LongSummaryStatistics();
+        } catch (IOException replaced) {
+            return new LongSummaryStatistics();
+        }
     }
 
     private boolean hasAny() {

@@ -18,12 +18,14 @@ import io.lockstep.node.raft.Snapshots;
 import io.lockstep.node.rpc.LiveMetrics;
 import io.lockstep.node.rpc.Space;
 import io.lockstep.node.upkeep.AutoCompaction;
+import io.lockstep.node.upkeep.SnapshotRenewal;
 import io.lockstep.node.upkeep.SpaceGuard;
 import io.lockstep.proto.log.Command;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.FileStore;
 import java.nio.file.Files;
+import java.util.LongSummaryStatistics;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
@@ -48,6 +50,7 @@ final class NodeUpkeep implements Space, AutoCloseable {
     private final Proposer proposer;
     private final Snapshots snapshots;
     private final BooleanSupplier leads;
+    private final SnapshotRenewal renewal;
     private final FileStore disk;
     private final ThreadPoolExecutor thread;
     private final SpaceGuard space;
@@ -79,6 +82,8 @@ final class NodeUpkeep implements Space, AutoCloseable {
                 new LinkedBlockingQueue<>(MAX_WAITING),
                 task -> newThread(task, "lockstep-upkeep"),
                 new ThreadPoolExecutor.DiscardPolicy());
+        this.renewal =
+                new SnapshotRenewal(this::snapshotAndState, this::renewSnapshot, thread, storage.clock.nanoTime());
         this.minFreeBytes = settings.minFreeBytes(disk.getTotalSpace());
         this.space = new SpaceGuard(
                 new SpaceGuard.Limits(settings.quotaBytes(), minFreeBytes),
@@ -122,6 +127,17 @@ final class NodeUpkeep implements Space, AutoCloseable {
         Thread thread = DaemonThreads.newThread(task, name);
         thread.setUncaughtExceptionHandler((failed, error) -> LOG.error("the node's upkeep failed", error));
         return thread;
+    }
+
+    private SnapshotRenewal.Sizes snapshotAndState() {
+        LongSummaryStatistics files = snapshots.newestFiles();
+        return new SnapshotRenewal.Sizes(
+                new SnapshotRenewal.Size(files.getCount(), files.getSum()),
+                new SnapshotRenewal.Size(state.tables(), state.sizes().totalBytes()));
+    }
+
+    private void renewSnapshot() {
+        var unused = snapshots.renew();
     }
 
     private long freeBytes() {
@@ -185,6 +201,7 @@ final class NodeUpkeep implements Space, AutoCloseable {
     }
 
     void onTick(long nowNanos) {
+        renewal.onTick(nowNanos);
         space.onTick(nowNanos);
         compaction.ifPresent(rule -> rule.onTick(nowNanos));
         if (!state.alarms().isEmpty() && disarming.isDone() && leads.getAsBoolean()) {
