@@ -1,8 +1,10 @@
 package io.lockstep.node.raft;
 
 import com.alipay.sofa.jraft.Closure;
+import com.alipay.sofa.jraft.Status;
 import com.alipay.sofa.jraft.core.NodeImpl;
 import com.alipay.sofa.jraft.entity.LogEntry;
+import com.alipay.sofa.jraft.error.RaftError;
 import com.google.common.base.Throwables;
 import java.lang.reflect.AccessibleObject;
 import java.lang.reflect.Constructor;
@@ -22,13 +24,15 @@ import java.util.List;
  */
 final class DirectAppend {
     private final NodeImpl jraft;
+    private final JRaftLock lock;
     private final Method execute;
     private final Constructor<?> newTask;
     private final Field entry;
     private final Field done;
     private final Field expectedTerm;
 
-    DirectAppend(NodeImpl jraft) {
+    DirectAppend(NodeImpl jraft, JRaftLock lock) {
+        this.lock = lock;
         this.jraft = jraft;
         try {
             Class<?> task = Class.forName(NodeImpl.class.getName() + "$LogEntryAndClosure");
@@ -52,18 +56,25 @@ final class DirectAppend {
         LogEntry logEntry = new LogEntry();
         logEntry.setData(data);
         GroupExecutor.keepingTasks(() -> {
-            try {
-                Object task = newTask.newInstance();
-                entry.set(task, logEntry);
-                done.set(task, closure);
-                expectedTerm.setLong(task, term);
-                execute.invoke(jraft, List.of(task));
-            } catch (ReflectiveOperationException e) {
-                if (e instanceof InvocationTargetException thrown) {
-                    Throwables.throwIfUnchecked(thrown.getTargetException());
-                }
-                throw new IllegalStateException(e);
+            if (!lock.tryRun(() -> execute(logEntry, term, closure))) {
+                // A member that writes a term or a vote has stepped down.
+                closure.run(new Status(RaftError.EPERM, "Is not leader."));
             }
         });
+    }
+
+    private void execute(LogEntry logEntry, long term, Closure closure) {
+        try {
+            Object task = newTask.newInstance();
+            entry.set(task, logEntry);
+            done.set(task, closure);
+            expectedTerm.setLong(task, term);
+            execute.invoke(jraft, List.of(task));
+        } catch (ReflectiveOperationException e) {
+            if (e instanceof InvocationTargetException thrown) {
+                Throwables.throwIfUnchecked(thrown.getTargetException());
+            }
+            throw new IllegalStateException(e);
+        }
     }
 }

@@ -75,7 +75,7 @@ public final class Membership {
     public CompletableFuture<Void> transferLeadership(long memberId) {
         RaftNode node = context.life().node();
         PeerMember target = context.view().members().find(memberId).orElse(null);
-        if (target == null || (node != null && node.configuration().hasNoVote(target.address()))) {
+        if (target == null) {
             return CompletableFuture.failedFuture(new KvException.Rejected(KvError.MEMBER_NOT_FOUND));
         }
         if (node == null || context.life().isClosed()) {
@@ -85,6 +85,9 @@ public final class Membership {
     }
 
     private static void transfer(RaftNode node, PeerMember target) {
+        if (node.configuration().hasNoVote(target.address())) {
+            throw new KvException.Rejected(KvError.MEMBER_NOT_FOUND);
+        }
         Status status = node.jraft().transferLeadershipTo(PeerIds.of(target.address()));
         if (!status.isOk()) {
             LOG.warn("leadership was not handed to {}: {}", target.idText(), status);

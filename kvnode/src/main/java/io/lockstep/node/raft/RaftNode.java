@@ -43,7 +43,9 @@ final class RaftNode {
         this.storages = storages;
         this.configuration = new RaftConfiguration(jraft, config.me().address(), storages::term);
         this.requests = new SelfRequests(config, jraft, storages, fromPeers::heardNanos);
-        this.appends = new DirectAppend(jraft);
+        this.appends = new DirectAppend(jraft, new JRaftLock(jraft, storages.voteWrites()));
+        fromPeers.leaveLoopIf(term ->
+                term > storages.term() || Activity.isBusy(storages.voteWrites().mark()));
     }
 
     Node jraft() {

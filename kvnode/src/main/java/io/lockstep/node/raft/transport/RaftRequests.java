@@ -22,6 +22,7 @@ import java.util.concurrent.SynchronousQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.LongPredicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -30,8 +31,8 @@ import org.slf4j.LoggerFactory;
  *
  * <ul>
  *   <li>Heartbeats and small AppendEntries run on the event loop that received them, because waking another thread
- *       costs more than handling them. They may wait there for JRaft's lock, at most as long as JRaft writes a vote.
- *       Nothing else on this port could continue without that lock either.
+ *       costs more than handling them. That excludes those which would wait for the disk: JRaft syncs a new term
+ *       on the calling thread, and holds its lock meanwhile.
  *   <li>Larger AppendEntries, and small ones behind them, run in order on the one thread that JRaft selects for them.
  *   <li>All others run on a pool, because the installation of a snapshot blocks its thread until the copy is complete.
  * </ul>
@@ -61,6 +62,9 @@ public final class RaftRequests extends RaftService {
     /** Counts the AppendEntries queued or running on JRaft's thread. Updated by event loops and that thread. */
     private final AtomicInteger appendsQueued = new AtomicInteger();
 
+    /** Whether a request of a term would wait for the disk. Set before the first request. */
+    private LongPredicate waitsForDisk = term -> false;
+
     /** @param entriesCame runs after each AppendEntries, on the same thread; must not block */
     public RaftRequests(String groupId, PeerMember self, LogStart start, Runnable entriesCame) {
         this.groupId = groupId;
@@ -81,6 +85,11 @@ public final class RaftRequests extends RaftService {
         processors.put(MessageType.GET_FILE, new GetFileRequestProcessor(pool));
         processors.put(MessageType.TIMEOUT_NOW, new TimeoutNowRequestProcessor(pool));
         processors.put(MessageType.PING, new PingRequestProcessor(pool));
+    }
+
+    /** Keeps requests off the event loop while this holds for their term. Call it before requests are served. */
+    public void leaveLoopIf(LongPredicate waitsForDisk) {
+        this.waitsForDisk = waitsForDisk;
     }
 
     /** When the last AppendEntries or InstallSnapshot request arrived from a leader. */
@@ -109,11 +118,12 @@ public final class RaftRequests extends RaftService {
 
     private void dispatch(RpcProcessor<?> processor, InboundStream stream, Inbound frame) {
         try {
-            if (!(frame.message() instanceof RpcRequests.AppendEntriesRequest append)) {
+            if (!(frame.message() instanceof RpcRequests.AppendEntriesRequest append)
+                    || (isHeartbeat(append) && waitsForDisk.test(append.getTerm()))) {
                 pool.execute(() -> handle(processor, stream, frame));
             } else if (isHeartbeat(append)) {
                 handle(processor, stream, frame);
-            } else if (isSmall(append) && appendsQueued.get() == 0) {
+            } else if (isSmall(append) && appendsQueued.get() == 0 && !waitsForDisk.test(append.getTerm())) {
                 append(processor, stream, frame);
             } else {
                 queue(processor, stream, frame, append);

@@ -17,6 +17,7 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
@@ -112,6 +113,8 @@ final class RaftRpcClient implements RpcClient {
         if (message instanceof RpcRequests.AppendEntriesRequest append) {
             Objects.requireNonNull(transport).tellsCommitted(append.getCommittedIndex());
             boolean heartbeat = RaftRequests.isHeartbeat(append);
+            done = offLoopIfDeposed(
+                    done, append.getTerm(), Objects.requireNonNull(transport).workers());
             done = heartbeat ? timed(done, link.metrics()) : done;
             lane = heartbeat ? Lane.CONTROL : Lane.APPEND;
             executor = heartbeat || RaftRequests.isSmall(append)
@@ -128,6 +131,21 @@ final class RaftRpcClient implements RpcClient {
             link.progress().notSent(message);
             throw e;
         }
+    }
+
+    /** JRaft syncs a newer term on the thread that passes it the response. */
+    private static Pending.Callback offLoopIfDeposed(Pending.Callback callback, long term, Executor workers) {
+        return (answer, error) -> {
+            if (answer instanceof RpcRequests.AppendEntriesResponse response && response.getTerm() > term) {
+                try {
+                    workers.execute(() -> callback.complete(answer, error));
+                } catch (RejectedExecutionException busyOrClosing) {
+                    callback.complete(answer, error);
+                }
+            } else {
+                callback.complete(answer, error);
+            }
+        };
     }
 
     private static Pending.Callback timed(Pending.Callback callback, PeerMetrics metrics) {

@@ -1,0 +1,45 @@
+package io.lockstep.node.raft;
+
+import com.alipay.sofa.jraft.core.NodeImpl;
+import com.google.common.util.concurrent.Uninterruptibles;
+import java.lang.reflect.Field;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.Lock;
+
+/**
+ * JRaft's lock, for event loops. JRaft holds it while it syncs a term or a vote, which takes as long as the disk does.
+ * So a caller waits in short turns, and gives up once such a write has begun. The lock is reentrant: while the caller
+ * holds it, its calls of JRaft do not wait.
+ */
+final class JRaftLock {
+    private static final long TURN_MILLIS = 5;
+
+    private final Lock lock;
+    private final Activity voteWrites;
+
+    JRaftLock(NodeImpl jraft, Activity voteWrites) {
+        this.voteWrites = voteWrites;
+        try {
+            Field field = NodeImpl.class.getDeclaredField("writeLock");
+            field.setAccessible(true);
+            lock = (Lock) field.get(jraft);
+        } catch (ReflectiveOperationException e) {
+            throw new IllegalStateException("this is not the JRaft that Lockstep needs: use jraft-core 1.4.1", e);
+        }
+    }
+
+    /** Runs the call under the lock. Returns false without running it if that would mean waiting for the disk. */
+    boolean tryRun(Runnable call) {
+        do {
+            if (Activity.isBusy(voteWrites.mark())) {
+                return false;
+            }
+        } while (!Uninterruptibles.tryLockUninterruptibly(lock, TURN_MILLIS, TimeUnit.MILLISECONDS));
+        try {
+            call.run();
+            return true;
+        } finally {
+            lock.unlock();
+        }
+    }
+}
