@@ -36,5 +36,7 @@ public record Signed(X509Certificate certificate, PrivateKey key) {
                 out.write(bytes);
             }
         }
+        Posix.sync(file);
+        Posix.syncName(file);
     }
 }

@@ -1,10 +1,11 @@
 package io.lockstep.cli.command;
 
+import io.lockstep.proto.file.Posix;
 import java.io.IOException;
 import java.io.Reader;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -65,13 +66,7 @@ public record ClusterFile(String token, List<Integer> clientPorts) {
                 + "token=" + token + "\n"
                 + "client-ports="
                 + String.join(",", clientPorts.stream().map(String::valueOf).toList()) + "\n";
-        Path temporary = directory.resolve(FILE + ".tmp");
-        Files.writeString(temporary, text);
-        Files.move(
-                temporary,
-                directory.resolve(FILE),
-                StandardCopyOption.ATOMIC_MOVE,
-                StandardCopyOption.REPLACE_EXISTING);
+        Posix.writeDurably(directory.resolve(FILE), text.getBytes(StandardCharsets.UTF_8));
     }
 
     public List<String> endpoints() {

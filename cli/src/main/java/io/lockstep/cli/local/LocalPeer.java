@@ -15,7 +15,9 @@ import io.lockstep.client.ClientException;
 import io.lockstep.client.KvClient;
 import io.lockstep.client.ShareOptions;
 import io.lockstep.client.SharedPrefix;
+import io.lockstep.proto.file.Posix;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.util.List;
 import java.util.Optional;
@@ -38,8 +40,9 @@ final class LocalPeer {
     }
 
     void mark() throws IOException {
-        Files.writeString(
-                site.directory().resolve(MARK), "\"kv up --share\" made this site. It follows no other site.\n");
+        Posix.writeDurably(
+                site.directory().resolve(MARK),
+                "\"kv up --share\" made this site. It follows no other site.\n".getBytes(StandardCharsets.UTF_8));
     }
 
     /** Shares the prefix with the first site and its peers, and prints the commands that make a conflict. */

@@ -13,8 +13,9 @@ import io.lockstep.cli.usage.DurationConverter;
 import io.lockstep.client.ShareOptions;
 import io.lockstep.client.SharedPrefix.Rule;
 import io.lockstep.proto.fault.LinkFaults;
+import io.lockstep.proto.file.Posix;
 import java.io.IOException;
-import java.nio.file.Files;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
@@ -168,7 +169,7 @@ final class UpCommand implements Callable<Integer> {
             throw new CommandFailed(
                     "--archive takes effect when the nodes start: run \"" + site.typed("down") + "\" first");
         }
-        Files.writeString(site.directory().resolve(LocalNode.ARCHIVE_FILE), url);
+        Posix.writeDurably(site.directory().resolve(LocalNode.ARCHIVE_FILE), url.getBytes(StandardCharsets.UTF_8));
     }
 
     private void checkShare(LocalSite site) {

@@ -6,7 +6,6 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.LinkedHashMap;
@@ -185,9 +184,8 @@ public final class EmbeddedConfig {
         try {
             if (!Files.exists(file)) {
                 Posix.createPrivateDirectories(dataDirectory);
-                Path fresh = dataDirectory.resolve(IDENTITY_FILE + ".new");
-                Files.writeString(fresh, Long.toHexString(new SecureRandom().nextLong() | Long.MIN_VALUE));
-                Files.move(fresh, file, StandardCopyOption.ATOMIC_MOVE);
+                String fresh = Long.toHexString(new SecureRandom().nextLong() | Long.MIN_VALUE);
+                Posix.writeDurably(file, fresh.getBytes(StandardCharsets.UTF_8));
             }
             String label = Files.readString(file, StandardCharsets.UTF_8).strip();
             return new HostPort(label + ".invalid", 1, peerTls.isPresent());

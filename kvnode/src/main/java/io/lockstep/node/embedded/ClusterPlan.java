@@ -1,9 +1,10 @@
 package io.lockstep.node.embedded;
 
 import io.lockstep.node.ports.SparePorts;
+import io.lockstep.proto.file.Posix;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -73,9 +74,9 @@ record ClusterPlan(String token, List<Integer> peerPorts, List<Integer> clientPo
         stored.setProperty("token", token);
         stored.setProperty("peer-ports", text(peerPorts));
         stored.setProperty("client-ports", text(clientPorts));
-        try (OutputStream out = Files.newOutputStream(file)) {
-            stored.store(out, "A cluster in one JVM: its members' ports are their identities.");
-        }
+        ByteArrayOutputStream out = new ByteArrayOutputStream();
+        stored.store(out, "A cluster in one JVM: its members' ports are their identities.");
+        Posix.writeDurably(file, out.toByteArray());
     }
 
     private static String text(List<Integer> ports) {

@@ -1,5 +1,6 @@
 package io.lockstep.node.storage;
 
+import io.lockstep.proto.file.Posix;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -58,6 +59,7 @@ public final class Damage {
                     evidence.getMessage());
             try {
                 Files.write(mark, new byte[0]);
+                Posix.syncName(mark);
             } catch (IOException e) {
                 LOG.warn("{} can't be written, so a restart forgets the damage", mark, e);
             }

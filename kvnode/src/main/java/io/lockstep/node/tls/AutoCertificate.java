@@ -70,5 +70,7 @@ public record AutoCertificate(Path directory) {
         Files.deleteIfExists(file);
         Files.createFile(file, Posix.permissions(file, permissions));
         Files.writeString(file, text);
+        Posix.sync(file);
+        Posix.syncName(file);
     }
 }

@@ -13,6 +13,8 @@ import java.nio.file.attribute.FileAttribute;
 import java.nio.file.attribute.PosixFileAttributeView;
 import java.nio.file.attribute.PosixFileAttributes;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * All that needs a POSIX file system, each with what is done on another one, such as that of Windows. There, a file has
@@ -34,9 +36,32 @@ public final class Posix {
                 : new FileAttribute<?>[0];
     }
 
-    /** Creates a folder that only its owner may enter, and the missing ones above it. */
+    /** Creates a folder that only its owner may enter, and the missing ones above it. They survive a power cut. */
     public static void createPrivateDirectories(Path folder) throws IOException {
+        List<Path> missing = Stream.iterate(
+                        folder.toAbsolutePath(), path -> path != null && Files.notExists(path), Path::getParent)
+                .toList();
         Files.createDirectories(folder, permissions(folder, "rwx------"));
+        for (Path created : missing) {
+            Path parent = created.resolveSibling("");
+            if (Files.isReadable(parent)) {
+                sync(parent);
+            }
+        }
+    }
+
+    /** Writes a small file to disk. After a power cut it has its old content, or all of the new. */
+    public static void writeDurably(Path file, byte[] content) throws IOException {
+        Path temporary = file.resolveSibling(file.getFileName() + ".tmp");
+        Files.write(temporary, content);
+        sync(temporary);
+        Files.move(temporary, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+        syncName(file);
+    }
+
+    /** Synchronises the folder of a new or renamed file. */
+    public static void syncName(Path file) throws IOException {
+        sync(file.toAbsolutePath().resolveSibling(""));
     }
 
     /** Returns the permission bits, including setgid and sticky; 0 if there are none. */
