@@ -5,6 +5,7 @@ import io.lockstep.node.lease.LeaseEvents;
 import java.util.List;
 import java.util.OptionalLong;
 import java.util.function.LongSupplier;
+import java.util.function.ObjLongConsumer;
 
 /** The shell around {@link LeaseTimes}: the apply thread reports grants and renewals, and any thread may ask. */
 public final class LeaseClock implements LeaseEvents {
@@ -52,5 +53,15 @@ public final class LeaseClock implements LeaseEvents {
 
     public synchronized int leases() {
         return times.size();
+    }
+
+    /** See {@link LeaseTimes#backdate}. */
+    public synchronized void backdate(Lease lease, long begunNanos) {
+        times.backdate(lease, begunNanos);
+    }
+
+    /** See {@link LeaseTimes#forEach}. The apply thread may wait meanwhile. */
+    public synchronized void forEach(ObjLongConsumer<Lease> visitor) {
+        times.forEach(visitor);
     }
 }

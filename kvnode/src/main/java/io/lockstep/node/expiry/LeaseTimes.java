@@ -10,12 +10,13 @@ import java.util.NavigableSet;
 import java.util.OptionalLong;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
+import java.util.function.ObjLongConsumer;
 import java.util.function.ToLongFunction;
 
 /**
  * Tracks when this member applied each lease's grant or last renewal, on its own monotonic clock. So a new leader may
  * expire a lease late, by as much as it lagged, but never early. A lease that is loaded after a restart or from a
- * snapshot gets its full TTL again, unless this member has already seen the same renewal.
+ * snapshot gets its full TTL again, unless this member has already seen the same renewal; see {@link #backdate}.
  *
  * <p>Not thread-safe; the caller passes in the time. There is one entry per lease, so the replicated lease table bounds
  * the size.
@@ -87,6 +88,20 @@ final class LeaseTimes {
         } else {
             add(new Entry(lease, nowNanos));
         }
+    }
+
+    /** Records that this grant or renewal was already applied at an earlier time, by a former process. */
+    void backdate(Lease lease, long begunNanos) {
+        Entry known = entries.get(lease.id());
+        if (known != null && known.lease.equals(lease) && begunNanos - known.begunNanos < 0) {
+            queue.remove(known);
+            add(new Entry(lease, begunNanos));
+        }
+    }
+
+    /** Visits each lease, with the time of its grant or last renewal. */
+    void forEach(ObjLongConsumer<Lease> visitor) {
+        entries.values().forEach(entry -> visitor.accept(entry.lease, entry.begunNanos));
     }
 
     void ended(long id) {

@@ -21,8 +21,8 @@ public final class AutoCompaction {
     private static final Logger LOG = LoggerFactory.getLogger(AutoCompaction.class);
     private static final long PROPOSAL_NANOS = TimeUnit.SECONDS.toNanos(5);
 
-    /** Tells whether this node leads, and what its newest revision is. */
-    public record Sight(BooleanSupplier leads, LongSupplier revision) {}
+    /** Tells whether this node leads, what its newest revision is, and the time of upkeep. */
+    public record Sight(BooleanSupplier leads, LongSupplier revision, LongSupplier nanoTime) {}
 
     /** Proposes a compaction up to a revision. The future fails if the command is rejected. */
     @FunctionalInterface
@@ -50,8 +50,9 @@ public final class AutoCompaction {
     }
 
     /** Returns the automatic compaction for this setting, or empty if the setting turns it off. */
-    public static Optional<AutoCompaction> of(CompactionRule rule, Sight sight, Compacting compacting) {
-        return Retention.of(rule).map(retention -> new AutoCompaction(retention, sight, compacting));
+    public static Optional<AutoCompaction> of(CompactionRule rule, Sight sight, Compacting compacting, AgeNotes notes) {
+        return Retention.of(rule, notes, sight.nanoTime().getAsLong())
+                .map(retention -> new AutoCompaction(retention, sight, compacting));
     }
 
     /** Proposes a compaction if one is due. The node's clock calls this every few milliseconds. */

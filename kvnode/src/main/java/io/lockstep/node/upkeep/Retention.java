@@ -2,8 +2,6 @@ package io.lockstep.node.upkeep;
 
 import io.lockstep.node.config.CompactionRule;
 import java.time.Duration;
-import java.util.ArrayDeque;
-import java.util.Deque;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
@@ -15,9 +13,9 @@ import java.util.concurrent.TimeUnit;
  */
 sealed interface Retention {
     /** Returns the retention for this setting, or empty if history is compacted only when a client asks. */
-    static Optional<Retention> of(CompactionRule setting) {
+    static Optional<Retention> of(CompactionRule setting, AgeNotes notes, long nowNanos) {
         if (setting instanceof CompactionRule.Periodic periodic) {
-            return Optional.of(new Periodic(periodic.retention()));
+            return Optional.of(new Periodic(periodic.retention(), notes, nowNanos));
         }
         if (setting instanceof CompactionRule.KeepRevisions keep) {
             return Optional.of(new KeepRevisions(keep.count()));
@@ -44,9 +42,8 @@ sealed interface Retention {
     void done(long nowNanos, long revision);
 
     /**
-     * Keeps the history of a period, for example the last 3 hours. The first compaction comes after a whole period.
-     * Later ones come every hour, or once per period if that is shorter. The revision is sampled ten times in each such
-     * interval. History is compacted up to the oldest sample, which is at least one period old.
+     * Keeps the history of a period, for example the last 3 hours. It compacts every hour, or once per period if that is
+     * shorter, and samples the revision ten times in each such interval.
      */
     final class Periodic implements Retention {
         private static final long HOUR_NANOS = TimeUnit.HOURS.toNanos(1);
@@ -54,43 +51,34 @@ sealed interface Retention {
 
         private final long intervalNanos;
         private final long sampleNanos;
-        private final int maxSamples;
-        /** The sampled revisions, oldest first. */
-        private final Deque<Long> samples = new ArrayDeque<>();
+        private final RevisionAges ages;
+        /** The first check waits, so that a restarted member has its newest revisions again. */
+        private final Rounds checks = new Rounds();
 
-        private long waitNanos;
-        private long sampledNanos;
         private long doneNanos;
         private long doneTo;
 
-        Periodic(Duration period) {
-            long periodNanos = period.toNanos();
-            intervalNanos = Math.min(periodNanos, HOUR_NANOS);
+        Periodic(Duration period, AgeNotes notes, long nowNanos) {
+            intervalNanos = Math.min(period.toNanos(), HOUR_NANOS);
             sampleNanos = Math.max(1, intervalNanos / SAMPLES_PER_INTERVAL);
-            maxSamples = (int) (periodNanos / sampleNanos) + 1;
-            waitNanos = periodNanos;
+            ages = new RevisionAges(period.toNanos(), sampleNanos, notes, nowNanos);
+            doneNanos = nowNanos - intervalNanos;
         }
 
         @Override
         public OptionalLong due(long nowNanos, long revision, boolean leads) {
-            if (samples.isEmpty()) {
-                doneNanos = nowNanos;
-            } else if (nowNanos - sampledNanos < sampleNanos) {
+            ages.observe(nowNanos, revision);
+            if (!checks.isDue(nowNanos, Math.min(sampleNanos, Rounds.FIRST_NANOS))) {
                 return OptionalLong.empty();
             }
-            boolean waited = !samples.isEmpty() && nowNanos - doneNanos >= waitNanos;
-            long oldest = samples.isEmpty() ? 0 : samples.peekFirst();
-            sampledNanos = nowNanos;
-            samples.addLast(revision);
-            if (samples.size() > maxSamples) {
-                samples.removeFirst();
-            }
-            return leads && waited && oldest != doneTo ? OptionalLong.of(oldest) : OptionalLong.empty();
+            ages.forgetAfter(revision);
+            long target = ages.expired(nowNanos);
+            boolean waited = nowNanos - doneNanos >= intervalNanos;
+            return leads && waited && target > 0 && target != doneTo ? OptionalLong.of(target) : OptionalLong.empty();
         }
 
         @Override
         public void done(long nowNanos, long revision) {
-            waitNanos = intervalNanos;
             doneNanos = nowNanos;
             doneTo = revision;
         }

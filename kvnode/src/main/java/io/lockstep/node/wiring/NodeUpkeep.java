@@ -17,7 +17,9 @@ import io.lockstep.node.propose.Proposer;
 import io.lockstep.node.raft.Snapshots;
 import io.lockstep.node.rpc.LiveMetrics;
 import io.lockstep.node.rpc.Space;
+import io.lockstep.node.upkeep.AgeFile;
 import io.lockstep.node.upkeep.AutoCompaction;
+import io.lockstep.node.upkeep.LeaseAges;
 import io.lockstep.node.upkeep.SnapshotRenewal;
 import io.lockstep.node.upkeep.SpaceGuard;
 import io.lockstep.proto.log.Command;
@@ -56,6 +58,7 @@ final class NodeUpkeep implements Space, AutoCloseable {
     private final SpaceGuard space;
     private final long minFreeBytes;
     private final Optional<AutoCompaction> compaction;
+    private final LeaseAges leaseAges;
     /**
      * The running or last compaction of RocksDB's files. Guarded by this, because any thread that serves clients may
      * start one.
@@ -94,8 +97,20 @@ final class NodeUpkeep implements Space, AutoCloseable {
         space.look();
         this.compaction = AutoCompaction.of(
                 settings.compaction(),
-                new AutoCompaction.Sight(replication::leadsAllSites, state::revision),
-                this::compact);
+                new AutoCompaction.Sight(replication::leadsAllSites, state::revision, storage.clock::nanoTime),
+                this::compact,
+                ageFile("revision-ages", storage, replication));
+        this.leaseAges = new LeaseAges(
+                storage.leaseClock,
+                ageFile("lease-ages", storage, replication),
+                state.site(),
+                storage.clock.nanoTime());
+    }
+
+    /** Ages belong to the log, and go with it. Before the first term, its directory must stay empty. */
+    private AgeFile ageFile(String name, NodeStorage storage, NodeReplication replication) {
+        return new AgeFile(
+                storage.directory.resolve("raft").resolve(name), () -> replication.group.durableTerm() > 0, thread);
     }
 
     void register(LiveMetrics metrics) {
@@ -204,6 +219,7 @@ final class NodeUpkeep implements Space, AutoCloseable {
         renewal.onTick(nowNanos);
         space.onTick(nowNanos);
         compaction.ifPresent(rule -> rule.onTick(nowNanos));
+        leaseAges.onTick(nowNanos, state.site());
         if (!state.alarms().isEmpty() && disarming.isDone() && leads.getAsBoolean()) {
             disarmForRemoved();
         }

@@ -7,12 +7,17 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalLong;
+import java.util.Random;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Simulates a store that gets one revision a second, and asks the rule every 20 s. */
 class RetentionTest {
     private static final int STEP_SECONDS = 20;
+
+    private final AgeNotes notes = new NotesInMemory();
 
     /** Returns each compaction as "minute:revision". */
     private static List<String> run(Retention rule, Duration time, int leadsFromMinute) {
@@ -38,45 +43,45 @@ class RetentionTest {
         assertThat(CompactionRule.class.getPermittedSubclasses())
                 .as("the rules that Retention.of and this test know")
                 .containsExactlyInAnyOrder(off.getClass(), periodic.getClass(), revisions.getClass());
-        assertThat(Retention.of(off)).isEmpty();
-        assertThat(Retention.of(periodic)).containsInstanceOf(Retention.Periodic.class);
-        assertThat(Retention.of(revisions)).containsInstanceOf(Retention.KeepRevisions.class);
+        assertThat(Retention.of(off, notes, 0)).isEmpty();
+        assertThat(Retention.of(periodic, notes, 0)).containsInstanceOf(Retention.Periodic.class);
+        assertThat(Retention.of(revisions, notes, 0)).containsInstanceOf(Retention.KeepRevisions.class);
     }
 
     @Test
     void periodic_shorterThanAnHour_compactsOncePerPeriodToAPeriodAgo() {
-        Retention rule = new Retention.Periodic(Duration.ofMinutes(30));
+        Retention rule = new Retention.Periodic(Duration.ofMinutes(30), notes, 0);
 
-        assertThat(run(rule, Duration.ofMinutes(95), 0)).containsExactly("30:1", "60:1621", "90:3421");
+        assertThat(run(rule, Duration.ofMinutes(95), 0)).containsExactly("30:1", "60:1801", "90:3601");
     }
 
     @Test
     void periodic_longerThanAnHour_compactsEveryHourAfterTheFirstPeriod() {
-        Retention rule = new Retention.Periodic(Duration.ofHours(3));
+        Retention rule = new Retention.Periodic(Duration.ofHours(3), notes, 0);
 
         List<String> compactions = run(rule, Duration.ofHours(5), 0);
 
-        assertThat(compactions).containsExactly("180:1", "240:3241", "300:6841");
+        assertThat(compactions).containsExactly("180:1", "240:3601", "300:7201");
     }
 
     @Test
     void periodic_leadsOnlyLater_hasFollowedTheRevisions() {
-        Retention rule = new Retention.Periodic(Duration.ofMinutes(30));
+        Retention rule = new Retention.Periodic(Duration.ofMinutes(30), notes, 0);
 
-        assertThat(run(rule, Duration.ofMinutes(50), 45)).containsExactly("45:721");
+        assertThat(run(rule, Duration.ofMinutes(50), 45)).containsExactly("45:901");
     }
 
     @Test
     void periodic_compactionFails_isTriedAgainAtTheNextLook() {
-        Retention rule = new Retention.Periodic(Duration.ofMinutes(10));
+        Retention rule = new Retention.Periodic(Duration.ofMinutes(10), notes, 0);
         List<Integer> dueAt = new ArrayList<>();
-        for (int second = 0; second <= 720; second += STEP_SECONDS) {
+        for (int second = 0; second <= 640; second += STEP_SECONDS) {
             if (rule.due(TimeUnit.SECONDS.toNanos(second), 1 + second, true).isPresent()) {
                 dueAt.add(second);
             }
         }
 
-        assertThat(dueAt).containsExactly(600, 660, 720);
+        assertThat(dueAt).containsExactly(600, 620, 640);
     }
 
     @Test
@@ -84,5 +89,38 @@ class RetentionTest {
         Retention rule = new Retention.KeepRevisions(400);
 
         assertThat(run(rule, Duration.ofMinutes(16), 0)).containsExactly("10:201", "15:501");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"180, 49", "3000, 35", "72000, 27"})
+    void periodic_restartsMoreOftenThanThePeriod_compactsButNeverEarly(int lifeSeconds, int mostKeptHours) {
+        Duration period = Duration.ofDays(1);
+        Random origins = new Random(1);
+        long revision = 1;
+        long compacted = 0;
+        while (revision < 4 * period.toSeconds()) {
+            long now = origins.nextLong();
+            Retention rule = new Retention.Periodic(period, notes, now);
+            for (int second = 0; second < lifeSeconds; second += STEP_SECONDS) {
+                OptionalLong due = rule.due(now, revision, true);
+                if (due.isPresent()) {
+                    compacted = due.getAsLong();
+                    assertThat(revision - compacted).isGreaterThanOrEqualTo(period.toSeconds());
+                    rule.done(now, compacted);
+                }
+                now += TimeUnit.SECONDS.toNanos(STEP_SECONDS);
+                revision += STEP_SECONDS;
+            }
+        }
+
+        assertThat(Duration.ofSeconds(revision - compacted)).isLessThan(Duration.ofHours(mostKeptHours));
+    }
+
+    @Test
+    void periodic_storeWasSetBack_givesNewRevisionsNoOldAge() {
+        notes.write(new long[] {100, TimeUnit.MINUTES.toNanos(20)});
+
+        assertThat(run(new Retention.Periodic(Duration.ofMinutes(30), notes, 0), Duration.ofMinutes(29), 0))
+                .isEmpty();
     }
 }
