@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import com.google.protobuf.ByteString;
+import com.sun.net.httpserver.HttpServer;
 import io.lockstep.client.KvClient;
 import io.lockstep.harness.process.Pause;
 import io.lockstep.node.archive.read.Archive;
@@ -16,16 +17,22 @@ import io.lockstep.node.config.ArchiveSettings;
 import io.lockstep.node.config.Upkeep;
 import io.lockstep.node.embedded.EmbeddedCluster;
 import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 @Tag("cluster")
 @Tag("full")
@@ -65,15 +72,48 @@ final class S3ArchiveTest {
             vault.put(vault.seal("b/large", content));
 
             assertThat(vault.get("b/large")).isEqualTo(content);
-            assertThat(vault.list()).hasSize(1501).containsEntry("a/1499", 0L);
+            assertThat(vault.list("", "", 10)).containsOnlyKeys("a/", "b/");
+            assertThat(vault.list("a/", "", 2000)).hasSize(1500).containsEntry("1499", 0L);
+            assertThat(vault.list("a/", "1497-", 2)).containsOnlyKeys("1498", "1499");
             vault.delete("b/large");
             assertThatThrownBy(() -> vault.get("b/large")).isInstanceOf(DamagedObjectException.class);
         }
     }
 
+    /** The server knows only the first version of ListObjects, and has one of three names on a page. */
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void listing_cutWithoutAToken_isContinuedOrRefused(boolean obeysMarker) throws IOException {
+        HttpServer old = HttpServer.create(new InetSocketAddress("127.0.0.1", 0), 0);
+        old.createContext("/", call -> {
+            Matcher marker = Pattern.compile("marker=p/(\\d)")
+                    .matcher(call.getRequestURI().getQuery());
+            int key = obeysMarker && marker.find() ? Integer.parseInt(marker.group(1)) + 1 : 1;
+            byte[] page = ("<ListBucketResult><IsTruncated>" + (key < 3) + "</IsTruncated><Contents><Key>p/" + key
+                            + "</Key><Size>1</Size></Contents></ListBucketResult>")
+                    .getBytes(StandardCharsets.UTF_8);
+            call.sendResponseHeaders(200, page.length);
+            call.getResponseBody().write(page);
+            call.close();
+        });
+        old.start();
+        String url = "s3://bucket/p?region=eu-1&endpoint=http://127.0.0.1:"
+                + old.getAddress().getPort();
+        try (Vault vault = Vault.open(url, Optional.empty(), false)) {
+            if (obeysMarker) {
+                assertThat(vault.list("", "", 10)).containsOnlyKeys("1", "2", "3");
+            } else {
+                assertThatThrownBy(() -> vault.list("", "", 10)).hasMessageContaining("cuts its listing");
+            }
+        } finally {
+            old.stop(0);
+        }
+    }
+
     private String failureAt(String bucket) throws IOException {
         try (Vault vault = open(bucket)) {
-            return catchThrowableOfType(IOException.class, vault::list).getMessage();
+            return catchThrowableOfType(IOException.class, () -> vault.list("", "", 1))
+                    .getMessage();
         }
     }
 

@@ -9,10 +9,9 @@ import java.io.UncheckedIOException;
 import java.net.URI;
 import java.net.UnknownHostException;
 import java.time.Duration;
-import java.util.HashMap;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.SortedMap;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.core.checksums.RequestChecksumCalculation;
@@ -28,7 +27,6 @@ import software.amazon.awssdk.services.s3.S3ClientBuilder;
 import software.amazon.awssdk.services.s3.model.GetObjectResponse;
 import software.amazon.awssdk.services.s3.model.NoSuchKeyException;
 import software.amazon.awssdk.services.s3.model.S3Exception;
-import software.amazon.awssdk.services.s3.model.S3Object;
 import software.amazon.awssdk.utils.Md5Utils;
 
 /** The objects below one prefix of a bucket. The SDK finds and renews the credentials, and repeats calls that fail. */
@@ -110,16 +108,12 @@ final class S3Store implements Store {
     }
 
     @Override
-    public Map<String, Long> list() throws IOException {
-        return call("s3:ListBucket", s3 -> {
-            Map<String, Long> sizes = new HashMap<>();
-            for (S3Object object : s3.listObjectsV2Paginator(
-                            list -> list.bucket(bucket).prefix(prefix))
-                    .contents()) {
-                sizes.put(object.key().substring(prefix.length()), object.size());
-            }
-            return sizes;
-        });
+    public SortedMap<String, Long> list(String folder, String after, int limit) throws IOException {
+        FolderPages pages = new FolderPages(bucket, prefix + folder, after, limit);
+        while (pages.hasMore()) {
+            pages.add(call("s3:ListBucket", pages::fetch));
+        }
+        return pages.sizes();
     }
 
     @Override

@@ -1,5 +1,6 @@
 package io.lockstep.node.archive;
 
+import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -37,14 +38,16 @@ public final class Catalog {
     private final Map<Place, Name> segments = new HashMap<>();
     private final Map<Place, Name> wholeBases = new HashMap<>();
 
-    public Catalog(Map<String, Long> listing) {
-        listing.forEach((text, size) -> Name.parse(text).ifPresent(name -> sizes.put(name, size)));
+    public Catalog(Listing listing) throws IOException {
+        for (Run chain : listing.chains()) {
+            for (Run run : listing.runs(chain)) {
+                listing.from(run, 0, Integer.MAX_VALUE).forEach(object -> sizes.put(object.name(), object.bytes()));
+            }
+        }
         for (Name name : sizes.keySet()) {
             if (name.kind() == Name.Kind.SEGMENT) {
                 segments.put(Place.of(name), name);
-            } else if (name.kind() == Name.Kind.BASE
-                    && name.link() >= 0
-                    && name.pieces().allMatch(sizes::containsKey)) {
+            } else if (name.isWholeBase(sizes.keySet())) {
                 wholeBases.put(Place.of(name), name);
             }
         }

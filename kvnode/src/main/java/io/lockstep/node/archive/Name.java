@@ -6,6 +6,7 @@ import java.time.Instant;
 import java.util.HexFormat;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
@@ -20,10 +21,8 @@ import java.util.stream.Stream;
  * @param link for a segment, the id of the run that wrote the one before. For a piece of a base, its place from 0
  */
 public record Name(Run run, long number, long millis, long revision, int link, Kind kind) {
-    private static final String TIME = "(\\d{8}T\\d{6}\\.\\d{3}Z)";
-    private static final String FOLDER = TIME + "-(\\p{XDigit}{1,16})-(\\p{XDigit}{8})";
-    private static final Pattern FORM = Pattern.compile("(" + FOLDER + ")/" + FOLDER + "/(\\d{1,18})-" + TIME
-            + "-(\\d{1,18})-(\\p{XDigit}{8})\\.(segment|part|base)");
+    private static final Pattern FORM =
+            Pattern.compile("(\\d{1,18})-" + Run.TIME_FORM + "-(\\d{1,18})-(\\p{XDigit}{8})\\.(segment|part|base)");
 
     public enum Kind {
         SEGMENT,
@@ -34,38 +33,42 @@ public record Name(Run run, long number, long millis, long revision, int link, K
     }
 
     /** Returns empty for an object that is not ours. */
-    static Optional<Name> parse(String text) {
-        Matcher parts = FORM.matcher(text);
+    public static Optional<Name> parse(Run run, String file) {
+        Matcher parts = FORM.matcher(file);
         if (!parts.matches()) {
             return Optional.empty();
         }
         try {
-            Run run = new Run(
-                    parts.group(1),
-                    Long.parseUnsignedLong(parts.group(3), 16),
-                    millis(parts.group(5)),
-                    Long.parseUnsignedLong(parts.group(6), 16),
-                    HexFormat.fromHexDigits(parts.group(7)));
             Name name = new Name(
                     run,
-                    Long.parseLong(parts.group(8)),
-                    millis(parts.group(9)),
-                    Long.parseLong(parts.group(10)),
-                    HexFormat.fromHexDigits(parts.group(11)),
-                    Kind.valueOf(parts.group(12).toUpperCase(Locale.ROOT)));
-            return Optional.of(name).filter(parsed -> parsed.toString().equals(text));
+                    Long.parseLong(parts.group(1)),
+                    Run.millis(parts.group(2)),
+                    Long.parseLong(parts.group(3)),
+                    HexFormat.fromHexDigits(parts.group(4)),
+                    Kind.valueOf(parts.group(5).toUpperCase(Locale.ROOT)));
+            return Optional.of(name).filter(parsed -> parsed.file().equals(file));
         } catch (DateTimeException noTime) {
             return Optional.empty();
         }
     }
 
-    private static long millis(String time) {
-        return Instant.from(Run.TIME.parse(time)).toEpochMilli();
+    static String padded(long number) {
+        return Strings.padStart(Long.toString(number), 10, '0');
     }
 
     /** Returns the name of another piece of the same base. */
     public Name piece(int place, boolean isLast) {
         return new Name(run, number, millis, revision, place, isLast ? Kind.BASE : Kind.PART);
+    }
+
+    /** Whether this segment directly follows another one of its chain. */
+    boolean continues(Name segment) {
+        return number == segment.number + 1 && link == segment.run.id();
+    }
+
+    /** Whether this is a base, and all its pieces are among these names (invariant A3). */
+    boolean isWholeBase(Set<Name> names) {
+        return kind == Kind.BASE && link >= 0 && pieces().allMatch(names::contains);
     }
 
     /** Returns all pieces of this base, in order. */
@@ -75,7 +78,11 @@ public record Name(Run run, long number, long millis, long revision, int link, K
 
     @Override
     public String toString() {
-        return run.folder() + "/" + Strings.padStart(Long.toString(number), 10, '0') + "-"
+        return run.folder() + "/" + file();
+    }
+
+    String file() {
+        return padded(number) + "-"
                 + Run.TIME.format(Instant.ofEpochMilli(millis)) + "-" + revision + "-"
                 + HexFormat.of().toHexDigits(link)
                 + "." + kind.name().toLowerCase(Locale.ROOT);

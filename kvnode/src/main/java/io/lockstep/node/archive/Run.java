@@ -1,10 +1,14 @@
 package io.lockstep.node.archive;
 
+import java.time.DateTimeException;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import java.util.HexFormat;
 import java.util.Locale;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /**
  * What one leader writes in one term and one timeline: a folder that nobody else writes into (invariant A5).
@@ -15,6 +19,33 @@ import java.util.Locale;
 public record Run(String chain, long clusterId, long startedMillis, long timeline, int id) {
     static final DateTimeFormatter TIME =
             DateTimeFormatter.ofPattern("uuuuMMdd'T'HHmmss.SSS'Z'", Locale.ROOT).withZone(ZoneOffset.UTC);
+
+    static final String TIME_FORM = "(\\d{8}T\\d{6}\\.\\d{3}Z)";
+    private static final Pattern FOLDER = Pattern.compile(TIME_FORM + "-(\\p{XDigit}{1,16})-(\\p{XDigit}{8})");
+
+    /** Returns the first run of a chain, without its timeline; empty for a folder that is not ours. */
+    public static Optional<Run> parseChain(String folder) {
+        Matcher parts = FOLDER.matcher(folder);
+        if (!parts.matches()) {
+            return Optional.empty();
+        }
+        try {
+            long owner = Long.parseUnsignedLong(parts.group(2), 16);
+            Run run = first(owner, millis(parts.group(1)), 0, HexFormat.fromHexDigits(parts.group(3)));
+            return Optional.of(run).filter(parsed -> parsed.chain.equals(folder));
+        } catch (DateTimeException noTime) {
+            return Optional.empty();
+        }
+    }
+
+    /** Returns a run of this chain. Its folder has the form of a chain's, with the timeline in place of the cluster's id. */
+    Optional<Run> parseRun(String folder) {
+        return parseChain(folder).map(run -> new Run(chain, clusterId, run.startedMillis, run.clusterId, run.id));
+    }
+
+    static long millis(String time) {
+        return Instant.from(TIME.parse(time)).toEpochMilli();
+    }
 
     /** Returns the first run of a new chain. */
     public static Run first(long clusterId, long startedMillis, long timeline, int id) {

@@ -1,19 +1,22 @@
 package io.lockstep.node.archive;
 
 import io.lockstep.node.archive.store.Store;
+import io.lockstep.node.archive.store.Vault;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.net.URI;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Predicate;
-import java.util.stream.Collectors;
 
 /** A store in this JVM that fails on demand, and notices if an object is overwritten. */
 public final class MemoryStore implements Store {
@@ -70,11 +73,19 @@ public final class MemoryStore implements Store {
     }
 
     @Override
-    public Map<String, Long> list() throws IOException {
+    public SortedMap<String, Long> list(String folder, String after, int limit) throws IOException {
         call("list");
         listings.incrementAndGet();
-        return objects.entrySet().stream()
-                .collect(Collectors.toMap(Map.Entry::getKey, object -> (long) object.getValue().length));
+
+        SortedMap<String, Long> sizes = new TreeMap<>();
+        objects.forEach((name, content) -> {
+            if (name.startsWith(folder) && name.compareTo(folder + after) > 0 && sizes.size() < limit) {
+                int slash = name.indexOf('/', folder.length());
+                sizes.put(
+                        name.substring(folder.length(), slash < 0 ? name.length() : slash + 1), (long) content.length);
+            }
+        });
+        return sizes;
     }
 
     @Override
@@ -83,7 +94,16 @@ public final class MemoryStore implements Store {
         objects.remove(name);
     }
 
+    /** Lists a copy, which neither fails nor counts. */
     Catalog catalog() {
-        return new Catalog(objects.keySet().stream().collect(Collectors.toMap(name -> name, name -> 1L)));
+        MemoryStore copy = new MemoryStore();
+        copy.objects.putAll(objects);
+        try (Vault vault = Vault.open(copy.url, Optional.empty(), false)) {
+            return new Catalog(new StoredNames(vault));
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        } finally {
+            copy.forget();
+        }
     }
 }

@@ -2,6 +2,7 @@ package io.lockstep.node.archive.read;
 
 import io.lockstep.node.archive.Catalog;
 import io.lockstep.node.archive.Name;
+import io.lockstep.node.archive.StoredNames;
 import io.lockstep.node.archive.Stretch;
 import io.lockstep.node.archive.store.DamagedObjectException;
 import io.lockstep.node.archive.store.Vault;
@@ -32,7 +33,7 @@ public final class Archive implements Closeable {
     /** @param vault is closed with the archive, or at once if it holds none */
     public static Archive in(Vault vault) throws IOException {
         try {
-            Catalog catalog = new Catalog(vault.list());
+            Catalog catalog = new Catalog(new StoredNames(vault));
             if (catalog.names().isEmpty()) {
                 throw new IOException(
                         "nothing has been archived there: give the members' --archive as it is, without a dated"

@@ -10,15 +10,14 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
-import java.util.HashMap;
+import java.nio.file.attribute.BasicFileAttributes;
 import java.util.Map;
 import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
 
 /** Keeps each object in a file. */
 final class FolderStore implements Store {
-    /** A name has two folders and a file. */
-    private static final int DEPTH = 3;
-
     private final Path root;
 
     /**
@@ -72,29 +71,35 @@ final class FolderStore implements Store {
         }
     }
 
+    /** Lists only names that begin with a digit, and so not lost+found or a file server's snapshots. */
     @Override
-    public Map<String, Long> list() throws IOException {
+    public SortedMap<String, Long> list(String folder, String after, int limit) throws IOException {
         requireRoot();
-        Map<String, Long> sizes = new HashMap<>();
-        list(root, "", DEPTH, sizes);
+        SortedMap<String, Long> sizes = new TreeMap<>();
+        try (DirectoryStream<Path> children = Files.newDirectoryStream(root.resolve(folder), "[0-9]*")) {
+            for (Path child : children) {
+                String name = child.getFileName().toString();
+                if (name.compareTo(after) > 0 && (sizes.size() < limit || name.compareTo(sizes.lastKey()) < 0)) {
+                    add(child, sizes);
+                }
+                if (sizes.size() > limit) {
+                    sizes.remove(sizes.lastKey());
+                }
+            }
+        } catch (NoSuchFileException emptiedByRetention) {
+            requireRoot();
+        } catch (DirectoryIteratorException e) {
+            throw e.getCause();
+        }
         return sizes;
     }
 
-    /** Enters only folders that begin with a year, and so not lost+found or a file server's snapshots. */
-    private static void list(Path folder, String prefix, int depth, Map<String, Long> sizes) throws IOException {
-        try (DirectoryStream<Path> children = Files.newDirectoryStream(folder, "[0-9]*")) {
-            for (Path child : children) {
-                String name = prefix + child.getFileName();
-                if (depth == 1) {
-                    sizes.put(name, child.toFile().length());
-                } else if (Files.isDirectory(child)) {
-                    list(child, name + "/", depth - 1, sizes);
-                }
-            }
+    private static void add(Path child, Map<String, Long> sizes) throws IOException {
+        try {
+            BasicFileAttributes file = Files.readAttributes(child, BasicFileAttributes.class);
+            sizes.put(child.getFileName() + (file.isDirectory() ? "/" : ""), file.size());
         } catch (NoSuchFileException deletedMeanwhile) {
-            // The leader's retention has emptied it.
-        } catch (DirectoryIteratorException e) {
-            throw e.getCause();
+            // The leader has renamed it, or it has expired.
         }
     }
 

@@ -3,8 +3,8 @@ package io.lockstep.node.archive.store;
 import java.io.Closeable;
 import java.io.IOException;
 import java.net.URI;
-import java.util.Map;
 import java.util.Optional;
+import java.util.SortedMap;
 
 /** A place for named objects. A name is a relative path with slashes. Each call ends in bounded time, if the store allows. */
 public interface Store extends Closeable {
@@ -17,8 +17,13 @@ public interface Store extends Closeable {
     /** Returns the object, or its first {@link #MAX_OBJECT_BYTES}; empty if it does not exist. */
     Optional<byte[]> get(String name) throws IOException;
 
-    /** Returns the size of each object, by its name. */
-    Map<String, Long> list() throws IOException;
+    /**
+     * Returns the first children of a folder with their sizes. It returns fewer than the limit only if there are no more.
+     *
+     * @param folder empty for the root. Otherwise it ends with a slash, as does the name of a child that is a folder
+     * @param after only children whose names are greater count
+     */
+    SortedMap<String, Long> list(String folder, String after, int limit) throws IOException;
 
     /** Deletes an object, if it exists. */
     void delete(String name) throws IOException;

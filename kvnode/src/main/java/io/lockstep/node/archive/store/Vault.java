@@ -6,9 +6,9 @@ import java.io.IOException;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.nio.file.Path;
-import java.util.Map;
 import java.util.Optional;
 import java.util.ServiceLoader;
+import java.util.SortedMap;
 
 /** The {@link Store} that a URL names, with a {@link Seal} on each object. */
 public final class Vault implements Closeable {
@@ -92,8 +92,9 @@ public final class Vault implements Closeable {
         return seal.open(name, store.get(name).orElseThrow(() -> new DamagedObjectException(name, "is missing")));
     }
 
-    public Map<String, Long> list() throws IOException {
-        return store.list();
+    /** See {@link Store#list}. */
+    public SortedMap<String, Long> list(String folder, String after, int limit) throws IOException {
+        return store.list(folder, after, limit);
     }
 
     public void delete(String name) throws IOException {

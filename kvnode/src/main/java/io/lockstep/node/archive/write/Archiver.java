@@ -2,9 +2,9 @@ package io.lockstep.node.archive.write;
 
 import com.google.common.util.concurrent.Uninterruptibles;
 import io.lockstep.node.apply.FeatureLevel;
-import io.lockstep.node.archive.Catalog;
-import io.lockstep.node.archive.Expired;
+import io.lockstep.node.archive.Expiry;
 import io.lockstep.node.archive.Name;
+import io.lockstep.node.archive.RetentionClock;
 import io.lockstep.node.archive.Run;
 import io.lockstep.node.archive.store.Vault;
 import io.lockstep.node.config.ArchiveSettings;
@@ -13,7 +13,6 @@ import io.lockstep.proto.failure.Reason;
 import io.lockstep.proto.time.Times;
 import java.io.IOException;
 import java.security.SecureRandom;
-import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Optional;
@@ -51,7 +50,12 @@ public final class Archiver implements AutoCloseable {
     private volatile @Nullable RunWriter writer;
 
     private final Deque<Name> expired = new ArrayDeque<>();
-    private boolean isAfterGap;
+    private @Nullable Expiry expiry;
+    private boolean isExpiryOwed;
+
+    /** The clock of a run that has ended in a gap, until the next chain begins. */
+    private @Nullable RetentionClock beforeGap;
+
     private long reportedNanos;
 
     // This thread writes the following fields, and those of metrics and status calls read them.
@@ -97,7 +101,7 @@ public final class Archiver implements AutoCloseable {
         return failures.get();
     }
 
-    /** Returns how many expired objects the last attempt could not delete. */
+    /** Returns how many expired objects the last attempt could not delete, up to one page of a listing. */
     public int undeleted() {
         return undeleted;
     }
@@ -113,7 +117,7 @@ public final class Archiver implements AutoCloseable {
                                 ? pauseMillis
                                 : Math.max(pauseMillis, settings.interval().toMillis() / 2);
             }
-            expired.clear();
+            endExpiry();
             if (writer != null) {
                 writer.finish();
                 while (!isAbandoned && attempt()) {
@@ -167,9 +171,10 @@ public final class Archiver implements AutoCloseable {
             LOG.warn(
                     "the archive has a gap after {}: the log was cut before the store had taken it",
                     Times.of(restorableMillis));
-            isAfterGap = true;
+            beforeGap = writer.retention();
             endRun();
-        } else if (writer != null && (writer.term != term || writer.run().timeline() != source.timeline())) {
+        } else if (writer != null
+                && (writer.term != term || writer.isFull() || writer.run().timeline() != source.timeline())) {
             endRun();
         }
         if (term == 0) {
@@ -185,7 +190,7 @@ public final class Archiver implements AutoCloseable {
     private void endRun() throws IOException {
         RunWriter ended = writer;
         writer = null;
-        expired.clear();
+        endExpiry();
         if (ended != null) {
             ended.close();
         }
@@ -198,23 +203,25 @@ public final class Archiver implements AutoCloseable {
             }
             throw new IOException("it needs feature level 4: update all members, and run \"kv upgrade finish\"");
         }
-        Catalog catalog = new Catalog(vault.list());
         OptionalLong confirmed = source.confirm(term);
         if (confirmed.isEmpty()) {
             return null;
         }
         Run run = Run.first(source.clusterId(), confirmed.getAsLong(), source.timeline(), new SecureRandom().nextInt());
-        Optional<Segments> resumed = isAfterGap ? Optional.empty() : Segments.resume(source, run, catalog, vault);
-        Segments segments = resumed.isPresent() ? resumed.get() : Segments.begin(source, run);
-        isAfterGap = false;
+        Segments segments = beforeGap == null
+                ? Segments.open(source, run, vault, settings.retention())
+                : Segments.begin(source, run, beforeGap);
+        boolean isResumed = !segments.run.equals(run);
+        beforeGap = null;
+        isExpiryOwed = isResumed;
         LOG.info(
                 "this member {} the archive {}, in {}",
-                resumed.isPresent() ? "continues" : "begins a new chain of",
+                isResumed ? "continues" : "begins a new chain of",
                 settings.url(),
                 segments.run.folder());
         RunWriter begun = new RunWriter(term, source, vault, segments, settings.interval());
-        if (resumed.isPresent()) {
-            begun.continueAfter(catalog);
+        if (isResumed) {
+            begun.continueChain();
         }
         return begun;
     }
@@ -223,15 +230,8 @@ public final class Archiver implements AutoCloseable {
         Optional<Name> stored = run.step();
         boolean isBase = stored.isPresent() && stored.get().kind() == Name.Kind.BASE;
         if (isBase || (stored.isPresent() && !problem.isEmpty())) {
-            Catalog catalog = new Catalog(vault.list());
-            run.check(catalog);
-            if (isBase) {
-                Instant windowStart =
-                        Instant.ofEpochMilli(source.clock().wallMillis()).minus(settings.retention());
-                expired.clear();
-                expired.addAll(Expired.of(catalog, run.run(), source.timelines(), windowStart));
-                undeleted = 0;
-            }
+            isExpiryOwed |= isBase;
+            run.check();
             if (!problem.isEmpty()) {
                 LOG.info("the archive is written again");
                 problem = "";
@@ -239,6 +239,11 @@ public final class Archiver implements AutoCloseable {
         }
         if (run.restorableMillis() != 0) {
             restorableMillis = run.restorableMillis();
+            if (isExpiryOwed && stored.isPresent()) {
+                endExpiry();
+                expiry = run.expiry();
+                undeleted = 0;
+            }
         }
         return stored.isPresent();
     }
@@ -250,13 +255,23 @@ public final class Archiver implements AutoCloseable {
             if (next != null) {
                 vault.delete(next.toString());
                 expired.remove();
+            } else if (expiry != null && !expiry.isDone()) {
+                expired.addAll(expiry.step());
+            } else {
+                expiry = null;
             }
         } catch (IOException e) {
-            LOG.warn("{} expired objects stay in the archive {}: {}", expired.size(), settings.url(), Reason.of(e));
+            LOG.warn("expired objects stay in the archive {}: {}", settings.url(), Reason.of(e));
             undeleted = expired.size();
-            expired.clear();
+            endExpiry();
         }
-        return !expired.isEmpty();
+        return expiry != null;
+    }
+
+    private void endExpiry() {
+        expired.clear();
+        expiry = null;
+        isExpiryOwed = false;
     }
 
     @Override

@@ -2,9 +2,12 @@ package io.lockstep.node.archive.write;
 
 import com.google.protobuf.ByteString;
 import io.lockstep.api.AlarmType;
-import io.lockstep.node.archive.Catalog;
+import io.lockstep.node.archive.Expiry;
 import io.lockstep.node.archive.Name;
+import io.lockstep.node.archive.NewestBase;
+import io.lockstep.node.archive.RetentionClock;
 import io.lockstep.node.archive.Run;
+import io.lockstep.node.archive.StoredNames;
 import io.lockstep.node.archive.store.Vault;
 import java.io.Closeable;
 import java.io.IOException;
@@ -38,7 +41,11 @@ final class RunWriter implements Closeable {
     /** An idle cluster gets a segment after so many intervals, or after a minute, so that its quiet times can be restored. */
     private static final int IDLE_INTERVALS = 6;
 
+    /** A run ends after so many segments, since a file system lists a folder only as a whole, and limits its size. */
+    private static final int MAX_SEGMENTS = 100_000;
+
     final long term;
+    private final long firstNumber;
     private final Source source;
     private final Vault vault;
     private final Segments segments;
@@ -59,6 +66,7 @@ final class RunWriter implements Closeable {
     /** The time of the newest base that leads up to this run; 0 if there is none. */
     private long baseMillis;
 
+    private long baseNumber;
     private long baseBytes;
     private long bytesSinceBase;
     private long storedUntilMillis;
@@ -67,6 +75,7 @@ final class RunWriter implements Closeable {
 
     RunWriter(long term, Source source, Vault vault, Segments segments, Duration interval) {
         this.term = term;
+        this.firstNumber = segments.newest().number() + 1;
         this.source = source;
         this.vault = vault;
         this.segments = segments;
@@ -75,22 +84,22 @@ final class RunWriter implements Closeable {
     }
 
     /** Takes over what the earlier runs of the chain have written. */
-    void continueAfter(Catalog catalog) {
-        catalog.stretchTo(segments.newest()).ifPresent(stretch -> {
-            baseMillis = stretch.newestBase().millis();
-            baseBytes = catalog.bytes(stretch.newestBase().pieces());
-            bytesSinceBase = catalog.bytes(stretch.segmentsFrom(stretch.newestBase()).stream());
-            storedUntilMillis = stretch.endMillis();
-        });
+    void continueChain() throws IOException {
+        NewestBase.before(segments.newest(), firstNumber - MAX_SEGMENTS, new StoredNames(vault))
+                .ifPresent(found -> {
+                    baseMillis = found.name().millis();
+                    baseNumber = found.name().number();
+                    baseBytes = found.bytes();
+                    bytesSinceBase = found.bytesSince();
+                    storedUntilMillis = segments.newest().millis();
+                });
     }
 
     /** Begins a new base if the store has lost what leads up to the newest segment, as when its disk was replaced. */
-    void check(Catalog catalog) throws IOException {
-        Name newest = segments.newest();
-        boolean isBaseAhead = newest.millis() < baseMillis
-                && catalog.names().contains(newest)
-                && catalog.bases().stream().anyMatch(whole -> whole.millis() == baseMillis);
-        if (baseMillis != 0 && !isBaseAhead && catalog.stretchTo(newest).isEmpty()) {
+    void check() throws IOException {
+        if (baseMillis != 0
+                && NewestBase.before(segments.newest(), baseNumber, new StoredNames(vault))
+                        .isEmpty()) {
             LOG.warn("the archive has lost objects of {}, so it needs a new base", run().chain());
             baseMillis = 0;
             baseAllowedNanos = source.clock().nanoTime() + (hasLostObjects ? BASE_RETRY_NANOS : 0);
@@ -106,6 +115,26 @@ final class RunWriter implements Closeable {
     /** Returns the newest time that this chain can restore; 0 if there is none. */
     long restorableMillis() {
         return baseMillis == 0 ? 0 : Math.max(baseMillis, storedUntilMillis);
+    }
+
+    RetentionClock retention() {
+        return segments.retention();
+    }
+
+    /** Begins a round of retention. */
+    Expiry expiry() {
+        return new Expiry(
+                new StoredNames(vault),
+                new Expiry.Leader(run(), source.timelines(), source.clock().wallMillis()),
+                retention());
+    }
+
+    /** Whether another run should continue the chain. */
+    boolean isFull() {
+        return segments.newest().number() - firstNumber >= MAX_SEGMENTS
+                && base == null
+                && upload == null
+                && !isFinishing;
     }
 
     /** Whether the log was cut before it was archived, and nothing is left to do for this run. */
@@ -133,6 +162,7 @@ final class RunWriter implements Closeable {
             bytesSinceBase += next.object().bytes().length;
         } else if (next.name().kind() == Name.Kind.BASE) {
             baseMillis = next.name().millis();
+            baseNumber = next.name().number();
             baseBytes = Objects.requireNonNull(base).bytes();
             bytesSinceBase = 0;
             isSegmentOwed = true;

@@ -2,9 +2,11 @@ package io.lockstep.node.archive.write;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
-import io.lockstep.node.archive.Catalog;
 import io.lockstep.node.archive.Name;
+import io.lockstep.node.archive.RetentionClock;
 import io.lockstep.node.archive.Run;
+import io.lockstep.node.archive.StoredNames;
+import io.lockstep.node.archive.Tips;
 import io.lockstep.node.archive.store.DamagedObjectException;
 import io.lockstep.node.archive.store.UnreadableObjectException;
 import io.lockstep.node.archive.store.Vault;
@@ -14,10 +16,15 @@ import io.lockstep.proto.archive.ArchivedEntry;
 import io.lockstep.proto.archive.LogPosition;
 import io.lockstep.proto.archive.LogSegment;
 import io.lockstep.proto.failure.Reason;
+import io.lockstep.proto.site.History;
+import io.lockstep.proto.timeline.Relation;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -36,8 +43,8 @@ import org.slf4j.LoggerFactory;
 final class Segments {
     private static final Logger LOG = LoggerFactory.getLogger(Segments.class);
 
-    /** How many segments a new leader tries to continue. The newest may be a stray copy's, or have a wrong time. */
-    private static final int MAX_TRIED = 3;
+    /** How often an unchanged history is repeated, so that retention leaves a copy. */
+    private static final int HISTORY_EVERY = 1_000;
 
     private final Source source;
     final Run run;
@@ -46,45 +53,65 @@ final class Segments {
     private Name newest;
 
     private LogPosition position;
+    private RetentionClock retention;
+    private long advancedNanos;
+
+    /** The timelines and marks that were last written. */
+    private @Nullable History history;
+
+    private long historyNumber;
+
+    /** The place after which a run begins. */
+    private record Start(Name segment, LogPosition position, RetentionClock retention) {}
 
     /** One segment. */
     record Cut(Name name, ByteString content) {}
 
-    private Segments(Source source, Run run, Name newest, LogPosition position) {
+    private Segments(Source source, Run run, Start start) {
         this.source = source;
         this.run = run;
-        this.newest = newest;
-        this.position = position;
+        this.newest = start.segment();
+        this.position = start.position();
+        this.retention = start.retention();
+        this.advancedNanos = source.clock().nanoTime();
+    }
+
+    /** Continues a chain, if the archive has one of this log, and otherwise begins one. */
+    static Segments open(Source source, Run run, Vault vault, Duration window) throws IOException {
+        Tips tips = new Tips(new StoredNames(vault), run.startedMillis());
+        RetentionClock inherited = null;
+        for (Run chain : tips.chains(run.clusterId())) {
+            for (Name tip : tips.of(chain)) {
+                Optional<LogSegment> segment = read(tip, vault);
+                RetentionClock clock =
+                        RetentionClock.after(tip, segment.orElse(LogSegment.getDefaultInstance()), window);
+                if (segment.isPresent() && isInLog(segment.get().getLast(), source)) {
+                    return new Segments(
+                            source,
+                            run.continuing(chain),
+                            new Start(tip, segment.get().getLast(), clock));
+                }
+                inherited = inherited == null ? clock : inherited;
+            }
+        }
+        return begin(source, run, inherited == null ? RetentionClock.at(run.startedMillis(), window) : inherited);
+    }
+
+    private static boolean isInLog(LogPosition last, Source source) {
+        return source.entry(last.getIndex()).map(Source::positionOf).equals(Optional.of(last));
     }
 
     /** Begins a chain at the newest applied entry. */
-    static Segments begin(Source source, Run run) throws IOException {
+    static Segments begin(Source source, Run run, RetentionClock retention) throws IOException {
         ArchivedEntry entry = source.entry(source.state().appliedIndex())
                 .orElseThrow(() -> new IOException("the newest entry of the log can't be read"));
-        return new Segments(source, run, new Name(run, 0, 0, 0, 0, Name.Kind.SEGMENT), Source.positionOf(entry));
+        Name imagined = new Name(run, 0, 0, 0, 0, Name.Kind.SEGMENT);
+        return new Segments(source, run, new Start(imagined, Source.positionOf(entry), retention));
     }
 
-    /** Continues a chain, if the archive has one of this log. */
-    static Optional<Segments> resume(Source source, Run run, Catalog catalog, Vault vault) throws IOException {
-        for (Name tip : catalog.tips().stream()
-                .filter(tip -> tip.run().clusterId() == run.clusterId())
-                .limit(MAX_TRIED)
-                .toList()) {
-            Optional<LogPosition> last = lastOf(tip, vault);
-            if (last.isPresent()
-                    && source.entry(last.get().getIndex())
-                            .map(Source::positionOf)
-                            .equals(last)) {
-                return Optional.of(new Segments(source, run.continuing(tip.run()), tip, last.get()));
-            }
-        }
-        return Optional.empty();
-    }
-
-    private static Optional<LogPosition> lastOf(Name segment, Vault vault) throws IOException {
+    private static Optional<LogSegment> read(Name segment, Vault vault) throws IOException {
         try {
-            return Optional.of(
-                    LogSegment.parseFrom(vault.get(segment.toString())).getLast());
+            return Optional.of(LogSegment.parseFrom(vault.get(segment.toString())));
         } catch (DamagedObjectException | UnreadableObjectException | InvalidProtocolBufferException e) {
             LOG.warn("the archive is not continued after {}: {}", segment, Reason.of(e));
             return Optional.empty();
@@ -93,6 +120,10 @@ final class Segments {
 
     Name newest() {
         return newest;
+    }
+
+    RetentionClock retention() {
+        return retention;
     }
 
     boolean hasNews() {
@@ -124,6 +155,8 @@ final class Segments {
                 .addAllTimelines(source.timelines())
                 .setAfter(position)
                 .addAllEntries(entries);
+        addRetentionTime(segment);
+        addHistory(segment, revision);
         long millis = confirmedMillis;
         if (!entries.isEmpty()) {
             ArchivedEntry last = entries.get(entries.size() - 1);
@@ -136,6 +169,25 @@ final class Segments {
         newest = new Name(
                 run, newest.number() + 1, millis, revision, newest.run().id(), Name.Kind.SEGMENT);
         return Optional.of(new Cut(newest, segment.setLast(position).build().toByteString()));
+    }
+
+    private void addRetentionTime(LogSegment.Builder segment) {
+        long nowNanos = source.clock().nanoTime();
+        retention = retention.advanced(
+                TimeUnit.NANOSECONDS.toMillis(nowNanos - advancedNanos),
+                source.clock().wallMillis());
+        advancedNanos = nowNanos;
+        segment.setRetentionTime(retention.time());
+    }
+
+    private void addHistory(LogSegment.Builder segment, long revision) {
+        History now = Relation.history(source.state().site(), 0);
+        if (!now.equals(history) || newest.number() - historyNumber >= HISTORY_EVERY) {
+            history = now;
+            historyNumber = newest.number() + 1;
+            segment.setHistory(now);
+        }
+        segment.setHistoryNumber(historyNumber).getHistoryBuilder().setRevision(revision);
     }
 
     private List<ArchivedEntry> entriesUpTo(long lastIndex, int maxBytes) {

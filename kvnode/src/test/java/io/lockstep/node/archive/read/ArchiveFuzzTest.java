@@ -7,7 +7,6 @@ import com.google.common.collect.Range;
 import com.google.protobuf.ByteString;
 import io.lockstep.api.PutRequest;
 import io.lockstep.node.FuzzFolder;
-import io.lockstep.node.archive.Catalog;
 import io.lockstep.node.archive.Name;
 import io.lockstep.node.archive.Run;
 import io.lockstep.node.archive.store.DamagedObjectException;
@@ -23,7 +22,6 @@ import java.nio.file.Files;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
@@ -51,7 +49,8 @@ public final class ArchiveFuzzTest {
 
     /** Returns -1 if the segment is refused. */
     private static int requestsIn(byte[] input) throws IOException {
-        var unused = new Catalog(Map.of(new String(input, StandardCharsets.UTF_8), 1L)).stretches();
+        String text = new String(input, StandardCharsets.UTF_8);
+        var unused = List.of(Run.parseChain(text), Name.parse(NAME.run(), text.substring(text.lastIndexOf('/') + 1)));
         try (FuzzFolder folder = new FuzzFolder();
                 Vault vault = Vault.open(folder.path().toString(), Optional.empty(), false)) {
             Files.write(folder.path().resolve("raw"), input);

@@ -1,0 +1,179 @@
+package io.lockstep.node.archive;
+
+import com.google.common.collect.Lists;
+import io.lockstep.node.position.TimeToPosition;
+import java.io.IOException;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One round of retention, in steps of about one call to the store, so that segments keep flowing. It holds one name for
+ * each run, and one page.
+ *
+ * <p>It reads this site's log from its start, up to the first object that has not expired. The last base before that is a
+ * position: all that precedes it goes, whatever its stamps say. So a wrong stamp can only make it keep more. A stamp in
+ * the future is passed over, and a base whose stamp has fallen is never the position.
+ *
+ * <p>Only this site's own past is touched (invariant A5): a cluster that lost its disks and was bootstrapped again has the
+ * same id, but not the timelines of its former self.
+ */
+public final class Expiry {
+    /** A base may be stamped a little later than the segments after it. */
+    private static final long MAX_FALL_MILLIS = TimeUnit.HOURS.toMillis(1);
+
+    private final Listing listing;
+    private final Leader leader;
+    private final long expiredMillis;
+    private final Deque<Step> steps = new ArrayDeque<>();
+
+    /** The first object of each run, by chain. */
+    private final Map<String, List<Name>> chains = new LinkedHashMap<>();
+
+    /** The same objects in the order of the log. */
+    private final List<Name> heads = new ArrayList<>();
+
+    /** The runs that lead to their chain's end, each with the last number that does. */
+    private final Map<Run, Long> trunk = new HashMap<>();
+
+    private final Set<Name> pieces = new HashSet<>();
+    private final List<Name> expired = new ArrayList<>();
+    private long highestMillis;
+    private @Nullable Name kept;
+
+    /** @param timelines the ids of the site's timelines */
+    public record Leader(Run run, Collection<Long> timelines, long wallMillis) {}
+
+    private interface Step {
+        void run() throws IOException;
+    }
+
+    public Expiry(Listing listing, Leader leader, RetentionClock clock) {
+        this.listing = listing;
+        this.leader = leader;
+        this.expiredMillis = clock.expiredMillis(leader.wallMillis());
+        steps.add(this::findChains);
+        steps.add(this::order);
+    }
+
+    public boolean isDone() {
+        return steps.isEmpty();
+    }
+
+    /** Returns the objects to delete before the next step, often none. Bases come first, so that none lacks its segments. */
+    public List<Name> step() throws IOException {
+        expired.clear();
+        steps.remove().run();
+        return expired.stream()
+                .sorted(Comparator.comparing(Name::kind).reversed())
+                .toList();
+    }
+
+    private void findChains() throws IOException {
+        listing.chains().stream()
+                .filter(chain -> chain.clusterId() == leader.run().clusterId())
+                .forEach(chain -> steps.push(() -> findRuns(chain)));
+    }
+
+    private void findRuns(Run chain) throws IOException {
+        for (Run run : listing.runs(chain)) {
+            if (run.chain().equals(leader.run().chain()) || leader.timelines().contains(run.timeline())) {
+                steps.push(() -> Tips.head(listing, run)
+                        .ifPresent(head -> chains.computeIfAbsent(run.chain(), unused -> new ArrayList<>())
+                                .add(head)));
+            }
+        }
+    }
+
+    private void order() {
+        for (List<Name> chain : chains.values()) {
+            chain.sort(Comparator.comparingLong(Name::number));
+            findTrunk(chain);
+        }
+        Comparator<Name> byStart = Comparator.comparingLong(Name::revision).thenComparingLong(Name::millis);
+        chains.values().stream()
+                .sorted(Comparator.comparing(chain -> chain.get(0), byStart))
+                .forEach(heads::addAll);
+        heads.forEach(head -> steps.add(() -> scan(listing.from(head.run(), 0, Listing.PAGE))));
+    }
+
+    /** A deposed leader may have finished a base that no later segment continues. Across a hole, the next older run counts. */
+    private void findTrunk(List<Name> chain) {
+        Set<Integer> unseen =
+                chain.stream().map(head -> head.run().id()).collect(Collectors.toCollection(HashSet::new));
+        int wanted = leader.run().id();
+        long lastNumber = Long.MAX_VALUE;
+        for (Name head : Lists.reverse(chain)) {
+            if (head.run().id() == wanted || (!unseen.contains(wanted) && head.number() <= lastNumber)) {
+                trunk.put(head.run(), lastNumber);
+                wanted = head.link();
+                lastNumber = head.number() - 1;
+            }
+            unseen.remove(head.run().id());
+        }
+    }
+
+    private void scan(List<Listing.Listed> page) {
+        for (Listing.Listed object : page) {
+            Name name = object.name();
+            if (name.millis() <= expiredMillis) {
+                seeExpired(name);
+            } else if (!TimeToPosition.isFuture(name.millis(), leader.wallMillis())) {
+                steps.clear();
+                if (kept != null) {
+                    dropBefore(kept);
+                }
+                return;
+            }
+        }
+        if (page.size() == Listing.PAGE) {
+            Name last = page.get(page.size() - 1).name();
+            steps.push(() -> scan(listing.after(last, Listing.PAGE)));
+        }
+    }
+
+    private void seeExpired(Name name) {
+        highestMillis = Math.max(highestMillis, name.millis());
+        if (name.kind() != Name.Kind.SEGMENT) {
+            pieces.removeIf(piece -> piece.number() != name.number());
+            pieces.add(name);
+            if (name.isWholeBase(pieces)
+                    && name.number() <= trunk.getOrDefault(name.run(), 0L)
+                    && name.millis() >= highestMillis - MAX_FALL_MILLIS) {
+                kept = name;
+            }
+        }
+    }
+
+    private void dropBefore(Name base) {
+        for (Name head : heads) {
+            long end = head.run().chain().equals(base.run().chain()) ? base.number() : Long.MAX_VALUE;
+            steps.add(() -> drop(listing.from(head.run(), 0, Listing.PAGE), end));
+            if (head.run().equals(base.run())) {
+                return;
+            }
+        }
+    }
+
+    private void drop(List<Listing.Listed> page, long endNumber) {
+        page.stream()
+                .map(Listing.Listed::name)
+                .filter(name -> name.number() < endNumber)
+                .forEach(expired::add);
+        if (expired.size() == Listing.PAGE) {
+            Name last = expired.get(expired.size() - 1);
+            steps.push(() -> drop(listing.after(last, Listing.PAGE), endNumber));
+        }
+    }
+}

@@ -1,0 +1,96 @@
+package io.lockstep.node.archive;
+
+import com.google.common.collect.Iterables;
+import com.google.common.collect.Lists;
+import io.lockstep.node.position.TimeToPosition;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * Finds the segments that a new leader may continue, with a number of calls that hardly depends on the archive's age.
+ *
+ * <p>Folders are sorted by clocks, so it looks at the newest, at the newest before now, and at the oldest, where a clock
+ * without a battery puts them. A miss is safe: the leader then repeats some entries, or begins a chain.
+ */
+public record Tips(Listing listing, long nowMillis) {
+    private static final int MAX_CHAINS = 3;
+    private static final int MAX_RUNS = 16;
+    private static final int MAX_TIPS = 3;
+
+    /** What one call to S3 returns. */
+    private static final int NEAR = 1_000;
+
+    /** Returns some chains of a cluster, the most promising first. */
+    public List<Run> chains(long clusterId) throws IOException {
+        return likely(
+                listing.chains().stream()
+                        .filter(chain -> chain.clusterId() == clusterId)
+                        .toList(),
+                MAX_CHAINS);
+    }
+
+    /** Returns some segments of a chain that no other one continues, the highest number first. */
+    public List<Name> of(Run chain) throws IOException {
+        List<Name> heads = new ArrayList<>();
+        for (Run run : likely(listing.runs(chain), MAX_RUNS)) {
+            head(listing, run).filter(name -> name.kind() == Name.Kind.SEGMENT).ifPresent(heads::add);
+        }
+        heads.sort(Comparator.comparingLong(Name::number).reversed());
+        List<Name> tips = new ArrayList<>();
+        for (Name head : Iterables.limit(heads, MAX_TIPS)) {
+            Name last = lastAfter(head);
+            if (heads.stream().noneMatch(next -> next.continues(last))) {
+                tips.add(last);
+            }
+        }
+        tips.sort(Comparator.comparingLong(Name::number).reversed());
+        return tips;
+    }
+
+    private List<Run> likely(List<Run> folders, int count) {
+        List<Run> newest = Lists.reverse(folders);
+        Stream<Run> past = newest.stream().filter(run -> !TimeToPosition.isFuture(run.startedMillis(), nowMillis));
+        return Stream.of(
+                        past.limit(count),
+                        newest.stream().limit(count),
+                        folders.stream().limit(1))
+                .flatMap(some -> some)
+                .distinct()
+                .toList();
+    }
+
+    /** Returns a run's first segment, or another object if it has no segment. */
+    static Optional<Name> head(Listing listing, Run run) throws IOException {
+        Optional<Name> first =
+                listing.from(run, 0, 1).stream().map(Listing.Listed::name).findAny();
+        if (first.isEmpty() || first.get().kind() == Name.Kind.SEGMENT) {
+            return first;
+        }
+        return segments(listing.after(first.get(), Listing.PAGE)).findFirst().or(() -> first);
+    }
+
+    private Name lastAfter(Name head) throws IOException {
+        long low = head.number();
+        long step = NEAR;
+        for (; reaches(head.run(), low + step); step *= 2) {
+            low += step;
+        }
+        for (step /= 2; step >= NEAR; step /= 2) {
+            low += reaches(head.run(), low + step) ? step : 0;
+        }
+        return segments(listing.from(head.run(), low, Listing.PAGE)).reduce(head, (earlier, later) -> later);
+    }
+
+    private boolean reaches(Run run, long number) throws IOException {
+        return listing.from(run, number, 1).stream()
+                .anyMatch(object -> object.name().number() >= number);
+    }
+
+    private static Stream<Name> segments(List<Listing.Listed> objects) {
+        return objects.stream().map(Listing.Listed::name).filter(name -> name.kind() == Name.Kind.SEGMENT);
+    }
+}
