@@ -266,7 +266,7 @@ class FencesTest {
                     .hasCauseInstanceOf(KvException.Failed.class);
             await().atMost(TestCluster.PATIENCE)
                     .until(() -> leader.group.status().role() != RaftStatus.Role.LEADER);
-            assertThat(leader.events).contains("stop");
+            await().atMost(TestCluster.PATIENCE).until(() -> leader.events.contains("stop"));
         }
     }
 
