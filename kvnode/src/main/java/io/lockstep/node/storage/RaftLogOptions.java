@@ -1,6 +1,6 @@
 package io.lockstep.node.storage;
 
-import java.util.Properties;
+import java.util.Map;
 import java.util.concurrent.ThreadLocalRandom;
 import org.rocksdb.BlockBasedTableConfig;
 import org.rocksdb.ColumnFamilyOptions;
@@ -31,14 +31,7 @@ public final class RaftLogOptions {
 
     public static DBOptions dbOptions() {
         Database.loadLibrary();
-        Properties settable = new Properties();
-        // RocksDB's Java API has no setter for this option.
-        settable.setProperty("track_and_verify_wals_in_manifest", "true");
-        DBOptions options = DBOptions.getDBOptionsFromProps(settable);
-        if (options == null) {
-            throw new IllegalStateException("this RocksDB does not know track_and_verify_wals_in_manifest");
-        }
-        return DatabaseOptions.quickToOpen(options)
+        return DatabaseOptions.quickToOpen(Map.of("track_and_verify_wals_in_manifest", "true"))
                 .setCreateIfMissing(true)
                 .setCreateMissingColumnFamilies(true)
                 .setWalRecoveryMode(WALRecoveryMode.TolerateCorruptedTailRecords)
