@@ -1,6 +1,5 @@
 package io.lockstep.cli.archive;
 
-import com.google.common.collect.Range;
 import io.lockstep.cli.command.Console;
 import io.lockstep.cli.usage.CommandFailed;
 import io.lockstep.cli.usage.RangeOptions;
@@ -44,7 +43,7 @@ abstract class ArchiveCommand implements Callable<Integer> {
             description = "Shows which times an archive can restore.",
             footer = {
                 "",
-                "It only lists the objects; \"kv archive verify\" reads them. The exit code is 1 if the newest changes can't be restored.",
+                "It reads few objects; \"kv archive verify\" reads all. The exit code is 1 if the newest changes can't be restored.",
                 "",
                 "Examples:",
                 "  kv archive status /mnt/archive",
@@ -72,14 +71,18 @@ abstract class ArchiveCommand implements Callable<Integer> {
             description = "Reads an archive, replays its log, and compares the result with each base.",
             footer = {
                 "",
-                "It needs space for three times the state in TMPDIR. The exit code is 1 if an object is damaged or missing.",
+                "It needs space for three times the state in TMPDIR. The exit code is 1 if an object is damaged or missing,"
+                        + " or if the newest state or a time after --since can't be restored.",
                 "",
                 "Examples:",
                 "  kv archive verify /mnt/archive",
                 "  kv archive verify s3://backups/prod --since '2 days ago'"
             })
     static final class Verify extends ArchiveCommand {
-        @Option(names = "--since", paramLabel = "TIME", description = "Verify only what is needed from this time on.")
+        @Option(
+                names = "--since",
+                paramLabel = "TIME",
+                description = "Verify only what is needed from this time or revision on.")
         @Nullable
         String since;
 
@@ -89,8 +92,7 @@ abstract class ArchiveCommand implements Callable<Integer> {
 
         @Override
         public Integer call() {
-            return inspection()
-                    .verify(since == null ? 0 : When.of("--since", since).toEpochMilli());
+            return inspection().verify(Asked.since(since));
         }
     }
 
@@ -118,11 +120,14 @@ abstract class ArchiveCommand implements Callable<Integer> {
         @Mixin
         RangeOptions keys = new RangeOptions();
 
-        @Option(names = "--since", paramLabel = "TIME", description = "The first time, such as " + When.EXAMPLES + ".")
+        @Option(
+                names = "--since",
+                paramLabel = "TIME",
+                description = "The first time, such as " + When.EXAMPLES + "; or a revision.")
         @Nullable
         String since;
 
-        @Option(names = "--until", paramLabel = "TIME", description = "The last time.")
+        @Option(names = "--until", paramLabel = "TIME", description = "The last time or revision.")
         @Nullable
         String until;
 
@@ -138,16 +143,16 @@ abstract class ArchiveCommand implements Callable<Integer> {
 
         @Override
         public Integer call() {
-            long from = since == null ? 0 : When.of("--since", since).toEpochMilli();
-            long to = until == null ? Long.MAX_VALUE : When.of("--until", until).toEpochMilli();
-            if (from > to) {
+            Asked from = Asked.since(since);
+            Asked to = until == null ? Asked.LATEST : Asked.of("--until", until);
+            if (from.isAfter(to)) {
                 throw CommandFailed.usage("--since is later than --until: swap them");
             }
             if (key != null || !keys.isSingle(null)) {
                 key = Objects.requireNonNullElse(key, "");
                 keys.check(key, null);
             }
-            return inspection().log(Range.closed(from, to), key == null ? null : keys.of(key, null), form == Form.json);
+            return inspection().log(from, to, key == null ? null : keys.of(key, null), form == Form.json);
         }
     }
 }

@@ -4,17 +4,15 @@ import io.lockstep.cli.usage.Bytes;
 import io.lockstep.cli.usage.CommandFailed;
 import io.lockstep.cli.usage.When;
 import io.lockstep.proto.text.ShellWord;
-import io.lockstep.proto.time.Times;
-import java.time.Instant;
 import java.util.Objects;
-import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
 /** The options of a command that can take an earlier state from an archive. */
 public final class ArchiveOptions {
     static final String KEY_FILE = "The keys of an encrypted archive. Default: the variable LOCKSTEP_ARCHIVE_KEY_FILE.";
-    public static final String AT = "The time to take from --archive, such as " + When.EXAMPLES + "; or latest.";
+    public static final String AT =
+            "The time to take from --archive, such as " + When.EXAMPLES + "; or a revision; or latest.";
 
     @Option(
             names = "--archive",
@@ -30,11 +28,13 @@ public final class ArchiveOptions {
     @Option(
             names = "--run",
             paramLabel = "ID",
-            description = "The run to use, if several clusters wrote the archive at that time.")
+            description = "The history to use, if the archive has several. The refusal names their ids.")
     String run = "";
 
-    /** Empty for the newest time. */
-    Optional<Instant> time = Optional.empty();
+    Asked at = Asked.LATEST;
+
+    /** The command's own name for {@code --at}. */
+    String atOption = "--at";
 
     public boolean isGiven() {
         return url != null;
@@ -57,13 +57,14 @@ public final class ArchiveOptions {
             throw CommandFailed.usage("--archive needs " + option + " TIME, or " + option
                     + " latest: \"kv archive status URL\" shows the times");
         }
-        time = argument.strip().equalsIgnoreCase("latest") ? Optional.empty() : Optional.of(When.of(option, argument));
+        at = Asked.of(option, argument);
+        atOption = option;
     }
 
     /** Returns the options as they can be typed again, on another machine and later. */
     public String words() {
         return "--archive " + ShellWord.of(Bytes.text(Objects.requireNonNull(url))) + " --at "
-                + time.map(instant -> Times.of(instant.toEpochMilli())).orElse("latest")
+                + at.moment()
                 + (run.isEmpty() ? "" : " --run " + ShellWord.of(run))
                 + (keyFile == null ? "" : " --archive-key-file " + ShellWord.of(Bytes.text(keyFile)));
     }

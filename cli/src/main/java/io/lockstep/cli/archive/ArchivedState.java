@@ -7,7 +7,9 @@ import io.lockstep.cli.command.OutputFile;
 import io.lockstep.cli.command.Progress;
 import io.lockstep.cli.scan.KeyPages;
 import io.lockstep.client.KeyRange;
+import io.lockstep.node.archive.plan.Moment;
 import io.lockstep.node.archive.read.Replay;
+import io.lockstep.proto.failure.Reason;
 import io.lockstep.proto.time.Times;
 import java.io.Closeable;
 import java.io.IOException;
@@ -35,10 +37,20 @@ public final class ArchivedState implements Closeable {
         Scratch scratch = new Scratch(parent, console);
         try {
             return Archives.use(Objects.requireNonNull(options.url), options.keyFile, console, (archive, listener) -> {
-                long millis = options.time.isPresent() ? options.time.get().toEpochMilli() : archive.latest();
-                Replay replay = archive.restore(millis, options.run, scratch.path, listener);
-                console.note("at " + Times.of(millis) + " the cluster " + Long.toHexString(replay.clusterId())
-                        + " had revision " + replay.revision());
+                Moment moment = options.at.moment();
+                Replay replay;
+                try {
+                    replay = archive.restore(moment, options.run, scratch.path, listener);
+                } catch (IOException refused) {
+                    throw new IOException(Reason.of(refused).replace(" --at ", " " + options.atOption + " "));
+                }
+                String when = switch (moment.kind()) {
+                    case TIME -> "at " + moment;
+                    case LATEST -> "at " + Times.of(replay.millis());
+                    case REVISION -> "at about " + Times.of(replay.millis());
+                };
+                console.note(when + " the cluster " + Long.toHexString(replay.clusterId()) + " had revision "
+                        + replay.revision());
                 return new ArchivedState(scratch, replay);
             });
         } catch (RuntimeException failed) {

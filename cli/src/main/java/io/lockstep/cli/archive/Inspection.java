@@ -1,6 +1,5 @@
 package io.lockstep.cli.archive;
 
-import com.google.common.collect.Range;
 import io.lockstep.cli.command.Console;
 import io.lockstep.cli.output.ArchiveLines;
 import io.lockstep.cli.output.SitePrinter;
@@ -10,6 +9,10 @@ import io.lockstep.cli.usage.CommandFailed;
 import io.lockstep.client.KeyRange;
 import io.lockstep.node.archive.Name;
 import io.lockstep.node.archive.Stretch;
+import io.lockstep.node.archive.plan.Coverage;
+import io.lockstep.node.archive.plan.Moment;
+import io.lockstep.node.archive.plan.PlanRefusedException;
+import io.lockstep.node.archive.plan.Planner;
 import io.lockstep.node.archive.read.AuditTrail;
 import io.lockstep.node.archive.read.Request;
 import io.lockstep.node.archive.read.Verification;
@@ -20,6 +23,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
@@ -29,8 +33,9 @@ import org.jspecify.annotations.Nullable;
 record Inspection(String url, @Nullable String keyFile, Console console) {
     int status(boolean json) {
         return Archives.use(url, keyFile, console, (archive, listener) -> {
+            Planner planner = archive.planner();
             long endMillis = 0;
-            for (Stretch stretch : archive.stretches()) {
+            for (Stretch stretch : planner.stretches()) {
                 if (endMillis != 0 && endMillis < stretch.first().millis() && !json) {
                     say("gap from " + Times.of(endMillis) + " to "
                             + Times.of(stretch.first().millis()));
@@ -45,36 +50,56 @@ record Inspection(String url, @Nullable String keyFile, Console console) {
                 say("the newest time is "
                         + SitePrinter.number(Math.max(0, System.currentTimeMillis() - endMillis) / 1000) + " s ago");
             }
-            return report(archive.stranded().stream().toList());
+            planner.warnings().forEach(console::note);
+            Optional<PlanRefusedException> refusal = refusalOfLatest(planner);
+            if (refusal.filter(why -> why.why() == PlanRefusedException.Why.UNKNOWN_HISTORY)
+                    .isPresent()) {
+                console.note("it has several logs: \"kv archive verify\" tells whether they are one history");
+                return CommandFailed.DONE;
+            }
+            return report(refusal.map(Reason::of).stream().toList());
         });
     }
 
-    int verify(long fromMillis) {
+    private Optional<PlanRefusedException> refusalOfLatest(Planner planner) throws IOException {
+        try {
+            planner.plan(Moment.LATEST, "", console::note);
+            return Optional.empty();
+        } catch (PlanRefusedException refused) {
+            return Optional.of(refused);
+        }
+    }
+
+    int verify(Asked since) {
         return Archives.use(url, keyFile, console, (archive, listener) -> {
-            List<String> faults = new ArrayList<>(archive.holes(fromMillis));
-            archive.stranded().ifPresent(faults::add);
-            List<Stretch> stretches = archive.stretches().stream()
-                    .filter(stretch -> stretch.endMillis() >= fromMillis)
-                    .map(stretch -> stretch.from(fromMillis))
-                    .toList();
-            if (stretches.isEmpty() && faults.isEmpty()) {
-                faults.add("it has nothing since " + Times.of(fromMillis) + ": see the leader's log");
-            }
-            for (Stretch stretch : stretches) {
-                try (Scratch scratch = new Scratch(Scratch.standardParent(console), console)) {
-                    long revision = Verification.of(archive, stretch, scratch.path, listener);
-                    say("verified from " + Times.of(stretch.first().millis()) + " to " + Times.of(stretch.endMillis())
-                            + ", up to revision " + revision);
-                } catch (IOException failed) {
-                    faults.add(Reason.of(failed));
+            try (Scratch scratch = new Scratch(Scratch.standardParent(console), console)) {
+                Planner planner = archive.planner(scratch.path, listener);
+                planner.warnings().forEach(console::note);
+                Coverage coverage = planner.coverage(since.moment());
+                List<String> faults = new ArrayList<>(coverage.holes(Moment.LATEST));
+                if (!since.equals(Asked.START)) {
+                    faults.addAll(coverage.gaps());
                 }
+                for (Stretch stretch : coverage.stretches()) {
+                    try {
+                        long revision = Verification.of(archive, stretch, scratch.path, listener);
+                        say("verified from " + Times.of(stretch.first().millis()) + " to "
+                                + Times.of(stretch.endMillis()) + ", up to revision " + revision);
+                    } catch (IOException failed) {
+                        faults.add(Reason.of(failed));
+                    }
+                }
+                refusalOfLatest(planner).map(Reason::of).ifPresent(faults::add);
+                if (coverage.stretches().isEmpty() && faults.isEmpty()) {
+                    faults.add("it has nothing since " + since.moment() + ": see the leader's log");
+                }
+                return report(faults);
             }
-            return report(faults);
         });
     }
 
     /** @param keys null for all requests, also those without a key */
-    int log(Range<Long> millis, @Nullable KeyRange keys, boolean json) {
+    int log(Asked since, Asked until, @Nullable KeyRange keys, boolean json) {
         return Archives.use(url, keyFile, console, (archive, listener) -> {
             AtomicBoolean isEmpty = new AtomicBoolean(true);
             Consumer<Request> reader = request -> {
@@ -83,11 +108,17 @@ record Inspection(String url, @Nullable String keyFile, Console console) {
                     print(out -> new ArchiveLines(json).request(out, request));
                 }
             };
-            AuditTrail.read(archive, millis, reader, listener);
-            if (isEmpty.get()) {
-                console.note("the archive has no such request");
+            try (Scratch scratch = since.revision() > 0 || until.revision() > 0
+                    ? new Scratch(Scratch.standardParent(console), console)
+                    : null) {
+                Planner planner = scratch == null ? archive.planner() : archive.planner(scratch.path, listener);
+                AuditTrail.read(
+                        archive, planner.excerpts(since.moment(), until.moment(), console::note), reader, listener);
+                if (isEmpty.get()) {
+                    console.note("the archive has no such request");
+                }
+                return report(planner.coverage(since.moment()).holes(until.moment()));
             }
-            return report(archive.holes(millis.lowerEndpoint()));
         });
     }
 

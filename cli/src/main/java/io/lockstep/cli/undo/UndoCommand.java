@@ -124,9 +124,9 @@ final class UndoCommand extends ClientCommand {
                 throw CommandFailed.usage(
                         "an empty store has revision 1: give --to 1 or more, or --revision 2 or more");
             }
-            if (archive.isGiven()) {
-                throw CommandFailed.usage(
-                        "--archive needs --to TIME, not a revision: \"kv archive log URL KEY\" shows the times");
+            if (archive.isGiven() && to == null) {
+                throw CommandFailed.usage("--archive can't take back a single revision: give --to " + before
+                        + ", which takes back all after it");
             }
         } else if (!archive.isGiven()) {
             time = When.of("--to", to);

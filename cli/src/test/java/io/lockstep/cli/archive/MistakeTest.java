@@ -12,6 +12,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -127,6 +128,14 @@ final class MistakeTest {
         assertThat(done(kv, "get config/ --prefix --print-value-only --user ada:a"))
                 .isEqualTo("10\nfast\n");
         assertThat(done(kv, "archive verify archive")).startsWith("verified from ");
+        assertThat(done(kv, "archive log archive config/ --prefix --since 3 --until 5 -w json"))
+                .hasLineCount(2)
+                .contains("config/mode", "user ada");
+        assertThat(done(kv, "archive log archive d --from-key --since 2 --until " + good))
+                .contains("put\tsecret")
+                .doesNotContain("config/");
+        assertThat(done(kv, "undo config/ --prefix --yes --user ada:a --archive archive --to 2"))
+                .endsWith("1 key written\n");
         done(kv, "snapshot save at.db --archive archive --at " + good);
         assertThat(temp).isDirectoryNotContaining("glob:**/kv-archive*");
     }
@@ -155,6 +164,27 @@ final class MistakeTest {
     }
 
     @Test
+    void standby_beforeItsFirstCopyIsWhole_isNotRestoredAsAnEmptyStore() {
+        KvRun a = start("a");
+        KvRun b = start("b");
+        done(a, "put k 1");
+        done(a, "put k 2");
+        done(a, "compact 3");
+        done(b, "site follow " + endpoint(a));
+        eventually(b, "archive status b", "(revision 3)");
+
+        List<String> refusals = done(b, "archive log b")
+                .lines()
+                .map(line -> line.substring(0, line.indexOf('\t')))
+                .distinct()
+                .map(time -> b.run("snapshot", "save", time.replace(':', '-'), "--archive", "b", "--at", time)
+                        .err())
+                .toList();
+
+        assertThat(refusals).anyMatch(line -> line.contains("had no copy of its source's keys yet"));
+    }
+
+    @Test
     void sharedPrefix_namesThePeer_andAnUndoReachesIt() {
         KvRun a = start("a");
         KvRun b = start("b");
@@ -177,7 +207,11 @@ final class MistakeTest {
             value = {
                 "snapshot save f --archive a | needs --at TIME",
                 "snapshot save f --at now | needs --archive URL",
-                "undo k --archive a --to 5 | not a revision",
+                "undo k --archive a --revision 5 | give --to 4",
+                "snapshot save f --archive a --at 0230 | 0230",
+                "archive log . --since 5 --until 4 | swap them",
+                "archive log . --prefix --from-key | exclude each other",
+                "archive verify . --since latest | would select nothing",
                 "get k --at now --rev 3 | choose one",
                 "archive status missing | the folder does not exist",
                 "archive status . | nothing has been archived there",

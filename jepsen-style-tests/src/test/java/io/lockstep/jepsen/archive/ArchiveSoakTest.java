@@ -16,6 +16,7 @@ import io.lockstep.harness.process.Pause;
 import io.lockstep.harness.server.LockstepServer;
 import io.lockstep.jepsen.run.Machine;
 import io.lockstep.node.archive.Stretch;
+import io.lockstep.node.archive.plan.Moment;
 import io.lockstep.node.archive.read.Archive;
 import io.lockstep.node.archive.read.Replay;
 import io.lockstep.node.archive.read.Verification;
@@ -189,9 +190,9 @@ final class ArchiveSoakTest {
     }
 
     private void checkRandomTimes(Archive archive) throws IOException {
-        List<Stretch> stretches = archive.stretches();
+        List<Stretch> stretches = archive.planner().stretches();
         long from = stretches.get(0).first().millis();
-        long span = archive.latest() - from;
+        long span = archive.planner().plan(Moment.LATEST, "", note -> {}).way().endMillis() - from;
         long covered = stretches.stream()
                 .mapToLong(each -> each.endMillis() - each.first().millis())
                 .sum();
@@ -199,15 +200,16 @@ final class ArchiveSoakTest {
                 "%d puts; %d stretches cover %d of %d s%n",
                 writes.size(), stretches.size(), covered / 1000, span / 1000);
         assertThat(covered).isGreaterThan(span / 2);
-        assertThat(archive.holes(0)).isEmpty();
+        assertThat(archive.planner().coverage(Moment.time(0)).holes(Moment.LATEST))
+                .isEmpty();
         for (int restored = 0; restored < RESTORES; ) {
             long millis = from + random.nextLong(span);
             if (stretches.stream().noneMatch(each -> each.first().millis() <= millis && millis <= each.endMillis())) {
-                assertThatThrownBy(() -> archive.restore(millis, "", temp, ReadListener.NONE))
+                assertThatThrownBy(() -> archive.restore(Moment.time(millis), "", temp, ReadListener.NONE))
                         .hasMessageContaining("the last good time");
                 continue;
             }
-            try (Replay replay = archive.restore(millis, "", temp, ReadListener.NONE)) {
+            try (Replay replay = archive.restore(Moment.time(millis), "", temp, ReadListener.NONE)) {
                 Map<String, Long> revisions = new HashMap<>();
                 for (List<KeyValue> page = replay.page(ALL, ALL);
                         !page.isEmpty();
@@ -240,7 +242,8 @@ final class ArchiveSoakTest {
     }
 
     private void restoreTheCluster(Archive archive, Cluster cluster) throws IOException {
-        long latest = archive.latest();
+        long latest =
+                archive.planner().plan(Moment.LATEST, "", note -> {}).way().endMillis();
         long lastAcknowledged = writes.values().stream()
                 .filter(write -> write.revision() > 0)
                 .mapToLong(Write::endedMillis)
@@ -248,7 +251,7 @@ final class ArchiveSoakTest {
                 .orElseThrow();
         System.out.printf("the writes of the last %.1f s are lost%n", (lastAcknowledged - latest) / 1000.0);
         Path file = temp.resolve("latest.db");
-        try (Replay replay = archive.restore(latest, "", temp, ReadListener.NONE);
+        try (Replay replay = archive.restore(Moment.LATEST, "", temp, ReadListener.NONE);
                 OutputStream out = Files.newOutputStream(file)) {
             replay.writeTo(out);
         }

@@ -8,6 +8,7 @@ import com.google.protobuf.ByteString;
 import com.sun.net.httpserver.HttpServer;
 import io.lockstep.client.KvClient;
 import io.lockstep.harness.process.Pause;
+import io.lockstep.node.archive.plan.Moment;
 import io.lockstep.node.archive.read.Archive;
 import io.lockstep.node.archive.read.Replay;
 import io.lockstep.node.archive.store.DamagedObjectException;
@@ -152,7 +153,7 @@ final class S3ArchiveTest {
             awaitArchived(millis);
 
             try (Archive archive = Archive.in(open(S3Server.BUCKET));
-                    Replay replay = archive.restore(millis, "", temp, ReadListener.NONE)) {
+                    Replay replay = archive.restore(Moment.time(millis), "", temp, ReadListener.NONE)) {
                 assertThat(replay.page(ByteString.copyFromUtf8("k"), ByteString.EMPTY))
                         .hasSize(1);
             }
@@ -165,7 +166,11 @@ final class S3ArchiveTest {
                         200,
                         () -> {
                             try (Archive archive = Archive.in(open(S3Server.BUCKET))) {
-                                return archive.latest() >= millis;
+                                return archive.planner()
+                                                .plan(Moment.LATEST, "", note -> {})
+                                                .way()
+                                                .endMillis()
+                                        >= millis;
                             } catch (IOException notYet) {
                                 return false;
                             }

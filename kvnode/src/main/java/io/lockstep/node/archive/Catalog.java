@@ -1,159 +1,133 @@
 package io.lockstep.node.archive;
 
 import java.io.IOException;
-import java.util.ArrayDeque;
+import java.util.AbstractList;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.Deque;
-import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Collectors;
+import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
- * What one listing of an archive shows.
+ * What one listing of a whole archive shows.
  *
  * <p>Each segment names the run of the segment before it, so the segments of a chain form a tree. It has a branch where a
  * deposed leader has finished one more segment, whose entries its successor repeats, and where a copy of a cluster has
  * continued the same log. A restore follows one path of the tree, and so never mixes two logs (invariant A1).
  */
 public final class Catalog {
-    private static final Comparator<Name> BY_TIME =
-            Comparator.comparingLong(Name::millis).thenComparingLong(Name::number);
+    /** A file system reads a whole folder for each page. */
+    private static final int PAGE = 200_000;
 
-    private record Place(String chain, int run, long number) {
-        static Place of(Name name) {
-            return new Place(name.run().chain(), name.run().id(), name.number());
-        }
+    private record Writer(String chain, int run) {}
 
-        static Place before(Name segment) {
-            return new Place(segment.run().chain(), segment.link(), segment.number() - 1);
-        }
-    }
-
-    private final Map<Name, Long> sizes = new HashMap<>();
-    private final Map<Place, Name> segments = new HashMap<>();
-    private final Map<Place, Name> wholeBases = new HashMap<>();
+    private final Map<Writer, List<Series>> series = new LinkedHashMap<>();
+    private final Map<Name, Long> pieces = new LinkedHashMap<>();
 
     public Catalog(Listing listing) throws IOException {
         for (Run chain : listing.chains()) {
             for (Run run : listing.runs(chain)) {
-                listing.from(run, 0, Integer.MAX_VALUE).forEach(object -> sizes.put(object.name(), object.bytes()));
-            }
-        }
-        for (Name name : sizes.keySet()) {
-            if (name.kind() == Name.Kind.SEGMENT) {
-                segments.put(Place.of(name), name);
-            } else if (name.isWholeBase(sizes.keySet())) {
-                wholeBases.put(Place.of(name), name);
+                List<Listing.Listed> page = listing.from(run, 0, PAGE);
+                page.forEach(this::add);
+                while (page.size() == PAGE) {
+                    page = listing.after(page.get(PAGE - 1).name(), PAGE);
+                    page.forEach(this::add);
+                }
             }
         }
     }
 
-    public Set<Name> names() {
-        return sizes.keySet();
+    private void add(Listing.Listed object) {
+        Name name = object.name();
+        if (name.kind() != Name.Kind.SEGMENT) {
+            pieces.put(name, object.bytes());
+            return;
+        }
+        List<Series> own =
+                series.computeIfAbsent(new Writer(name.run().chain(), name.run().id()), unused -> new ArrayList<>());
+        if (own.isEmpty() || !name.continues(own.get(own.size() - 1).last())) {
+            own.add(new Series(name));
+        }
+        own.get(own.size() - 1).add(name, object.bytes());
+    }
+
+    public boolean isEmpty() {
+        return series.isEmpty() && pieces.isEmpty();
     }
 
     public long bytes(Stream<Name> names) {
-        return names.mapToLong(name -> sizes.getOrDefault(name, 0L)).sum();
+        return names.mapToLong(this::bytes).sum();
     }
 
-    /** Returns the bases that have all their pieces, oldest first. */
-    public List<Name> bases() {
-        return wholeBases.values().stream().sorted(BY_TIME).toList();
+    private long bytes(Name name) {
+        return name.kind() == Name.Kind.SEGMENT
+                ? find(name.run().chain(), name.run().id(), name.number())
+                        .map(found -> found.bytes(name.number()))
+                        .orElse(0L)
+                : pieces.getOrDefault(name, 0L);
     }
 
-    public Optional<Name> before(Name segment) {
-        return Optional.ofNullable(segments.get(Place.before(segment)));
+    private Optional<Series> find(String chain, int run, long number) {
+        return series.getOrDefault(new Writer(chain, run), List.of()).stream()
+                .filter(each -> each.has(number))
+                .findAny();
     }
 
-    /** Returns the segments that no other one continues, newest first. */
-    public List<Name> tips() {
-        Set<Place> continued = segments.values().stream().map(Place::before).collect(Collectors.toSet());
-        return segments.values().stream()
-                .filter(segment -> !continued.contains(Place.of(segment)))
-                .sorted(BY_TIME.reversed())
+    private Optional<Series> before(Series later) {
+        return find(later.first.run().chain(), later.first.link(), later.first.number() - 1);
+    }
+
+    /** Returns the bases that have all their pieces, by their numbers. */
+    List<Name> bases() {
+        return pieces.keySet().stream()
+                .filter(name -> name.isWholeBase(pieces.keySet()))
+                .sorted(Comparator.comparingLong(Name::number))
                 .toList();
     }
 
-    /** Returns the stretch that ends with this segment; empty if no base leads up to it (invariant A3). */
-    public Optional<Stretch> stretchTo(Name tip) {
-        Deque<Name> path = new ArrayDeque<>();
-        Deque<Name> bases = new ArrayDeque<>();
-        for (Name segment = tip; segment != null; segment = segments.get(Place.before(segment))) {
-            path.addFirst(segment);
-            Name base = wholeBases.get(Place.of(segment));
-            if (base != null && base.millis() <= tip.millis()) {
-                bases.addFirst(base);
+    /** Returns the path to each segment that no other one continues, and each base that lies on none. */
+    public List<Branch> branches() {
+        List<Series> all = series.values().stream().flatMap(List::stream).toList();
+        Set<Series> tips = new LinkedHashSet<>(all);
+        all.forEach(next -> before(next)
+                .filter(earlier -> next.first.continues(earlier.last()))
+                .ifPresent(tips::remove));
+        List<Name> bases = bases();
+        List<Branch> branches = new ArrayList<>();
+        tips.forEach(tip -> branches.add(Branch.along(pathTo(tip), bases)));
+        Set<Name> alone = new LinkedHashSet<>(bases);
+        branches.forEach(branch -> branch.bases().forEach(alone::remove));
+        alone.forEach(base -> branches.add(new Branch(List.of(), List.of(base))));
+        return branches;
+    }
+
+    private List<Name> pathTo(Series tip) {
+        NavigableMap<Long, Series> parts = new TreeMap<>();
+        for (Series part = tip; part != null; part = before(part).orElse(null)) {
+            parts.put(part.first.number(), part);
+        }
+        long first = parts.firstKey();
+        int size = (int) (tip.last().number() - first + 1);
+        return new AbstractList<>() {
+            @Override
+            public Name get(int place) {
+                long number = first + Objects.checkIndex(place, size);
+                return Objects.requireNonNull(parts.floorEntry(number))
+                        .getValue()
+                        .get(number);
             }
-        }
-        if (bases.isEmpty()) {
-            return Optional.empty();
-        }
-        path.removeIf(segment -> segment.number() < bases.getFirst().number());
-        return Optional.of(new Stretch(List.copyOf(bases), List.copyOf(path)));
-    }
 
-    /** Returns a stretch for each branch, and for each base that has no segments. They may overlap. */
-    private List<Stretch> branches() {
-        List<Stretch> found = new ArrayList<>();
-        tips().forEach(tip -> stretchTo(tip).ifPresent(found::add));
-        Set<Name> used = found.stream().flatMap(each -> each.bases().stream()).collect(Collectors.toSet());
-        bases().stream()
-                .filter(base -> !used.contains(base))
-                .forEach(base -> found.add(new Stretch(List.of(base), List.of())));
-        return found;
-    }
-
-    /** Returns what can be restored, oldest first. A branch is left out if a longer one has all its times. */
-    public List<Stretch> stretches() {
-        List<Stretch> kept = new ArrayList<>();
-        for (Stretch branch : branches()) {
-            if (kept.stream().noneMatch(longer -> covers(longer, branch))) {
-                kept.add(branch);
+            @Override
+            public int size() {
+                return size;
             }
-        }
-        kept.sort(Comparator.comparingLong(stretch -> stretch.first().millis()));
-        return kept;
-    }
-
-    private static boolean covers(Stretch longer, Stretch branch) {
-        return longer.first().run().chain().equals(branch.first().run().chain())
-                && longer.first().millis() <= branch.first().millis()
-                && longer.endMillis() >= branch.endMillis();
-    }
-
-    /** Returns the ways to restore a time: one for each run that has completed the archive until then. */
-    public List<Stretch> waysTo(long millis) {
-        Map<Name, Stretch> ways = new HashMap<>();
-        branches().forEach(branch -> branch.until(millis).ifPresent(way -> ways.put(way.last(), way)));
-        return ways.values().stream()
-                .sorted(Comparator.comparingLong(way -> way.last().run().startedMillis()))
-                .toList();
-    }
-
-    /** Returns all segments, run by run. The last one of a deposed leader is left out, if its successor repeats it. */
-    public List<Name> segments() {
-        List<Name> tips = tips();
-        Set<Name> repeated = tips.stream()
-                .filter(tip -> segments.values().stream().anyMatch(other -> isLaterSibling(other, tip)))
-                .filter(tip -> tips.stream()
-                        .anyMatch(other ->
-                                other.run().chain().equals(tip.run().chain()) && other.millis() > tip.millis()))
-                .collect(Collectors.toSet());
-        return segments.values().stream()
-                .filter(segment -> !repeated.contains(segment))
-                .sorted(Comparator.comparingLong((Name segment) -> segment.run().startedMillis())
-                        .thenComparingLong(Name::number))
-                .toList();
-    }
-
-    private static boolean isLaterSibling(Name other, Name segment) {
-        return other.number() == segment.number()
-                && Place.before(other).equals(Place.before(segment))
-                && other.run().startedMillis() > segment.run().startedMillis();
+        };
     }
 }

@@ -1,6 +1,7 @@
 package io.lockstep.node.archive;
 
 import com.google.common.base.Strings;
+import io.lockstep.proto.time.Times;
 import java.time.DateTimeException;
 import java.time.Instant;
 import java.util.HexFormat;
@@ -74,6 +75,11 @@ public record Name(Run run, long number, long millis, long revision, int link, K
     /** Returns all pieces of this base, in order. */
     public Stream<Name> pieces() {
         return IntStream.rangeClosed(0, link).mapToObj(place -> piece(place, place == link));
+    }
+
+    /** Returns the time and the revision, for a message. */
+    public String inWords() {
+        return Times.of(millis) + " (revision " + revision + ")";
     }
 
     @Override

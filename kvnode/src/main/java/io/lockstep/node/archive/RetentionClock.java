@@ -17,7 +17,9 @@ import java.util.concurrent.TimeUnit;
  * any clock.
  */
 public record RetentionClock(RetentionTime time, Duration retention) {
-    private static final int PACE = 2;
+    /** What one reading may gain, however long the store was away before it. */
+    private static final long MAX_GAIN_MILLIS = TimeUnit.HOURS.toMillis(1);
+
     private static final long AGREEING_MILLIS = TimeUnit.HOURS.toMillis(1);
 
     /** Lets a restore of the window's oldest time finish. */
@@ -36,7 +38,10 @@ public record RetentionClock(RetentionTime time, Duration retention) {
 
     /** @param passedMillis by the monotonic clock */
     public RetentionClock advanced(long passedMillis, long wallMillis) {
-        long millis = median(time.getMillis(), wallMillis, time.getMillis() + PACE * passedMillis);
+        long millis = median(
+                time.getMillis(),
+                wallMillis,
+                time.getMillis() + passedMillis + Math.min(passedMillis, MAX_GAIN_MILLIS));
         if (Math.abs(wallMillis - millis) <= AGREEING_MILLIS) {
             return at(millis, retention);
         }

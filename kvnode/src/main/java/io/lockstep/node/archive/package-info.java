@@ -1,7 +1,7 @@
 /**
- * The archive: what the names of its objects mean, which times they can restore, and which of them may be deleted. These
- * rules are pure. {@code archive.write} adds to an archive, and {@code archive.read} uses one. See
- * docs/internals/archive.md.
+ * The archive: what the names of its objects mean, how they form logs, and which of them may be deleted. These rules have
+ * no clock, and see a store only as a {@link io.lockstep.node.archive.Listing}. {@code archive.write} adds to an archive,
+ * {@code archive.plan} chooses from one, and {@code archive.read} reads that. See docs/internals/archive.md.
  */
 @NullMarked
 package io.lockstep.node.archive;

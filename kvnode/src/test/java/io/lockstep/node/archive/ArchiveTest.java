@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import com.google.common.collect.Range;
+import com.google.common.util.concurrent.Futures;
 import com.google.common.util.concurrent.Uninterruptibles;
 import com.google.protobuf.ByteString;
 import io.lockstep.api.AuthGrpc;
@@ -20,6 +20,7 @@ import io.lockstep.api.PutRequest;
 import io.lockstep.api.StatusRequest;
 import io.lockstep.api.StatusResponse;
 import io.lockstep.node.KvNode;
+import io.lockstep.node.archive.plan.Moment;
 import io.lockstep.node.archive.read.Archive;
 import io.lockstep.node.archive.read.AuditTrail;
 import io.lockstep.node.archive.read.Replay;
@@ -34,6 +35,7 @@ import io.lockstep.node.config.Upkeep;
 import io.lockstep.node.embedded.EmbeddedCluster;
 import io.lockstep.node.ports.SparePorts;
 import io.lockstep.node.restore.Restoration;
+import io.lockstep.proto.archive.LogSegment;
 import io.lockstep.proto.time.Times;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -53,6 +55,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import java.util.zip.GZIPInputStream;
@@ -161,8 +164,8 @@ final class ArchiveTest {
     private long archivedNow() {
         long millis = now();
         await().atMost(PATIENCE)
-                .until(() -> store.catalog().stretches().stream().anyMatch(stretch -> stretch.endMillis() >= millis));
-        return store.catalog().waysTo(millis).isEmpty() ? archivedNow() : millis;
+                .until(() -> store.stretches().stream().anyMatch(stretch -> stretch.endMillis() >= millis));
+        return store.stretchesAt(millis).isEmpty() ? archivedNow() : millis;
     }
 
     private Archive open() throws IOException {
@@ -171,7 +174,7 @@ final class ArchiveTest {
 
     private Replay restore(long millis, String run) throws IOException {
         try (Archive archive = open()) {
-            return archive.restore(millis, run, temp, ReadListener.NONE);
+            return archive.restore(Moment.time(millis), run, temp, ReadListener.NONE);
         }
     }
 
@@ -187,10 +190,17 @@ final class ArchiveTest {
         }
     }
 
+    private List<String> keysAt(Archive archive, Moment moment, String run) throws IOException {
+        try (Replay replay = archive.restore(moment, run, temp, ReadListener.NONE)) {
+            return keysOf(replay);
+        }
+    }
+
     private void verify() throws IOException {
         try (Archive archive = open()) {
-            assertThat(archive.holes(0)).isEmpty();
-            for (Stretch stretch : archive.stretches()) {
+            assertThat(archive.planner().coverage(Moment.time(0)).holes(Moment.LATEST))
+                    .isEmpty();
+            for (Stretch stretch : archive.planner().stretches()) {
                 Verification.of(archive, stretch, temp, ReadListener.NONE);
             }
         }
@@ -276,7 +286,7 @@ final class ArchiveTest {
 
         assertThat(keysAt(archivedNow())).containsExactly("k=last");
         assertThat(node.term()).as("A4").isEqualTo(term);
-        assertThat(store.catalog().stretches()).hasSize(2);
+        assertThat(store.stretches()).hasSize(2);
         assertThat(keysAt(before)).isEmpty();
         assertThatThrownBy(() -> keysAt(inGap))
                 .hasMessageContainingAll("can't restore", "the last good time before it is", "the first after it is");
@@ -284,7 +294,9 @@ final class ArchiveTest {
                 .untilAsserted(
                         () -> assertThat(temp.resolve("a/backup")).as("A4").isEmptyDirectory());
         try (Archive archive = open()) {
-            assertThat(archive.latest()).as("one history, despite the gap").isGreaterThan(inGap);
+            assertThat(keysAt(archive, Moment.LATEST, ""))
+                    .as("one history, despite the gap")
+                    .containsExactly("k=last");
         }
     }
 
@@ -338,7 +350,7 @@ final class ArchiveTest {
         } finally {
             deposed.countDown();
         }
-        await().atMost(PATIENCE).until(() -> store.catalog().tips().size() > 1);
+        await().atMost(PATIENCE).until(() -> store.catalog().branches().size() > 1);
         cluster.heal();
         cluster.recover();
         int second = cluster.awaitLeader();
@@ -350,7 +362,7 @@ final class ArchiveTest {
             assertThat(replay.revision()).isEqualTo(revision);
         }
         assertThat(keysAt(between)).containsExactly("a=1");
-        assertThat(store.catalog().stretches())
+        assertThat(store.stretches())
                 .singleElement()
                 .satisfies(all -> assertThat(all.bases()).hasSize(1));
         assertThat(requests()).containsOnlyOnce("put a");
@@ -362,7 +374,7 @@ final class ArchiveTest {
         try (Archive archive = open()) {
             AuditTrail.read(
                     archive,
-                    Range.closed(0L, Long.MAX_VALUE),
+                    archive.planner().excerpts(Moment.time(0), Moment.LATEST, note -> {}),
                     request -> lines.add(request.action() + " " + request.key().toStringUtf8() + request.subject()),
                     ReadListener.NONE);
         }
@@ -442,6 +454,52 @@ final class ArchiveTest {
 
         assertThat(keysAt(archivedNow())).as("A1").containsExactly("other=2");
         assertThat(keysAt(before)).containsExactly("k=lost");
+
+        setBack.close();
+        String run = store.stretches().get(0).last().run().idText();
+        for (boolean isOfRelease040 : List.of(false, true)) {
+            if (isOfRelease040) {
+                rewriteSegments(segment -> segment.clearHistory().clearHistoryNumber());
+            }
+            try (Archive archive = open()) {
+                assertThatThrownBy(() -> keysAt(archive, Moment.LATEST, ""))
+                        .hasMessageContainingAll("holds several histories", "--at latest --run " + run);
+                assertThat(keysAt(archive, Moment.LATEST, run)).containsExactly("k=lost");
+            }
+        }
+    }
+
+    private void rewriteSegments(Consumer<LogSegment.Builder> change) throws IOException {
+        try (Vault vault = Vault.open(store.url, Optional.empty(), false)) {
+            for (String name : List.copyOf(store.objects.keySet())) {
+                if (name.endsWith(".segment")) {
+                    LogSegment.Builder segment = LogSegment.parseFrom(vault.get(name)).toBuilder();
+                    change.accept(segment);
+                    store.objects.put(
+                            name,
+                            vault.seal(name, segment.build().toByteString()).bytes());
+                }
+            }
+        }
+    }
+
+    @Test
+    void revision_insideAnEntryWithSeveralWrites_isRestoredExactly() throws IOException {
+        KvNode node = startAndAwaitBase("a");
+        var stub = KVGrpc.newFutureStub(node.channel());
+        IntStream.range(0, 200)
+                .mapToObj(i ->
+                        stub.put(PutRequest.newBuilder().setKey(bytes("k" + i)).build()))
+                .toList()
+                .forEach(Futures::getUnchecked);
+        archivedNow();
+
+        try (Archive archive = open()) {
+            for (int revision : List.of(1, 100, 101, 102, 201)) {
+                assertThat(keysAt(archive, Moment.revision(revision), "")).hasSize(revision - 1);
+            }
+            assertThatThrownBy(() -> keysAt(archive, Moment.revision(202), "")).hasMessageContaining("(revision 201)");
+        }
     }
 
     @Test
@@ -455,9 +513,10 @@ final class ArchiveTest {
         startAndAwaitBase("wiped");
 
         try (Archive archive = open()) {
-            assertThatThrownBy(archive::latest)
+            assertThatThrownBy(() -> keysAt(archive, Moment.LATEST, ""))
                     .hasMessageContainingAll("several histories", "(revision 2)", "(revision 1)");
-            assertThat(keysAt(Math.min(before, archive.stretches().get(0).endMillis())))
+            assertThat(keysAt(Math.min(
+                            before, archive.planner().stretches().get(0).endMillis())))
                     .as("a stop archives the last write")
                     .containsExactly("k=v");
         }
@@ -468,14 +527,14 @@ final class ArchiveTest {
         put(startAndAwaitBase("a"), "k", "a");
         put(start("b"), "k", "b");
         await().atMost(PATIENCE)
-                .until(() -> store.catalog().stretches().stream()
+                .until(() -> store.stretches().stream()
                                 .map(each -> each.first().run().chain())
                                 .distinct()
                                 .count()
                         == 2);
         long millis = now();
-        await().atMost(PATIENCE).until(() -> store.catalog().waysTo(millis).size() == 2);
-        List<String> runs = store.catalog().waysTo(millis).stream()
+        await().atMost(PATIENCE).until(() -> store.stretchesAt(millis).size() == 2);
+        List<String> runs = store.stretchesAt(millis).stream()
                 .map(way -> way.last().run().idText())
                 .toList();
 
@@ -503,13 +562,13 @@ final class ArchiveTest {
     void segment_missingOrDamaged_failsTheRestore_whichNamesTheLastGoodTime(boolean isMissing) throws IOException {
         KvNode node = startAndAwaitBase("a");
         put(node, "k", "good");
-        long goodMillis = archivedNow();
-        Name good = store.catalog().waysTo(goodMillis).get(0).last();
+        archivedNow();
+        Name good = store.stretches().get(0).last();
         put(node, "k", "later");
         archivedNow();
         long end = archivedNow();
         node.close();
-        Name next = store.catalog().segments().stream()
+        Name next = store.stretches().get(0).segments().stream()
                 .filter(name -> name.number() == good.number() + 1)
                 .findAny()
                 .orElseThrow();
@@ -524,7 +583,7 @@ final class ArchiveTest {
         assertThatThrownBy(this::verify).hasMessageContaining(Times.of(good.millis()));
         assertThat(keysAt(good.millis())).containsExactly("k=good");
         try (Archive archive = open()) {
-            assertThatThrownBy(() -> keysAt(archive.latest())).hasMessageContaining(Times.of(good.millis()));
+            assertThatThrownBy(() -> keysAt(archive, Moment.LATEST, "")).hasMessageContaining(Times.of(good.millis()));
         }
     }
 
@@ -536,8 +595,9 @@ final class ArchiveTest {
         store.objects.keySet().removeIf(name -> name.endsWith(".base") && !older.contains(name));
 
         try (Archive archive = open()) {
-            assertThat(archive.stranded()).isPresent();
-            assertThatThrownBy(archive::latest).hasMessageContaining("a base or a segment for that is missing");
+
+            assertThatThrownBy(() -> keysAt(archive, Moment.LATEST, ""))
+                    .hasMessageContaining("a base or a segment for that is missing");
         }
     }
 
@@ -562,7 +622,7 @@ final class ArchiveTest {
         store.objects.keySet().removeIf(name -> name.endsWith(".segment"));
 
         try (Archive archive = open()) {
-            assertThat(keysAt(archive.latest())).containsExactly("k=v");
+            assertThat(keysAt(archive, Moment.LATEST, "")).containsExactly("k=v");
         }
         put(start("a"), "k", "w");
         assertThat(keysAt(archivedNow())).containsExactly("k=w");
@@ -572,7 +632,7 @@ final class ArchiveTest {
     void retention_deletesOnlyOwnExpiredObjects_andARefusalStopsNoArchiving() throws IOException {
         KvNode node = startAndAwaitBase("a");
         node.close();
-        Run own = store.catalog().tips().get(0).run();
+        Run own = store.catalog().bases().get(0).run();
         long longAgo = Instant.now().minus(Duration.ofDays(30)).toEpochMilli();
         Name expired =
                 new Name(Run.first(own.clusterId(), longAgo, own.timeline(), 1), 1, longAgo, 1, 0, Name.Kind.BASE);
@@ -668,7 +728,7 @@ final class ArchiveTest {
 
         verify();
         try (Archive archive = open();
-                Replay replay = archive.restore(archive.latest(), "", temp, ReadListener.NONE)) {
+                Replay replay = archive.restore(Moment.LATEST, "", temp, ReadListener.NONE)) {
             assertThat(keysOf(replay)).containsExactly("carts/ada=tea", "visits=5");
             assertThat(replay.hash().hash()).hasToString(Files.readString(temp.resolve("archive.hash")));
         }
@@ -683,7 +743,7 @@ final class ArchiveTest {
         }
 
         try (Archive archive = open();
-                Replay replay = archive.restore(archive.latest(), "", temp, ReadListener.NONE)) {
+                Replay replay = archive.restore(Moment.LATEST, "", temp, ReadListener.NONE)) {
             assertThat(replay.hash().hash()).as("as its member answered").isEqualTo(2_031_564_222);
             assertThat(replay.warnings()).singleElement().asString().contains("passwords");
         }

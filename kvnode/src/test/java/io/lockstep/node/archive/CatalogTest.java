@@ -24,7 +24,8 @@ final class CatalogTest {
 
     private List<String> stretches() throws IOException {
         return new Catalog(listing)
-                .stretches().stream()
+                .branches().stream()
+                        .flatMap(branch -> branch.stretches().stream())
                         .map(each -> each.first().millis() + "-" + each.endMillis())
                         .toList();
     }
@@ -47,7 +48,7 @@ final class CatalogTest {
         segment(FIRST, 2, 20, FIRST);
         Name own = segment(SECOND, 2, 30, FIRST);
         segment(SECOND, 3, 40, SECOND);
-        assertThat(stretches()).containsExactly("5-40");
+        assertThat(stretches()).containsExactly("5-20", "5-40");
 
         listing.remove(own);
         assertThat(stretches()).as("A3").containsExactly("5-20");
@@ -59,7 +60,5 @@ final class CatalogTest {
         add(FIRST, 1, 15, 0, Name.Kind.BASE);
 
         assertThat(stretches()).containsExactly("15-15");
-        assertThat(new Catalog(listing).waysTo(10)).isEmpty();
-        assertThat(new Catalog(listing).waysTo(15)).hasSize(1);
     }
 }

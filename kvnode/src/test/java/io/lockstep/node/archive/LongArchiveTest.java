@@ -75,9 +75,9 @@ final class LongArchiveTest {
                 .isEqualTo(A_DAY);
         assertThat(archive.calls).isLessThan(100);
 
-        Expiry expiry = new Expiry(
+        RetentionRound expiry = new RetentionRound(
                 archive,
-                new Expiry.Leader(tip.run(), List.of(), now),
+                new RetentionRound.Leader(tip.run(), List.of(), now),
                 RetentionClock.at(now, Duration.ofDays(days - 2)));
         int expired = 0;
         while (!expiry.isDone()) {

@@ -1,5 +1,6 @@
 package io.lockstep.node.archive;
 
+import io.lockstep.node.archive.read.Archive;
 import io.lockstep.node.archive.store.Store;
 import io.lockstep.node.archive.store.Vault;
 import java.io.IOException;
@@ -94,16 +95,36 @@ public final class MemoryStore implements Store {
         objects.remove(name);
     }
 
-    /** Lists a copy, which neither fails nor counts. */
-    Catalog catalog() {
+    interface Question<T> {
+        T of(Vault vault) throws IOException;
+    }
+
+    /** Asks a copy, which neither fails nor counts. */
+    <T> T peek(Question<T> question) {
         MemoryStore copy = new MemoryStore();
         copy.objects.putAll(objects);
         try (Vault vault = Vault.open(copy.url, Optional.empty(), false)) {
-            return new Catalog(new StoredNames(vault));
+            return question.of(vault);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         } finally {
             copy.forget();
         }
+    }
+
+    Catalog catalog() {
+        return peek(vault -> new Catalog(new StoredNames(vault)));
+    }
+
+    List<Stretch> stretches() {
+        return catalog().bases().isEmpty()
+                ? List.of()
+                : peek(vault -> Archive.in(vault).planner().stretches());
+    }
+
+    List<Stretch> stretchesAt(long millis) {
+        return stretches().stream()
+                .filter(each -> each.first().millis() <= millis && millis <= each.endMillis())
+                .toList();
     }
 }

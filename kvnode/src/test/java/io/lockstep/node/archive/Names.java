@@ -36,9 +36,9 @@ final class Names implements Listing {
     }
 
     /** Runs a round of retention, and returns what it has deleted. */
-    List<Name> expire(Expiry.Leader leader, RetentionClock clock) throws IOException {
+    List<Name> expire(RetentionRound.Leader leader, RetentionClock clock) throws IOException {
         List<Name> deleted = new ArrayList<>();
-        for (Expiry expiry = new Expiry(this, leader, clock); !expiry.isDone(); ) {
+        for (RetentionRound expiry = new RetentionRound(this, leader, clock); !expiry.isDone(); ) {
             List<Name> expired = expiry.step();
             expired.forEach(this::remove);
             deleted.addAll(expired);

@@ -50,8 +50,12 @@ final class Downloads implements AutoCloseable {
 
     /** @param name the next object */
     LogSegment segment(Name name) throws IOException {
+        return parse(name, next());
+    }
+
+    static LogSegment parse(Name name, ByteString content) throws IOException {
         try {
-            CodedInputStream in = next().newCodedInput();
+            CodedInputStream in = content.newCodedInput();
             in.enableAliasing(true);
             return LogSegment.parseFrom(in);
         } catch (InvalidProtocolBufferException e) {

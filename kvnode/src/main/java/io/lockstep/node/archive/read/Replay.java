@@ -23,10 +23,14 @@ import io.lockstep.proto.archive.LogPosition;
 import io.lockstep.proto.archive.LogSegment;
 import io.lockstep.proto.backup.BackupManifest;
 import io.lockstep.proto.failure.Reason;
+import io.lockstep.proto.log.CommandBatch;
+import io.lockstep.proto.site.History;
+import io.lockstep.proto.site.SiteRecord;
+import io.lockstep.proto.timeline.Relation;
+import io.lockstep.proto.timeline.Timelines;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.OutputStream;
-import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -44,8 +48,19 @@ public final class Replay implements Closeable {
     private final StoppedMember member;
     private @Nullable LogPosition position;
 
-    private Replay(StoppedMember member) {
+    private long millis;
+
+    /** The entry that was applied command by command; 0 if none was. */
+    private long splitIndex;
+
+    /** @param splitIndex the entry among whose commands the revision is reached */
+    record Limit(long index, long revision, long splitIndex) {
+        static final Limit NONE = new Limit(Long.MAX_VALUE, Long.MAX_VALUE, Long.MAX_VALUE);
+    }
+
+    private Replay(StoppedMember member, long millis) {
         this.member = member;
+        this.millis = millis;
     }
 
     /** @param parent a folder with space for twice the base; {@link #close} deletes what is written there */
@@ -61,7 +76,7 @@ public final class Replay implements Closeable {
             Files.delete(file);
             ReplicatedState.requireFormat(
                     manifest.getStateFormat(), "the base of release " + manifest.getProductVersion());
-            return new Replay(StoppedMember.ofBackup(files, manifest.getClusterId(), scratch));
+            return new Replay(StoppedMember.ofBackup(files, manifest.getClusterId(), scratch), base.millis());
         } catch (IOException | RuntimeException e) {
             DurableFiles.delete(scratch);
             if (e instanceof BackupException) {
@@ -85,8 +100,8 @@ public final class Replay implements Closeable {
         }
     }
 
-    /** Applies the entries of the next segment, and stops before the first one that is stamped later than the time. */
-    boolean apply(Name name, LogSegment segment, long millis) throws IOException {
+    /** Applies the entries of the next segment, and returns false if it has stopped at the limit. */
+    boolean apply(Name name, LogSegment segment, Limit limit) throws IOException {
         ReplicatedState state = member.state();
         if (position == null
                 ? segment.getAfter().getIndex() > state.appliedIndex()
@@ -96,15 +111,18 @@ public final class Replay implements Closeable {
         position = segment.getLast();
         try {
             for (ArchivedEntry entry : segment.getEntriesList()) {
-                ByteBuffer data = entry.getData().asReadOnlyByteBuffer();
-                if (entry.getIndex() > state.appliedIndex()
-                        && LogEntry.decode(data).getTimeMillis() > millis) {
+                if (entry.getIndex() > limit.index() || hasReached(limit)) {
                     state.endOfBatch();
                     return false;
                 }
-                state.apply(entry.getIndex(), entry.getTerm(), data);
+                if (entry.getIndex() == limit.splitIndex()) {
+                    applyCommands(entry, limit);
+                    return false;
+                }
+                state.apply(entry.getIndex(), entry.getTerm(), entry.getData().asReadOnlyByteBuffer());
             }
             state.endOfBatch();
+            millis = isAtEndOfSegment() ? name.millis() : millis;
             return true;
         } catch (ApplyException e) {
             throw new IOException(
@@ -114,11 +132,60 @@ public final class Replay implements Closeable {
         }
     }
 
+    private boolean hasReached(Limit limit) {
+        if (limit.revision() == Long.MAX_VALUE) {
+            return false;
+        }
+        member.state().endOfBatch();
+        return revision() >= limit.revision();
+    }
+
+    /** Each command becomes an entry of its own. Their indexes mean nothing, since a restored state begins a new log. */
+    private void applyCommands(ArchivedEntry entry, Limit limit) {
+        CommandBatch batch = LogEntry.decode(entry.getData().asReadOnlyByteBuffer());
+        ByteString format = entry.getData().substring(0, 1);
+        splitIndex = entry.getIndex();
+        for (int i = 0; !hasReached(limit) && i < batch.getCommandsCount(); i++) {
+            CommandBatch one = batch.toBuilder()
+                    .clearCommands()
+                    .addCommands(batch.getCommands(i))
+                    .build();
+            member.state()
+                    .apply(
+                            entry.getIndex() + i,
+                            entry.getTerm(),
+                            format.concat(one.toByteString()).asReadOnlyByteBuffer());
+        }
+    }
+
+    /** Returns the last entry of which the state has anything. */
+    long index() {
+        try (ReadView view = member.state().acquireView()) {
+            return splitIndex == 0 ? view.begunIndex() : splitIndex;
+        }
+    }
+
+    /** Returns the time of the last object that was applied whole. */
+    public long millis() {
+        return millis;
+    }
+
+    public History history() {
+        return Relation.history(member.site(), revision());
+    }
+
+    /** Whether this is a standby that shows an empty store, because nothing of its source has arrived whole. */
+    boolean awaitsFirstCopy() {
+        return member.site().getRole() == SiteRecord.Role.FOLLOWS && revision() <= Timelines.EMPTY;
+    }
+
+    boolean hasAllOfLastSegment() {
+        return position == null || index() >= position.getIndex();
+    }
+
     /** Whether the state is exactly that after the last segment. A base may be ahead of its first segments. */
     boolean isAtEndOfSegment() {
-        try (ReadView view = member.state().acquireView()) {
-            return position != null && view.begunIndex() == position.getIndex();
-        }
+        return position != null && index() == position.getIndex();
     }
 
     /** Returns the hash of the keys and their history, with the revisions that it covers. */
@@ -153,6 +220,10 @@ public final class Replay implements Closeable {
         try (ReadView view = member.state().acquireView()) {
             if (view.permissions().enabled()) {
                 lines.add("users, passwords and permissions are those of that time too");
+            }
+            if (member.site().getCopiedRevision() != 0) {
+                lines.add(
+                        "this standby was copying its source at that time, so the state is the one from before that copy");
             }
             if (!view.shares().isEmpty()) {
                 lines.add(

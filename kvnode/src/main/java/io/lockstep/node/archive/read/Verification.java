@@ -48,7 +48,7 @@ public final class Verification implements Closeable {
         open(bases.remove());
         long total = archive.catalog().bytes(stretch.segments().stream());
         long done = 0;
-        long goodMillis = stretch.first().millis();
+        Name good = stretch.first();
         try (Downloads downloads = new Downloads(archive.vault, stretch.segments())) {
             for (Name name : stretch.segments()) {
                 if (!bases.isEmpty() && bases.element().number() == name.number()) {
@@ -57,14 +57,17 @@ public final class Verification implements Closeable {
                 listener.progress("replaying the log", done, total);
                 LogSegment segment = downloads.segment(name);
                 for (Replay replay : replays.values()) {
-                    replay.apply(name, segment, Long.MAX_VALUE);
+                    replay.apply(name, segment, Replay.Limit.NONE);
                 }
                 compare();
                 done += archive.catalog().bytes(Stream.of(name));
-                goodMillis = Math.max(goodMillis, name.millis());
+                good = name.number() > good.number()
+                                && replays.values().iterator().next().isAtEndOfSegment()
+                        ? name
+                        : good;
             }
         } catch (DamagedObjectException damage) {
-            throw new IOException(damage.getMessage() + "; the last good time before it is " + Times.of(goodMillis));
+            throw new IOException(damage.getMessage() + "; the last good time before it is " + good.inWords());
         }
         return replays.values().iterator().next().revision();
     }

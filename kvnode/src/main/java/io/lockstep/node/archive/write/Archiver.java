@@ -2,9 +2,9 @@ package io.lockstep.node.archive.write;
 
 import com.google.common.util.concurrent.Uninterruptibles;
 import io.lockstep.node.apply.FeatureLevel;
-import io.lockstep.node.archive.Expiry;
 import io.lockstep.node.archive.Name;
 import io.lockstep.node.archive.RetentionClock;
+import io.lockstep.node.archive.RetentionRound;
 import io.lockstep.node.archive.Run;
 import io.lockstep.node.archive.store.Vault;
 import io.lockstep.node.config.ArchiveSettings;
@@ -50,7 +50,7 @@ public final class Archiver implements AutoCloseable {
     private volatile @Nullable RunWriter writer;
 
     private final Deque<Name> expired = new ArrayDeque<>();
-    private @Nullable Expiry expiry;
+    private @Nullable RetentionRound expiry;
     private boolean isExpiryOwed;
 
     /** The clock of a run that has ended in a gap, until the next chain begins. */

@@ -2,10 +2,10 @@ package io.lockstep.node.archive.write;
 
 import com.google.protobuf.ByteString;
 import io.lockstep.api.AlarmType;
-import io.lockstep.node.archive.Expiry;
 import io.lockstep.node.archive.Name;
 import io.lockstep.node.archive.NewestBase;
 import io.lockstep.node.archive.RetentionClock;
+import io.lockstep.node.archive.RetentionRound;
 import io.lockstep.node.archive.Run;
 import io.lockstep.node.archive.StoredNames;
 import io.lockstep.node.archive.store.Vault;
@@ -122,10 +122,11 @@ final class RunWriter implements Closeable {
     }
 
     /** Begins a round of retention. */
-    Expiry expiry() {
-        return new Expiry(
+    RetentionRound expiry() {
+        return new RetentionRound(
                 new StoredNames(vault),
-                new Expiry.Leader(run(), source.timelines(), source.clock().wallMillis()),
+                new RetentionRound.Leader(
+                        run(), source.timelines(), source.clock().wallMillis()),
                 retention());
     }
 

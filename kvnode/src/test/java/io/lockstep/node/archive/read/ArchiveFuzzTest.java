@@ -3,12 +3,12 @@ package io.lockstep.node.archive.read;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.google.common.collect.Range;
 import com.google.protobuf.ByteString;
 import io.lockstep.api.PutRequest;
 import io.lockstep.node.FuzzFolder;
 import io.lockstep.node.archive.Name;
 import io.lockstep.node.archive.Run;
+import io.lockstep.node.archive.plan.Moment;
 import io.lockstep.node.archive.store.DamagedObjectException;
 import io.lockstep.node.archive.store.Vault;
 import io.lockstep.node.backup.ReadListener;
@@ -37,6 +37,7 @@ public final class ArchiveFuzzTest {
                         .setPut(PutRequest.newBuilder().setKey(ByteString.copyFromUtf8("k"))))
                 .build();
         ArchivedEntry.Builder entry = ArchivedEntry.newBuilder()
+                .setIndex(1)
                 .setData(ByteString.copyFrom(new byte[] {1}).concat(batch.toByteString()));
         return List.of(
                 LogSegment.newBuilder().addEntries(entry).build().toByteArray(),
@@ -58,7 +59,12 @@ public final class ArchiveFuzzTest {
             vault.put(vault.seal(NAME.toString(), ByteString.copyFrom(input)));
             List<Request> requests = new ArrayList<>();
             try {
-                AuditTrail.read(Archive.in(vault), Range.closed(0L, Long.MAX_VALUE), requests::add, ReadListener.NONE);
+                Archive archive = Archive.in(vault);
+                AuditTrail.read(
+                        archive,
+                        archive.planner().excerpts(Moment.time(0), Moment.LATEST, note -> {}),
+                        requests::add,
+                        ReadListener.NONE);
                 return requests.size();
             } catch (IOException refused) {
                 return -1;

@@ -12,7 +12,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A leader writes a segment each hour and a base each day, and keeps a week. An object's number is its true hour. */
-final class ExpiryTest {
+final class RetentionRoundTest {
     private static final long HOUR = Duration.ofHours(1).toMillis();
     private static final long DAY = 24 * HOUR;
     private static final long START = 20_000 * DAY;
@@ -35,7 +35,7 @@ final class ExpiryTest {
             clock = RetentionClock.after(segment, stored, WEEK);
             if (hour % 24 == 1) {
                 names.add(segment.piece(0, true));
-                names.expire(new Expiry.Leader(run, List.of(7L), wall), clock);
+                names.expire(new RetentionRound.Leader(run, List.of(7L), wall), clock);
             }
         }
     }
@@ -87,7 +87,7 @@ final class ExpiryTest {
         names.add(late.piece(0, true));
         long wall = START + 8 * DAY + 20 * HOUR;
 
-        assertThat(names.expire(new Expiry.Leader(run, List.of(7L), wall), RetentionClock.at(wall, WEEK)))
+        assertThat(names.expire(new RetentionRound.Leader(run, List.of(7L), wall), RetentionClock.at(wall, WEEK)))
                 .isEmpty();
     }
 }

@@ -1,7 +1,6 @@
 package io.lockstep.node.archive;
 
 import com.google.common.collect.Lists;
-import io.lockstep.node.position.TimeToPosition;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -24,18 +23,22 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>It reads this site's log from its start, up to the first object that has not expired. The last base before that is a
  * position: all that precedes it goes, whatever its stamps say. So a wrong stamp can only make it keep more. A stamp in
- * the future is passed over, and a base whose stamp has fallen is never the position.
+ * the far future is passed over, and a base whose stamp has fallen is never the position.
  *
  * <p>Only this site's own past is touched (invariant A5): a cluster that lost its disks and was bootstrapped again has the
  * same id, but not the timelines of its former self.
  */
-public final class Expiry {
+public final class RetentionRound {
     /** A base may be stamped a little later than the segments after it. */
     private static final long MAX_FALL_MILLIS = TimeUnit.HOURS.toMillis(1);
 
     private final Listing listing;
     private final Leader leader;
     private final long expiredMillis;
+
+    /** A stamp that is less far ahead may be right, and this leader's clock behind. */
+    private final long horizonMillis;
+
     private final Deque<Step> steps = new ArrayDeque<>();
 
     /** The first object of each run, by chain. */
@@ -59,10 +62,11 @@ public final class Expiry {
         void run() throws IOException;
     }
 
-    public Expiry(Listing listing, Leader leader, RetentionClock clock) {
+    public RetentionRound(Listing listing, Leader leader, RetentionClock clock) {
         this.listing = listing;
         this.leader = leader;
         this.expiredMillis = clock.expiredMillis(leader.wallMillis());
+        this.horizonMillis = leader.wallMillis() + clock.retention().toMillis();
         steps.add(this::findChains);
         steps.add(this::order);
     }
@@ -129,7 +133,7 @@ public final class Expiry {
             Name name = object.name();
             if (name.millis() <= expiredMillis) {
                 seeExpired(name);
-            } else if (!TimeToPosition.isFuture(name.millis(), leader.wallMillis())) {
+            } else if (name.millis() <= horizonMillis) {
                 steps.clear();
                 if (kept != null) {
                     dropBefore(kept);

@@ -1,0 +1,93 @@
+package io.lockstep.node.archive;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+
+/** A piece of one log without a hole, and the whole bases on it. It may lack either, but not both. */
+public final class Branch {
+    private final List<Name> segments;
+    private final List<Name> bases;
+
+    Branch(List<Name> segments, List<Name> bases) {
+        this.segments = segments;
+        this.bases = bases;
+    }
+
+    static Branch along(List<Name> segments, List<Name> allBases) {
+        return new Branch(
+                segments,
+                allBases.stream().filter(new Branch(segments, List.of())::has).toList());
+    }
+
+    public List<Name> segments() {
+        return segments;
+    }
+
+    public List<Name> bases() {
+        return bases;
+    }
+
+    public Name first() {
+        return segments.isEmpty() ? bases.get(0) : segments.get(0);
+    }
+
+    /** Returns the last segment, or the base if there is none. */
+    public Name tip() {
+        return segments.isEmpty() ? bases.get(0) : segments.get(segments.size() - 1);
+    }
+
+    /** Returns the object with the newest state. A base may be ahead of all segments. */
+    public Name end() {
+        return bases.stream().filter(this::isAhead).reduce(tip(), (earlier, later) -> later);
+    }
+
+    private boolean isAhead(Name base) {
+        Name tip = tip();
+        return segments.isEmpty()
+                || (base.millis() > tip.millis()
+                        && (base.revision() > tip.revision() || base.number() == tip.number()));
+    }
+
+    /** Whether this segment, or the one of this base, is on the branch. */
+    public boolean has(Name name) {
+        return segment(name.number())
+                .filter(own -> own.run().equals(name.run()))
+                .isPresent();
+    }
+
+    public Optional<Name> segment(long number) {
+        long place = number - first().number();
+        return place < 0 || place >= segments.size() ? Optional.empty() : Optional.of(segments.get((int) place));
+    }
+
+    public boolean sharesChainWith(Branch other) {
+        return first().run().chain().equals(other.first().run().chain());
+    }
+
+    /** Returns the way to a segment, from the usable bases; empty if none leads there (invariant A3). */
+    public Optional<Stretch> until(Name last, Predicate<Name> isUsable) {
+        List<Name> earlier = bases.stream()
+                .filter(base -> base.number() <= last.number())
+                .filter(isUsable)
+                .toList();
+        return earlier.stream().findFirst().map(base -> new Stretch(earlier, between(base.number(), last.number())));
+    }
+
+    /** Returns the segments from one number to another, both included. */
+    public List<Name> between(long from, long to) {
+        long first = first().number();
+        return segments.isEmpty() || to < from
+                ? List.of()
+                : segments.subList((int) (from - first), (int) (to - first + 1));
+    }
+
+    /** Returns what can be restored. */
+    public List<Stretch> stretches() {
+        return Stream.concat(
+                        until(tip(), base -> !isAhead(base)).stream(),
+                        bases.stream().filter(this::isAhead).map(Stretch::of))
+                .toList();
+    }
+}

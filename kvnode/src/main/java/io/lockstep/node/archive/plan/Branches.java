@@ -1,0 +1,164 @@
+package io.lockstep.node.archive.plan;
+
+import com.google.common.collect.Lists;
+import io.lockstep.node.archive.Branch;
+import io.lockstep.node.archive.Catalog;
+import io.lockstep.node.archive.Name;
+import io.lockstep.node.archive.Stretch;
+import io.lockstep.node.archive.plan.PlanRefusedException.Why;
+import io.lockstep.node.archive.store.DamagedObjectException;
+import io.lockstep.node.archive.store.UnreadableObjectException;
+import io.lockstep.proto.text.ShellWord;
+import io.lockstep.proto.time.Times;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * The branches of an archive, without those that another one repeats.
+ *
+ * @param all by the time of their start
+ */
+record Branches(List<Branch> all) {
+    static Branches of(Catalog catalog, Contents contents) throws IOException {
+        List<Branch> kept = new ArrayList<>(catalog.branches());
+        kept.sort(Comparator.comparingLong((Branch branch) -> branch.tip().number())
+                .thenComparingLong(branch -> branch.tip().millis()));
+        for (Branch branch : List.copyOf(kept)) {
+            for (Branch other : Lists.reverse(kept)) {
+                if (!other.equals(branch) && spans(other, branch) && hasEndOf(other, branch.tip(), contents)) {
+                    kept.remove(branch);
+                    break;
+                }
+            }
+        }
+        kept.sort(Comparator.comparingLong(branch -> branch.first().millis()));
+        return new Branches(kept);
+    }
+
+    /** Whether the other branch has all times of this one, and a base for them. */
+    private static boolean spans(Branch other, Branch branch) {
+        return other.sharesChainWith(branch)
+                && !branch.segments().isEmpty()
+                && other.segment(branch.first().number()).isPresent()
+                && Stream.concat(
+                                Stream.of(other.tip()),
+                                other.segment(branch.tip().number()).stream())
+                        .anyMatch(name -> name.millis() >= branch.tip().millis())
+                && branch.bases().stream().limit(1).allMatch(other::has)
+                && (branch.end().equals(branch.tip())
+                        || branch.end().revision() <= other.end().revision());
+    }
+
+    private static boolean isTwig(Name tip, Branch branch) {
+        return tip.link() == tip.run().id()
+                && tip.revision() <= branch.tip().revision()
+                && branch.segment(tip.number())
+                        .filter(sibling -> sibling.link() == tip.link())
+                        .isPresent();
+    }
+
+    /** Bisects, from the likeliest place. Without the contents, only a deposed leader's one last segment counts as repeated. */
+    private static boolean hasEndOf(Branch branch, Name tip, Contents contents) throws IOException {
+        try {
+            long index = contents.outline(tip).lastIndex();
+            long low = branch.first().number();
+            long high = branch.tip().number();
+            for (long number = Math.min(tip.number(), high); low <= high; number = low + (high - low) / 2) {
+                Name segment = branch.segment(number).orElseThrow();
+                Contents.Outline outline = contents.outline(segment);
+                if (index < outline.afterIndex()) {
+                    high = number - 1;
+                } else if (index > outline.lastIndex()) {
+                    low = number + 1;
+                } else {
+                    return contents.hasEndOf(segment, tip);
+                }
+            }
+            return false;
+        } catch (DamagedObjectException | UnreadableObjectException unknown) {
+            return isTwig(tip, branch);
+        }
+    }
+
+    List<Stretch> stretches() {
+        return all.stream()
+                .flatMap(branch -> branch.stretches().stream())
+                .sorted(Comparator.comparingLong(stretch -> stretch.first().millis()))
+                .toList();
+    }
+
+    /** Something that was found on a branch, at these objects. */
+    interface Find {
+        Branch branch();
+
+        List<Name> objects();
+    }
+
+    /** Obeys {@code --run}: keeps what that run wrote, or else what lies on its branches. */
+    static <T extends Find> List<T> ofRun(String run, Moment moment, List<T> found) throws PlanRefusedException {
+        if (run.isEmpty() || found.isEmpty()) {
+            return found;
+        }
+        Predicate<List<Name>> hasRun =
+                names -> names.stream().anyMatch(name -> name.run().idText().equalsIgnoreCase(run));
+        List<T> own = found.stream().filter(each -> hasRun.test(each.objects())).toList();
+        List<T> kept = own.isEmpty()
+                ? found.stream()
+                        .filter(each -> hasRun.test(each.branch().segments()))
+                        .toList()
+                : own;
+        if (kept.isEmpty()) {
+            throw new PlanRefusedException(
+                    Why.NOT_ARCHIVED,
+                    "it has no run " + ShellWord.of(run) + " at " + moment.inWords() + ": use " + runs(found));
+        }
+        return kept;
+    }
+
+    static PlanRefusedException several(Moment moment, List<? extends Find> found) {
+        return new PlanRefusedException(
+                Why.SEVERAL_HISTORIES, "several clusters wrote it at " + moment.inWords() + ": add " + runs(found));
+    }
+
+    private static String runs(List<? extends Find> found) {
+        return found.stream()
+                .map(each -> each.objects().get(0))
+                .map(end -> "--run " + end.run().idText() + " (cluster "
+                        + Long.toHexString(end.run().clusterId()) + ", begun "
+                        + Times.of(end.run().startedMillis()) + ", revision " + end.revision() + ")")
+                .distinct()
+                .collect(Collectors.joining(" or "));
+    }
+
+    PlanRefusedException lacks(Moment moment, Why why) {
+        String next = stretches().stream()
+                .map(Stretch::first)
+                .filter(moment::isBefore)
+                .findFirst()
+                .map(base -> ", and the first after it is " + base.inWords())
+                .orElse("");
+        return new PlanRefusedException(
+                why, "it can't restore " + moment.inWords() + ": " + lastGood(end -> !moment.isBefore(end)) + next);
+    }
+
+    /** Names the last state before an object: in its own chain by number, and in others by time. */
+    String lastGoodBefore(Name name) {
+        return lastGood(end -> end.run().chain().equals(name.run().chain())
+                ? end.number() < name.number()
+                : end.millis() < name.millis());
+    }
+
+    private String lastGood(Predicate<Name> isEarlier) {
+        return stretches().stream()
+                .map(Stretch::last)
+                .filter(isEarlier)
+                .max(Comparator.comparingLong(Name::millis))
+                .map(end -> "the last good time before it is " + end.inWords())
+                .orElse("it has no earlier time");
+    }
+}

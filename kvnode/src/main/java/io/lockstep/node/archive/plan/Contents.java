@@ -1,0 +1,37 @@
+package io.lockstep.node.archive.plan;
+
+import io.lockstep.node.archive.Branch;
+import io.lockstep.node.archive.Name;
+import io.lockstep.node.position.Placement;
+import io.lockstep.proto.site.History;
+import java.io.IOException;
+import java.util.List;
+import java.util.Optional;
+
+/** What the planner needs to know beyond the names. It asks about few objects. */
+public interface Contents {
+    /** @param entries each with its index in the log as its place */
+    record Outline(long afterIndex, List<Placement.Stamped> entries) {
+        long lastIndex() {
+            return entries.isEmpty()
+                    ? afterIndex
+                    : entries.get(entries.size() - 1).place();
+        }
+    }
+
+    record Reached(long index, long revision) {}
+
+    Outline outline(Name segment) throws IOException;
+
+    /** Whether a segment has, or directly follows, the last entry of another one, byte for byte. */
+    boolean hasEndOf(Name segment, Name other) throws IOException;
+
+    /** Describes the first request of an entry; empty if the segment has none there. */
+    Optional<String> change(Name segment, long index) throws IOException;
+
+    /** Returns the history at a branch's end; empty if it can't be read. */
+    Optional<History> history(Branch branch) throws IOException;
+
+    /** Replays a plan, which may take long. Returns empty if all its bases are beyond its position. */
+    Optional<Reached> reach(Plan plan) throws IOException;
+}

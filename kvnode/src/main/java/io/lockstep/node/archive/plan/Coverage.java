@@ -1,0 +1,96 @@
+package io.lockstep.node.archive.plan;
+
+import io.lockstep.node.archive.Branch;
+import io.lockstep.node.archive.Name;
+import io.lockstep.node.archive.Stretch;
+import io.lockstep.proto.timeline.Timelines;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+
+/**
+ * What an archive has and lacks from a moment on, by its names. Where a time is in doubt, its earliest place counts.
+ */
+public final class Coverage {
+    private final Branches branches;
+    private final Moment since;
+    private final long nowMillis;
+    private final List<Stretch> stretches = new ArrayList<>();
+
+    /** The branches that can't restore the start of their part of the span. */
+    private final List<Branch> late = new ArrayList<>();
+
+    Coverage(Branches branches, Moment since, long nowMillis) {
+        this.branches = branches;
+        this.since = since;
+        this.nowMillis = nowMillis;
+        branches.all().forEach(branch -> start(branch, since).ifPresent(start -> add(branch, start)));
+    }
+
+    /** Returns the first object that a moment may need; empty if the branch ends before it. */
+    private Optional<Name> start(Branch branch, Moment moment) {
+        Stream<Name> end = Stream.of(branch.end());
+        return switch (moment.kind()) {
+            case LATEST -> Optional.empty();
+            case REVISION ->
+                Stream.concat(branch.segments().stream(), end)
+                        .filter(name -> name.revision() >= moment.value())
+                        .findFirst();
+            case TIME -> {
+                Crossings found = new Crossings(branch, moment.value(), nowMillis);
+                yield found.mayBeEarlier()
+                        ? Optional.of(branch.first())
+                        : Stream.concat(found.objects().stream(), end.filter(moment::isBefore))
+                                .findFirst();
+            }
+        };
+    }
+
+    private void add(Branch branch, Name start) {
+        Predicate<Name> isEarly = base -> since.isBefore(base)
+                ? since.kind() == Moment.Kind.TIME
+                        && base.number() < start.number()
+                        && base.revision() <= start.revision()
+                : base.number() <= start.number();
+        branch.stretches().forEach(stretch -> stretches.add(stretch.from(isEarly)));
+        if (branch.bases().stream().noneMatch(isEarly)) {
+            late.add(branch);
+        }
+    }
+
+    /** Returns the objects that restores of the span read. */
+    public List<Stretch> stretches() {
+        return stretches;
+    }
+
+    /** Describes the segments that are missing after a base of their chain, up to a moment. */
+    public List<String> holes(Moment until) {
+        return late.stream()
+                .filter(branch -> !branch.segments().isEmpty())
+                .filter(branch -> branches.all().stream()
+                        .anyMatch(earlier -> earlier.sharesChainWith(branch)
+                                && !earlier.bases().isEmpty()
+                                && earlier.bases().get(0).number()
+                                        < branch.first().number()
+                                && start(earlier, until).isEmpty()))
+                .map(branch -> "the segment before " + branch.first() + " is missing; "
+                        + branches.lastGoodBefore(branch.first()))
+                .toList();
+    }
+
+    /** Describes each part of the span that no base leads to. A cluster has nothing to restore from before its first write. */
+    public List<String> gaps() {
+        return late.stream()
+                .flatMap(branch -> branch.bases().stream().limit(1))
+                .filter(base -> base.number() > 1
+                        || base.revision() > Timelines.EMPTY
+                        || branches.all().size() > 1)
+                .map(base -> "it can't restore all since " + since.inWords()
+                        + ", because a base or the log is missing before " + base.inWords() + "; "
+                        + branches.lastGoodBefore(base))
+                .distinct()
+                .toList();
+    }
+}

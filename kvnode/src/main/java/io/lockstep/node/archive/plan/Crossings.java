@@ -1,0 +1,193 @@
+package io.lockstep.node.archive.plan;
+
+import com.google.common.collect.Lists;
+import io.lockstep.node.archive.Branch;
+import io.lockstep.node.archive.Name;
+import io.lockstep.node.archive.store.DamagedObjectException;
+import io.lockstep.node.position.Placement;
+import io.lockstep.node.position.Placement.Candidate;
+import io.lockstep.node.position.Placement.Stamped;
+import io.lockstep.node.position.Placement.Verdict;
+import io.lockstep.node.position.TimeToPosition;
+import io.lockstep.proto.time.Times;
+import java.io.IOException;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+
+/**
+ * Where a time lies on one branch. It asks {@link TimeToPosition} twice: about the names, and then about the entries of
+ * each segment that may hold the time. A segment completes the archive until its name's time, whatever stamps it holds.
+ */
+final class Crossings implements Branches.Find {
+    /** How far an entry's stamp may lie outside its segment's times: each may have waited for a majority. */
+    private static final long LATE_MILLIS = 15_000;
+
+    private final Branch branch;
+    private final long millis;
+    private final long nowMillis;
+    private final Placement byNames;
+    private boolean hasTakenEarliest;
+
+    /** The point after an entry, which is in this segment or before it. */
+    record Point(Name segment, long index) {}
+
+    Crossings(Branch branch, long millis, long nowMillis) {
+        this.branch = branch;
+        this.millis = millis;
+        this.nowMillis = nowMillis;
+        TimeToPosition search = new TimeToPosition(millis - 1, nowMillis);
+        branch.segments().forEach(segment -> search.see(segment.number(), segment.millis()));
+        this.byNames = search.result();
+    }
+
+    @Override
+    public Branch branch() {
+        return branch;
+    }
+
+    /** Returns the segments that may hold the time, or else the base of exactly that time. */
+    @Override
+    public List<Name> objects() {
+        List<Name> segments = segments();
+        return segments.isEmpty()
+                ? branch.bases().stream()
+                        .filter(base -> base.millis() == millis)
+                        .limit(1)
+                        .toList()
+                : segments;
+    }
+
+    List<Name> segments() {
+        return isDoubtful() || !(mayBeEarlier() || mayBeLater())
+                ? taken(byNames).stream()
+                        .map(point -> point.next() == null
+                                ? branch.tip()
+                                : branch.segment(point.next().place()).orElseThrow())
+                        .distinct()
+                        .toList()
+                : List.of();
+    }
+
+    private static List<Candidate> taken(Placement placement) {
+        return placement.verdict() == Verdict.AMBIGUOUS ? placement.candidates() : List.of(placement.first());
+    }
+
+    boolean isDoubtful() {
+        return byNames.verdict() == Verdict.AMBIGUOUS;
+    }
+
+    /** Whether the time may lie before the branch's start. */
+    boolean mayBeEarlier() {
+        return byNames.first().last() == null && branch.first().millis() > millis;
+    }
+
+    /** Whether the time may lie after the branch's last segment. */
+    boolean mayBeLater() {
+        return taken(byNames).stream().anyMatch(point -> point.next() == null);
+    }
+
+    /** Whether two credible names enclose the time. If not, only wrong stamps make it a candidate. */
+    boolean isEnclosed() {
+        return (!mayBeEarlier() && !mayBeLater())
+                || byNames.candidates().stream()
+                        .anyMatch(point -> point.last() != null
+                                && point.next() != null
+                                && point.last().millis() < millis
+                                && point.next().millis() >= millis
+                                && !TimeToPosition.isFuture(point.next().millis(), nowMillis));
+    }
+
+    /** Returns the different points that may be meant, in the log's order. */
+    List<Point> points(Contents contents) throws IOException {
+        SortedMap<Long, Point> points = new TreeMap<>();
+        for (Name segment : segments()) {
+            for (long index : indexesIn(segment, contents)) {
+                points.putIfAbsent(index, new Point(segment, index));
+            }
+        }
+        if (isDoubtful() && mayBeLater()) {
+            long last = outline(branch.tip(), contents).lastIndex();
+            points.putIfAbsent(last, new Point(branch.tip(), last));
+        }
+        return List.copyOf(points.values());
+    }
+
+    /** For a time outside the branch, returns its start or end. The entries there may still reach beyond the names. */
+    List<Point> pointsAtEdge(Contents contents) throws IOException {
+        Name edge = mayBeEarlier() ? branch.first() : branch.tip();
+        return Math.abs(edge.millis() - millis) > LATE_MILLIS
+                ? List.of(new Point(edge, mayBeEarlier() ? -1 : Long.MAX_VALUE))
+                : indexesIn(edge, contents).stream()
+                        .map(index -> new Point(edge, index))
+                        .toList();
+    }
+
+    /** The times of the two names stand in for the entries before and after the segment. */
+    private List<Long> indexesIn(Name segment, Contents contents) throws IOException {
+        Optional<Name> before = branch.segment(segment.number() - 1);
+        Contents.Outline outline = outline(segment, contents);
+        if (before.isPresent() && Math.abs(millis - before.get().millis()) <= LATE_MILLIS) {
+            outline = withLateEntries(outline(before.get(), contents), outline);
+        }
+        TimeToPosition search = new TimeToPosition(millis, nowMillis);
+        search.see(
+                outline.afterIndex(),
+                Math.min(millis, before.map(name -> name.millis() - LATE_MILLIS).orElse(0L)));
+        outline.entries().forEach(entry -> search.see(entry.place(), entry.millis()));
+        search.see(outline.lastIndex(), Math.max(millis, segment.millis()) + LATE_MILLIS);
+        Placement placement = search.result();
+        hasTakenEarliest |= placement.verdict() == Verdict.EARLIEST;
+        return taken(placement).stream()
+                .map(point -> Objects.requireNonNull(point.last()).place())
+                .toList();
+    }
+
+    private Contents.Outline withLateEntries(Contents.Outline earlier, Contents.Outline outline) {
+        List<Stamped> entries = earlier.entries();
+        long late = Lists.reverse(entries).stream()
+                .takeWhile(entry -> entry.millis() > millis && entry.millis() <= millis + LATE_MILLIS)
+                .count();
+        int kept = entries.size() - (int) late;
+        return new Contents.Outline(
+                kept == 0 ? earlier.afterIndex() : entries.get(kept - 1).place(),
+                Stream.concat(entries.stream().skip(kept), outline.entries().stream())
+                        .toList());
+    }
+
+    private Contents.Outline outline(Name segment, Contents contents) throws IOException {
+        try {
+            return contents.outline(segment);
+        } catch (DamagedObjectException damage) {
+            throw new IOException(damage.getMessage()
+                    + branch.segment(segment.number() - 1)
+                            .map(good -> "; the last good time before it is " + good.inWords())
+                            .orElse(""));
+        }
+    }
+
+    /** Returns empty if no base leads to the point. */
+    Optional<Plan> planTo(Point point) {
+        Name segment = point.segment();
+        return branch.until(
+                        segment,
+                        base -> base.millis() <= millis
+                                || (base.number() < segment.number() && base.revision() <= segment.revision()))
+                .map(way -> new Plan(way, new Plan.AtEntry(point.index(), millis)));
+    }
+
+    /** Says what {@link #points} has passed over. */
+    void explain(Consumer<String> notes) {
+        if (byNames.passedOver() != null) {
+            notes.accept("a leader's clock was ahead, so times in the future, such as "
+                    + Times.of(byNames.passedOver().millis()) + ", were passed over");
+        }
+        if (hasTakenEarliest || byNames.verdict() == Verdict.EARLIEST) {
+            notes.accept("two leaders' clocks differed a little at that time, so the earliest state of it is taken");
+        }
+    }
+}

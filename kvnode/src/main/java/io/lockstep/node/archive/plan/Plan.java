@@ -1,0 +1,38 @@
+package io.lockstep.node.archive.plan;
+
+import io.lockstep.node.archive.Branch;
+import io.lockstep.node.archive.Name;
+import io.lockstep.node.archive.Stretch;
+import io.lockstep.node.position.TimeToPosition;
+import java.util.Optional;
+
+/** A position in an archive, and the objects that lead to it. A restore takes the newest base that is sound and not beyond it. */
+public record Plan(Stretch way, Stop stop) {
+    /** Where the replay ends. */
+    public sealed interface Stop {}
+
+    public record AtEnd() implements Stop {}
+
+    /** @param millis the time that was asked for */
+    public record AtEntry(long index, long millis) implements Stop {}
+
+    /** @param afterNumber the segments up to this one are applied whole: a standby's revision falls when it takes a copy */
+    public record AtRevision(long revision, long afterNumber) implements Stop {}
+
+    static Plan toEndOf(Stretch way) {
+        return new Plan(way, new AtEnd());
+    }
+
+    /** Returns empty if the branch has no base. */
+    public static Optional<Plan> toEndOf(Branch branch) {
+        return branch.until(branch.tip(), base -> true).map(Plan::toEndOf);
+    }
+
+    /** Whether a base with this last entry will do. One of just that time may have writes that were in flight then. */
+    public boolean canStartAt(Name base, long index) {
+        return !(stop instanceof AtEntry entry)
+                || index <= entry.index()
+                || (base.millis() <= entry.millis()
+                        && base.millis() >= entry.millis() - TimeToPosition.USUAL_DIFFERENCE_MILLIS);
+    }
+}

@@ -1,0 +1,95 @@
+package io.lockstep.node.archive;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.lockstep.node.archive.ModelStore.Write;
+import io.lockstep.node.archive.plan.Moment;
+import io.lockstep.node.archive.plan.Planner;
+import io.lockstep.proto.site.History;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** One run, with one write in each segment, so a segment's number is its revision. Times are in hours, and it is 100 now. */
+final class PlannerTest {
+    private static final long HOUR = Duration.ofHours(1).toMillis();
+    private static final Run RUN = Run.first(1, 0, 7, 1);
+
+    private final ModelStore store = new ModelStore();
+    private final List<String> notes = new ArrayList<>();
+
+    /** @param hours the time of each segment. A star adds a base, and a dash is a lost segment */
+    private Planner archive(String hours) throws IOException {
+        Write last = new Write(0, 0, 0, 0, 0);
+        for (String word : hours.split(" ", -1)) {
+            long number = last.index() + 1;
+            long millis = word.equals("-") ? 0 : Long.parseLong(word.replace("*", "")) * HOUR;
+            Write next = new Write(0, number, number, 0, millis);
+            Name name = new Name(RUN, number, millis, number, RUN.id(), Name.Kind.SEGMENT);
+            ModelStore.Stored stored =
+                    new ModelStore.Stored(List.of(last, next), History.getDefaultInstance(), null, 0);
+            if (millis > 0) {
+                store.put(name, stored);
+            }
+            if (word.endsWith("*")) {
+                store.put(name.piece(0, true), stored);
+            }
+            last = next;
+        }
+        return new Planner(new Catalog(store.names), store, 100 * HOUR);
+    }
+
+    private static Moment hour(long hour) {
+        return Moment.time(hour * HOUR);
+    }
+
+    private long restore(Planner planner, Moment moment) throws IOException {
+        return store.follow(planner.plan(moment, "", notes::add)).orElseThrow().revision();
+    }
+
+    @Test
+    void clock_onceAhead_cutsNoLaterRestore() throws IOException {
+        Planner planner = archive("1* 2 9000* 4 5 7");
+
+        assertThat(restore(planner, Moment.LATEST)).isEqualTo(6);
+        assertThat(restore(planner, hour(6))).isEqualTo(5);
+        assertThat(notes).singleElement().asString().contains("passed over");
+        assertThat(planner.warnings()).singleElement().asString().contains("the time falls");
+    }
+
+    @Test
+    void time_passedTwice_isRefusedWithRevisions_andTheAuditTrailHasBoth() throws IOException {
+        Planner planner = archive("1* 2 9 4 5 7 10");
+
+        assertThatThrownBy(() -> restore(planner, hour(6))).hasMessageContainingAll("--at 2 (", "--at 5 (");
+        assertThat(restore(planner, Moment.revision(5))).isEqualTo(5);
+        assertThat(planner.excerpts(hour(6), hour(6), notes::add))
+                .extracting(each -> each.afterIndex() + "-" + each.lastIndex())
+                .containsExactly("2-5");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "2 3 5* 6, 3, 1",
+        "2 3 5* 6, 5, 0",
+        "- - 5* 6, 3, 1",
+        "2* - 5* 6, 2, 1",
+        "2* 3 5* 6, 1, 0",
+        "2* 9000* 4* 6, 3, 0"
+    })
+    void coverage_isAboutTheSpanThatWasAskedFor(String hours, long since, int gaps) throws IOException {
+        assertThat(archive(hours).coverage(hour(since)).gaps()).hasSize(gaps);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1, 2, 0", "1, 4, 1", "4, 9, 1", "6, 9, 0"})
+    void hole_countsOnlyBetweenSinceAndUntil(long since, long until, int holes) throws IOException {
+        assertThat(archive("1* 3 - 5* 7").coverage(hour(since)).holes(hour(until)))
+                .hasSize(holes);
+    }
+}
