@@ -2,6 +2,9 @@
 #
 # Each line shows a default. To change one, remove the "#" before it. Flags and LOCKSTEP_...
 # variables override this file.
+#
+# By default all history is kept, until writes are refused at the quota. For a new cluster, we
+# suggest "auto-compaction-retention: 72h", unless its client compacts, as Kubernetes does.
 
 # This member's name. At the first start, initial-cluster must list it.
 #name: default

@@ -8,7 +8,8 @@ replicas: 3
 # the chart (helm template, Argo CD) can't know that number: set it before you change the replicas.
 founders: null
 
-# Settings of a node by their names in docs/operate/settings.md, such as auto-compaction-retention: 8
+# Settings of a node by their names in docs/operate/settings.md. For a new cluster, we suggest {auto-compaction-retention: 72h}.
+# That is no default, since an upgrade would then discard history.
 settings: {}
 # Options of its JVM, such as -Xmx1g: raise the memory below as well.
 jvmOptions: ""

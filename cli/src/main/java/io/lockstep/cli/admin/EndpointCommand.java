@@ -115,8 +115,10 @@ public abstract sealed class EndpointCommand extends ClientCommand {
             List<Printer.EndpointStatus> known = super.known(answers, Printer.EndpointStatus::new);
             output.printer().status(out, known);
             if (reportsUpgrade) {
-                String upgrade = UpgradeNote.of(
-                        known.stream().map(each -> Optional.of(each.status())).toList());
+                List<Optional<StatusResponse>> statuses =
+                        known.stream().map(each -> Optional.of(each.status())).toList();
+                SpaceNote.of(statuses, at -> known.get(at).endpoint()).ifPresent(console()::note);
+                String upgrade = UpgradeNote.of(statuses);
                 if (!upgrade.isEmpty()) {
                     console().note(upgrade);
                 }

@@ -2,6 +2,7 @@ package io.lockstep.cli.local;
 
 import io.lockstep.api.StatusResponse;
 import io.lockstep.cli.admin.EndpointCommand;
+import io.lockstep.cli.admin.SpaceNote;
 import io.lockstep.cli.admin.UpgradeNote;
 import io.lockstep.cli.command.ClusterFile;
 import io.lockstep.cli.command.Connection;
@@ -66,6 +67,12 @@ final class StatusCommand implements Callable<Integer> {
             if (!faults.isEmpty()) {
                 console.note(site.command("heal") + " ends the cuts and delays");
             }
+            // The advice must not compact another site, or the cluster that the environment names.
+            String compact = "kv compact --endpoints "
+                    + String.join(
+                            ",", local.nodes().stream().map(LocalNode::endpoint).toList());
+            SpaceNote.of(statuses, at -> local.nodes().get(at).name())
+                    .ifPresent(line -> console.note(line.replace("kv compact", compact)));
             String upgrade = UpgradeNote.of(statuses);
             if (!upgrade.isEmpty()) {
                 console.note(upgrade);

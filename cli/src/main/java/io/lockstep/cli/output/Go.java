@@ -1,13 +1,13 @@
 package io.lockstep.cli.output;
 
 import com.google.protobuf.ByteString;
+import io.lockstep.proto.text.ByteSize;
 import java.math.BigDecimal;
 import java.math.RoundingMode;
 import java.util.Locale;
 
 /** Formats values as Go does, since etcdctl's users and scripts expect that. */
 public final class Go {
-    private static final String[] SIZES = {"B", "kB", "MB", "GB", "TB", "PB", "EB"};
 
     private Go() {}
 
@@ -120,21 +120,8 @@ public final class Go {
         return value.scale() < 0 ? value.setScale(0, RoundingMode.UNNECESSARY).toPlainString() : value.toPlainString();
     }
 
-    /** Formats a size like 20 kB or 1.2 MB: in powers of 1000, with one decimal for numbers below ten. */
+    /** See {@link ByteSize#of}. */
     public static String size(long bytes) {
-        if (bytes < 10) {
-            return bytes + " B";
-        }
-        int unit = 0;
-        double value = bytes;
-        while (value >= 1000 && unit < SIZES.length - 1) {
-            value /= 1000;
-            unit++;
-        }
-        double rounded = Math.floor(value * 10 + 0.5) / 10;
-        // Go's %.0f rounds a half to the even number, and Java's rounds it up.
-        return rounded < 10
-                ? String.format(Locale.ROOT, "%.1f %s", rounded, SIZES[unit])
-                : (long) Math.rint(rounded) + " " + SIZES[unit];
+        return ByteSize.of(bytes);
     }
 }

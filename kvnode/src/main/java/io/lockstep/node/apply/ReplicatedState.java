@@ -5,6 +5,7 @@ import io.lockstep.api.AlarmMember;
 import io.lockstep.api.RangeRequest;
 import io.lockstep.node.auth.AuthEvent;
 import io.lockstep.node.clock.UpkeepClock;
+import io.lockstep.node.mvcc.HistorySize;
 import io.lockstep.node.mvcc.KeyRange;
 import io.lockstep.node.mvcc.ReadView;
 import io.lockstep.node.storage.Damage;
@@ -335,8 +336,10 @@ public final class ReplicatedState implements AutoCloseable {
      * @return false if the disk has too little free space
      */
     public boolean compactFiles() {
-        views.refresh();
-        return views.live().database().compact();
+        LiveState state = views.live();
+        boolean[] hadSpace = {true};
+        state.use(() -> hadSpace[0] = state.compactor().rewriteAll(views::refresh));
+        return hadSpace[0];
     }
 
     /** Cancels {@link #compactFiles}, including future calls, so that the state can close quickly. Any thread. */
@@ -365,8 +368,19 @@ public final class ReplicatedState implements AutoCloseable {
     }
 
     public StateSizes sizes() {
-        Database database = views.live().database();
-        return new StateSizes(database.totalBytes(), database.inUseBytes());
+        LiveState state = views.live();
+        // Read first: the old total without the old dead space would raise a false alarm when a rewrite ends.
+        long removed = state.compactor().removedBytes();
+        return new StateSizes(state.database().totalBytes(), state.database().inUseBytes(), removed);
+    }
+
+    /** See {@link HistorySize}. Any thread that may wait for the disk. */
+    public long historyBytes() {
+        LiveState state = views.live();
+        long[] bytes = new long[1];
+        state.use(() -> bytes[0] =
+                new HistorySize(state.database()).estimate(state.compactor().doneTo(), revision()));
+        return bytes[0];
     }
 
     /** Flushes and closes the state. Later changes fail, and views that are still held become invalid. */

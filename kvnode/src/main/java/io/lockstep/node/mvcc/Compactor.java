@@ -9,6 +9,7 @@ import io.lockstep.node.storage.Mutations;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
+import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * Deletes compacted history from the disk, in steps of bounded size. Each step removes only rows below the published
@@ -36,12 +37,38 @@ public final class Compactor {
     /** The value of {@link #doneTo} at the last merge, which is not tried twice. Only the merging thread uses it. */
     private long mergedTo;
 
+    /** See {@link #removedBytes()}. The compacting thread adds to it, and a thread that has rewritten the files subtracts. */
+    private final AtomicLong removedBytes = new AtomicLong();
+    /** What the running step has removed. Compacting thread only. */
+    private long stepBytes;
+
     public Compactor(Database database, int changesPerStep) {
         this.database = database;
         this.changesPerStep = changesPerStep;
         this.deadValues = new DeadValues(database);
         byte[] row = database.get(Family.META, PROGRESS_ROW);
         this.doneTo = row == null ? 0 : ByteBuffer.wrap(row).getLong();
+        removedBytes.set(doneTo == 0 ? 0 : database.totalBytes());
+    }
+
+    /**
+     * Returns how much of the files may be compacted history at most. Other merges than {@link #rewriteAll} may have freed
+     * any part of it, and nothing is known about what a former process has left. Any thread.
+     */
+    public long removedBytes() {
+        return removedBytes.get();
+    }
+
+    /** See {@link Database#compact}. Any thread; calls take turns. */
+    public synchronized boolean rewriteAll(Runnable releaseViews) {
+        long removed = removedBytes.get();
+        deadValues.forget();
+        releaseViews.run();
+        try {
+            return database.compact();
+        } finally {
+            removedBytes.addAndGet(-removed); // what can't be freed must count against the quota
+        }
     }
 
     public DeadValues deadValues() {
@@ -66,6 +93,8 @@ public final class Compactor {
             }
             mutations.put(Family.META, PROGRESS_ROW, Longs.toByteArray(reached));
             database.write(mutations);
+            removedBytes.addAndGet(stepBytes);
+            stepBytes = 0;
             doneTo = reached;
         }
     }
@@ -109,6 +138,10 @@ public final class Compactor {
                 }
                 seen++;
                 bytes += rowBytes;
+                // The replaced version may also still lie where it was first written.
+                stepBytes += change.revision() > doneTo
+                        ? (long) change.userKey().length + rowBytes + change.replacedBytes()
+                        : 0;
                 byte[] replaced =
                         rowBytes > Change.headBytesIn(head) + LargeValues.HEAD_BYTES ? Change.replacedIn(head) : null;
                 if (replaced != null && LargeValues.isStub(replaced)) {

@@ -38,15 +38,18 @@ public final class DeadValues {
         return bytes >= MIN_DEAD_BYTES && 2 * bytes >= database.bytes(Family.VALUES);
     }
 
+    /** Call this before a merge of all large values. */
+    synchronized void forget() {
+        bytes = 0;
+        try (Mutations mutations = database.newMutations()) {
+            mutations.delete(Family.META, ROW);
+            database.write(mutations);
+        }
+    }
+
     /** Blocks for a time that grows with the size of all large values. */
     public void merge() {
-        synchronized (this) {
-            bytes = 0;
-            try (Mutations mutations = database.newMutations()) {
-                mutations.delete(Family.META, ROW);
-                database.write(mutations);
-            }
-        }
+        forget();
         long before = database.bytes(Family.VALUES);
         boolean hadSpace = database.pushDown(Family.VALUES);
         // That does not drop the values that a view has kept during an earlier merge.

@@ -19,4 +19,9 @@ public interface Space {
 
     /** The quota for the state's size on disk and in memory; 0 if there is none. */
     long quotaBytes();
+
+    /** Says how close this member is to refusing writes, and what helps; empty while it has enough space. */
+    default String warning() {
+        return "";
+    }
 }

@@ -2,6 +2,7 @@ package io.lockstep.node.upkeep;
 
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 
 /**
@@ -22,6 +23,9 @@ public final class SnapshotRenewal {
     private final Runnable renew;
     private final Executor thread;
 
+    /** Set by the clock thread and cleared by {@link #thread}, whose queue has space for one task of each kind. */
+    private final AtomicBoolean queued = new AtomicBoolean();
+
     /** Clock thread only. */
     private long lookedNanos;
 
@@ -37,9 +41,12 @@ public final class SnapshotRenewal {
     }
 
     public void onTick(long nowNanos) {
-        if (nowNanos - lookedNanos >= LOOK_NANOS) {
+        if (nowNanos - lookedNanos >= LOOK_NANOS && queued.compareAndSet(false, true)) {
             lookedNanos = nowNanos;
-            thread.execute(() -> look(sizes.get()));
+            thread.execute(() -> {
+                queued.set(false);
+                look(sizes.get());
+            });
         }
     }
 

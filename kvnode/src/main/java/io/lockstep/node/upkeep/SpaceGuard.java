@@ -24,6 +24,9 @@ public final class SpaceGuard {
     private static final long LOOK_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
     private static final long RAISE_NANOS = TimeUnit.SECONDS.toNanos(5);
 
+    /** A burst is measured sooner, so that {@link DeadSpace} can act before it reaches a small quota. */
+    private static final int LOOKS_PER_QUOTA = 64;
+
     /**
      * The limits on space; 0 turns a limit off.
      *
@@ -59,6 +62,8 @@ public final class SpaceGuard {
     private volatile long freeBytes = Long.MAX_VALUE;
     /** The start of the last measurement. Only the clock thread uses it. */
     private long lookedNanos;
+    /** The admitted bytes at that time. */
+    private long lookedBytes;
     /**
      * The proposal that raises the alarm. Writes that are rejected while it is in flight wait for it. Guarded by this.
      */
@@ -140,7 +145,10 @@ public final class SpaceGuard {
 
     /** Starts a measurement if one is due. The node's clock calls this every few milliseconds. */
     public void onTick(long nowNanos) {
-        if (nowNanos - lookedNanos >= LOOK_NANOS && looking.compareAndSet(false, true)) {
+        long admitted = admittedBytes.sum();
+        boolean isBurst = limits.quotaBytes() > 0 && admitted - lookedBytes > limits.quotaBytes() / LOOKS_PER_QUOTA;
+        if ((isBurst || nowNanos - lookedNanos >= LOOK_NANOS) && looking.compareAndSet(false, true)) {
+            lookedBytes = admitted;
             lookedNanos = nowNanos;
             thread.execute(() -> {
                 try {

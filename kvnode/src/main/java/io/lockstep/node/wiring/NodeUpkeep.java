@@ -56,6 +56,7 @@ final class NodeUpkeep implements Space, AutoCloseable {
     private final FileStore disk;
     private final ThreadPoolExecutor thread;
     private final SpaceGuard space;
+    private final StateSpace stateSpace;
     private final long minFreeBytes;
     private final Optional<AutoCompaction> compaction;
     private final LeaseAges leaseAges;
@@ -88,9 +89,10 @@ final class NodeUpkeep implements Space, AutoCloseable {
         this.renewal =
                 new SnapshotRenewal(this::snapshotAndState, this::renewSnapshot, thread, storage.clock.nanoTime());
         this.minFreeBytes = settings.minFreeBytes(disk.getTotalSpace());
+        this.stateSpace = new StateSpace(settings, storage, defragmenting);
         this.space = new SpaceGuard(
                 new SpaceGuard.Limits(settings.quotaBytes(), minFreeBytes),
-                new SpaceGuard.Gauges(() -> state.sizes().totalBytes(), this::freeBytes),
+                new SpaceGuard.Gauges(() -> stateSpace.measure(freeBytes() - minFreeBytes), this::freeBytes),
                 this::isNoSpaceRaised,
                 this::raiseNoSpace,
                 thread);
@@ -248,6 +250,11 @@ final class NodeUpkeep implements Space, AutoCloseable {
     @Override
     public long quotaBytes() {
         return space.quotaBytes();
+    }
+
+    @Override
+    public String warning() {
+        return stateSpace.warning();
     }
 
     @Override

@@ -27,6 +27,9 @@ class SampleFileTest {
                 #
                 # Each line shows a default. To change one, remove the "#" before it. Flags and LOCKSTEP_...
                 # variables override this file.
+                #
+                # By default all history is kept, until writes are refused at the quota. For a new cluster, we
+                # suggest "auto-compaction-retention: 72h", unless its client compacts, as Kubernetes does.
                 """
                 + Settings.all().stream()
                         .filter(setting -> !setting.equals(Settings.CONFIG_FILE))

@@ -17,6 +17,8 @@ import io.lockstep.api.KVGrpc;
 import io.lockstep.api.MaintenanceGrpc;
 import io.lockstep.api.PutRequest;
 import io.lockstep.api.RangeRequest;
+import io.lockstep.api.StatusRequest;
+import io.lockstep.api.StatusResponse;
 import io.lockstep.node.config.Upkeep;
 import io.lockstep.node.embedded.EmbeddedCluster;
 import java.time.Duration;
@@ -24,6 +26,8 @@ import java.util.Random;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests an exhausted quota and a full disk on real nodes. */
 @Tag("cluster")
@@ -131,6 +135,72 @@ class QuotaTest {
                                     .getAlarmsList())
                             .hasSize(1));
             assertThatThrownBy(() -> put(channel, "k", 1)).hasMessage(NO_SPACE);
+        }
+    }
+
+    private static StatusResponse status(Channel channel) {
+        return maintenance(channel).status(StatusRequest.getDefaultInstance());
+    }
+
+    private static void compactAll(Channel channel) {
+        kv(channel)
+                .compact(CompactionRequest.newBuilder()
+                        .setRevision(status(channel).getHeader().getRevision())
+                        .setPhysical(true)
+                        .build());
+    }
+
+    private static EmbeddedCluster oneWithQuota(long bytes) {
+        return EmbeddedCluster.builder(1)
+                .upkeep(Upkeep.DEFAULT.withQuotaBytes(bytes))
+                .start();
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {30_000, 200_000})
+    void history_fillsHalfOfTheQuota_isReportedUntilCompacted(int valueBytes) {
+        try (EmbeddedCluster cluster = oneWithQuota(30_000_000)) {
+            Channel channel = cluster.channel(0);
+            for (int third = 0; third < 3; third++) {
+                putMany(channel, "key", 6_000_000, valueBytes);
+                maintenance(channel).defragment(DefragmentRequest.getDefaultInstance());
+            }
+
+            await().atMost(PATIENCE)
+                    .untilAsserted(() -> assertThat(status(channel).getSpaceWarning())
+                            .containsPattern("18 MB of 30 MB.* about 1[123] MB of that is history"));
+            compactAll(channel);
+            await().atMost(PATIENCE)
+                    .until(() -> status(channel).getSpaceWarning().isEmpty());
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {30_000, 200_000})
+    void compactedValues_closeToTheQuota_areFreedUnasked(int valueBytes) {
+        try (EmbeddedCluster cluster = oneWithQuota(60_000_000)) {
+            Channel channel = cluster.channel(0);
+            putMany(channel, "kept", 36_000_000, valueBytes);
+            maintenance(channel).defragment(DefragmentRequest.getDefaultInstance());
+            putMany(channel, "dead", 8_000_000, valueBytes);
+            maintenance(channel).defragment(DefragmentRequest.getDefaultInstance());
+            kv(channel)
+                    .deleteRange(DeleteRangeRequest.newBuilder()
+                            .setKey(ByteString.copyFromUtf8("d"))
+                            .setRangeEnd(ByteString.copyFromUtf8("e"))
+                            .build());
+            compactAll(channel);
+
+            putMany(channel, "new", 7_400_000, valueBytes);
+
+            await().atMost(PATIENCE)
+                    .untilAsserted(() -> assertThat(status(channel).getDbSize()).isLessThan(51_000_000));
+        }
+    }
+
+    private static void putMany(Channel channel, String prefix, int allBytes, int valueBytes) {
+        for (int key = 0; key < allBytes / valueBytes; key++) {
+            put(channel, prefix + key, valueBytes);
         }
     }
 }

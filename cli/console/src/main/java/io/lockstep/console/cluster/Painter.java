@@ -138,6 +138,7 @@ final class Painter {
                 seen.load().latencyMillis(),
                 status.getDbSize(),
                 status.getDbSizeQuota(),
+                status.getSpaceWarning(),
                 seen.load().stalled());
     }
 

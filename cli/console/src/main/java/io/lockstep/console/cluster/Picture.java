@@ -55,6 +55,7 @@ public record Picture(List<SiteView> sites, List<Link> links, List<Problem> prob
     /**
      * @param lag the log entries by which the member trails the most advanced one
      * @param quotaBytes 0 if there is no quota
+     * @param spaceWarning empty if the member has enough space, or is of a release that does not warn
      */
     public record Figures(
             String version,
@@ -65,6 +66,7 @@ public record Picture(List<SiteView> sites, List<Link> links, List<Problem> prob
             @Nullable Double latencyMillis,
             double sizeBytes,
             double quotaBytes,
+            String spaceWarning,
             boolean stalled) {}
 
     /**

@@ -87,7 +87,9 @@ final class Problems {
                     site.role() == SiteStatus.Role.LEADS ? "slow" : "link",
                     member.name() + " may be more than 10 s behind");
         }
-        if (figures.quotaBytes() > 0 && figures.sizeBytes() > MAX_SHARE_OF_QUOTA * figures.quotaBytes()) {
+        if (!figures.spaceWarning().isEmpty()) {
+            warning("space", member.name() + " " + figures.spaceWarning());
+        } else if (figures.quotaBytes() > 0 && figures.sizeBytes() > MAX_SHARE_OF_QUOTA * figures.quotaBytes()) {
             warning(
                     "space",
                     member.name() + " has used " + Math.round(100 * figures.sizeBytes() / figures.quotaBytes())

@@ -99,6 +99,13 @@ final class PainterTest {
     }
 
     @Test
+    void spaceWarning_ofAMember_isShownUnderItsName() {
+        answers("n1", status(1, 1, 1).setSpaceWarning("has much history"));
+
+        assertThat(from("n1").problems()).extracting(Problem::text).containsExactly("n1 has much history");
+    }
+
+    @Test
     void alarm_comesBeforeTheWarningAboutTheQuota() {
         answers("n1", status(1, 1, 1).setDbSize(90).setDbSizeQuota(100).addErrors("memberID:1 alarm:NOSPACE "));
 

@@ -120,6 +120,7 @@ public final class MaintenanceService {
                 .setIsLearner(node.isLearner())
                 .setStorageVersion(ApiLevel.CLUSTER_VERSION)
                 .setDbSizeQuota(services.space().quotaBytes())
+                .setSpaceWarning(services.space().warning())
                 .setDowngradeInfo(DowngradeInfo.getDefaultInstance())
                 .setFeatureLevel(level.inUse())
                 .setKnownFeatureLevel(level.known())
