@@ -583,7 +583,8 @@ final class ArchiveTest {
         assertThatThrownBy(this::verify).hasMessageContaining(Times.of(good.millis()));
         assertThat(keysAt(good.millis())).containsExactly("k=good");
         try (Archive archive = open()) {
-            assertThatThrownBy(() -> keysAt(archive, Moment.LATEST, "")).hasMessageContaining(Times.of(good.millis()));
+            assertThatThrownBy(() -> keysAt(archive, Moment.LATEST, ""), "A3")
+                    .hasMessageContaining(Times.of(good.millis()));
         }
     }
 
