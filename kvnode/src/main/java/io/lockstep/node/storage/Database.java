@@ -68,6 +68,9 @@ public final class Database implements Reader, AutoCloseable {
     /** The size of the largest recent flush; it fades with each smaller one. The flushing threads share the lock. */
     private long recentFlushBytes;
 
+    /** Whether {@link Family#VALUES}, which may be created at any time, is set for large flushes. Under the same lock. */
+    private boolean valuesMoveAtOnce;
+
     /**
      * The task to run once the database has closed. The closing thread sets it before it releases its reference; the
      * thread that releases the last reference runs it.
@@ -269,6 +272,11 @@ public final class Database implements Reader, AutoCloseable {
         recentFlushBytes = Math.max(bytes, recentFlushBytes / 10 * 9);
         if (wereLarge != (recentFlushBytes >= LARGE_FLUSH_BYTES)) {
             withReference(() -> rocks.setOptions(handle(Family.CURRENT), DatabaseOptions.mergesOfCurrent(!wereLarge)));
+        }
+        if (has(Family.VALUES) && valuesMoveAtOnce != (recentFlushBytes >= LARGE_FLUSH_BYTES)) {
+            valuesMoveAtOnce = !valuesMoveAtOnce;
+            withReference(
+                    () -> rocks.setOptions(handle(Family.VALUES), DatabaseOptions.mergesOfValues(valuesMoveAtOnce)));
         }
     }
 

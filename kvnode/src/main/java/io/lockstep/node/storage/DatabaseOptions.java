@@ -23,8 +23,6 @@ import org.rocksdb.TablePropertiesCollectorFactory;
 
 /** The RocksDB options of the state database. It has no write-ahead log, because the Raft log serves as one. */
 final class DatabaseOptions implements AutoCloseable {
-    static final CompressionType COMPRESSION = CompressionType.LZ4_COMPRESSION;
-
     private static final int BACKGROUND_JOBS = 2;
     private static final int OPEN_FILES = 512;
     private static final long MANIFEST_BYTES = 256 << 10;
@@ -80,6 +78,12 @@ final class DatabaseOptions implements AutoCloseable {
      * {@link Database#merge} frees the space of compacted history instead.
      */
     private static final String REWRITE_DELAY_OF_HISTORY = "4294967295";
+
+    /**
+     * Makes RocksDB drop the cached blocks of a table that a merge has replaced. By default they stay until the cache is
+     * full, so that even a tiny store fills it in time. The search ends early in a table of which little is cached.
+     */
+    private static final String UNCACHE_EFFORT = "300";
 
     /** The numbers of unmerged flushes at which RocksDB slows writes down, and stops them. */
     private static final int SLOW_FROM_FLUSHES = 48;
@@ -139,13 +143,13 @@ final class DatabaseOptions implements AutoCloseable {
                 .setCacheIndexAndFilterBlocks(true)
                 .setPinL0FilterAndIndexBlocksInCache(true)
                 .setFormatVersion(5);
-        // A filter would save nothing in the two families that are written in order: few tables can have a key.
-        if (family != Family.HISTORY && family != Family.VALUES) {
+        // A filter would save nothing in history, which is written in order: few tables can have a key.
+        if (family != Family.HISTORY) {
             table.setFilterPolicy(own(new BloomFilter(BLOOM_BITS_PER_KEY, false)));
         }
         // Only RocksDB's class Options has a setter for table property collectors. ColumnFamilyOptions that are copied
         // from an Options keep the collector.
-        try (ColumnFamilyOptions given = isHistory(family) ? keptAsWritten() : new ColumnFamilyOptions();
+        try (ColumnFamilyOptions given = namedOptions(family);
                 Options options = new Options(dbOptions, given)) {
             // Landmarks and values get no deletion collector. Compacting history deletes rows all over those families,
             // so the collector would make RocksDB rewrite them after each flush.
@@ -159,7 +163,7 @@ final class DatabaseOptions implements AutoCloseable {
                     .setLevel0FileNumCompactionTrigger(FLUSHES_A_MERGE)
                     .setLevel0SlowdownWritesTrigger(SLOW_FROM_FLUSHES)
                     .setLevel0StopWritesTrigger(STOP_FROM_FLUSHES)
-                    .setCompressionType(COMPRESSION)
+                    .setCompressionType(CompressionType.LZ4_COMPRESSION)
                     // By default, a table that is 30 days old is merged with all that it overlaps, however small it is.
                     .setTtl(0)
                     .setLevelCompactionDynamicLevelBytes(true));
@@ -169,11 +173,6 @@ final class DatabaseOptions implements AutoCloseable {
                         .setMemtableWholeKeyFiltering(true)
                         .setMaxBytesForLevelBase(SMALLEST_LEVEL_OF_CURRENT_BYTES)
                         .setMaxBytesForLevelMultiplier(LEVEL_GROWTH_OF_CURRENT);
-            }
-            if (family == Family.VALUES) {
-                // Tables that do not overlap move down unchanged. One with deletions would drag all others into a
-                // merge.
-                how.setLevel0FileNumCompactionTrigger(1);
             }
             return how;
         }
@@ -199,14 +198,27 @@ final class DatabaseOptions implements AutoCloseable {
                 .build();
     }
 
+    /**
+     * Returns the same for large values. Large flushes move down at once and unchanged, before one with deletions drags
+     * them into a merge. Small ones wait, because each with a deletion would rewrite all that it spans in the next level.
+     */
+    static MutableColumnFamilyOptions mergesOfValues(boolean largeFlushes) {
+        return MutableColumnFamilyOptions.builder()
+                .setLevel0FileNumCompactionTrigger(largeFlushes ? 1 : FLUSHES_A_MERGE)
+                .build();
+    }
+
     private static boolean isHistory(Family family) {
         return family == Family.HISTORY || family == Family.LANDMARKS || family == Family.VALUES;
     }
 
-    /** Sets the rewrite delay by name, because RocksDB's Java API has no setter for it. An unknown name gives null. */
-    private static ColumnFamilyOptions keptAsWritten() {
+    /** Sets the options for which RocksDB's Java API has no setter. An unknown name gives null. */
+    private static ColumnFamilyOptions namedOptions(Family family) {
         Properties named = new Properties();
-        named.setProperty("bottommost_file_compaction_delay", REWRITE_DELAY_OF_HISTORY);
+        named.setProperty("uncache_aggressiveness", UNCACHE_EFFORT);
+        if (isHistory(family)) {
+            named.setProperty("bottommost_file_compaction_delay", REWRITE_DELAY_OF_HISTORY);
+        }
         return Objects.requireNonNull(
                 ColumnFamilyOptions.getColumnFamilyOptionsFromProps(named),
                 "RocksDB does not know the options " + named);

@@ -52,7 +52,7 @@ record FamilyTables(RocksDB rocks, ColumnFamilyHandle family) {
 
     /** Returns false if another merge has taken one of the tables. */
     private boolean run(Join join) throws RocksDBException {
-        try (CompactionOptions how = new CompactionOptions().setCompression(DatabaseOptions.COMPRESSION)) {
+        try (CompactionOptions how = new CompactionOptions()) {
             rocks.compactFiles(
                     how, family, join.tables().stream().map(Table::name).toList(), join.toLevel(), 0, null);
             return true;

@@ -30,9 +30,13 @@ final class FrequentRows {
         return value;
     }
 
+    /** A deleted row leaves the cache, which the rows of short-lived keys would otherwise fill in time. */
     void written(byte[] key, byte[] value) {
         byte[] before = rows.isEmpty() ? null : rows.replace(ByteBuffer.wrap(key), value);
-        if (before != null) {
+        if (before != null && value == ApplyBatch.DELETED) {
+            rows.remove(ByteBuffer.wrap(key));
+            bytes -= ROW_OVERHEAD_BYTES + key.length + before.length;
+        } else if (before != null) {
             grow(value.length - before.length);
         }
     }

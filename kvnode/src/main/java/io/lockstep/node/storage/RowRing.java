@@ -7,7 +7,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * One part of {@link RecentRows}. Rows are copied into one array, and new ones overwrite the oldest. A key that is
  * written again keeps its space if the value fits. So there is no object for each row, which the garbage collector
- * would have to move. The array starts small, and is replaced by a larger one when it is full.
+ * would have to move. The array starts small, and is replaced by a larger one when it is full, unless nearly all
+ * its rows have been deleted since. Otherwise a short queue would fill the largest array in time.
  *
  * <p>A key hashes to a bucket, which points to a few rows and remembers the last write that touched it. Its rows are
  * valid for a snapshot that includes this write, because none of them has changed since.
@@ -20,6 +21,9 @@ final class RowRing {
 
     private static final int FIRST_BYTES = 4 << 10;
     private static final int GROWTH = 4;
+    /** A full array grows if more than one part in so many holds keys that exist. */
+    private static final int MIN_LIVE_PART = 4;
+
     private static final int WAYS = 4;
     private static final int BYTES_A_BUCKET = 256;
 
@@ -102,7 +106,7 @@ final class RowRing {
         if (size > maxBytes / 4) {
             return -1;
         }
-        while (bytes.length < maxBytes && next + size > 2L * bytes.length) {
+        while (bytes.length < maxBytes && isTooSmallFor(size)) {
             replaceArrays((int) Math.min(maxBytes, Math.max(FIRST_BYTES, (long) GROWTH * bytes.length)));
         }
         if (next > POSITION_MASK - 2L * maxBytes) {
@@ -116,6 +120,24 @@ final class RowRing {
         heads.putInt(row, key.length).putInt(row + Integer.BYTES, space);
         System.arraycopy(key, 0, bytes, row + HEAD_BYTES, key.length);
         return row;
+    }
+
+    /** Looks at the rows only when the next one would reach the end of the array. */
+    private boolean isTooSmallFor(int size) {
+        return size > bytes.length
+                || (offsetOf(next) + size >= bytes.length && liveBytes() > bytes.length / MIN_LIVE_PART);
+    }
+
+    private int liveBytes() {
+        int live = 0;
+        for (long pointer : pointers) {
+            if (pointer != 0 && (pointer & POSITION_MASK) >= next - bytes.length) {
+                int row = offsetOf(pointer);
+                int size = heads.getInt(row + 2 * Integer.BYTES);
+                live += size < 0 ? 0 : HEAD_BYTES + heads.getInt(row) + size;
+            }
+        }
+        return live;
     }
 
     private void replaceArrays(int size) {
