@@ -212,6 +212,47 @@ class ImportRulesTest {
                 .check(classes);
     }
 
+    /** {@code YearTest} ages only what follows the clock of upkeep. Breaks measures work, which takes real time. */
+    @Test
+    void upkeep_readsNoRealTime() {
+        assertThat(usersOf("java.lang.System.nanoTime"))
+                .filteredOn(
+                        name -> name.matches(
+                                "(upkeep|archive|writer|apply|mvcc|share)\\..*|wiring.(Node(Upkeep|Writers|Archive|Storage)|PartConfigs|StateComparison)"))
+                .containsOnly("upkeep.Breaks");
+    }
+
+    /** The exceptions run once at a start or without a node, or watch the machine's clock itself. */
+    @Test
+    void wallTime_comesFromTheClockOfUpkeep() {
+        assertThat(
+                        usersOf(
+                                "java.lang.System.currentTimeMillis|java.time.\\w+.now|java.time.(Clock|InstantSource).system.*"))
+                .filteredOn(name -> !name.matches("(clock|recover|restore|archive.read)\\..*"))
+                .isSubsetOf("identity.ClusterOfOne", "ports.NodeTls", "raft.Twins", "read.Clocks");
+        assertThat(usersOf(".*UpkeepClock.SYSTEM"))
+                .containsOnly("clock.UpkeepClock", "wiring.Node", "apply.ReplicatedState");
+    }
+
+    /** A new job gets its ticks from NodeBackground. Apart from the state's, these timers serve Raft and connections. */
+    @Test
+    void periodicJobs_haveNoTimersOfTheirOwn() {
+        assertThat(usersOf(".*\\.schedule(WithFixedDelay|AtFixedRate)|java.util.Timer\\..*"))
+                .containsOnly(
+                        "apply.HousekeepingThread", "raft.WatchdogThread", "rpc.port.ClientPort", "watch.WatchHub");
+    }
+
+    /** Returns the top-level classes that call, refer to or read a member whose full name matches. */
+    private static Stream<String> usersOf(String member) {
+        Pattern pattern = Pattern.compile(member);
+        return classes.stream()
+                .filter(user -> user.getAccessesFromSelf().stream()
+                        .anyMatch(access -> pattern.matcher(
+                                        access.getTargetOwner().getName() + "." + access.getName())
+                                .matches()))
+                .map(user -> user.getName().substring(BASE.length() + 1).replaceAll("\\$.*", ""));
+    }
+
     private static String[] packages(String... names) {
         // The package below share holds its links, which are not replicated.
         return Stream.of(names)

@@ -1,5 +1,6 @@
 package io.lockstep.node.upkeep;
 
+import io.lockstep.node.clock.Deadlines;
 import io.lockstep.node.config.CompactionRule;
 import io.lockstep.node.error.KvError;
 import io.lockstep.node.error.KvException;
@@ -73,7 +74,7 @@ public final class AutoCompaction {
 
     private void compact(long revision) {
         inFlight.set(true);
-        compacting.compact(revision, System.nanoTime() + PROPOSAL_NANOS).whenComplete((done, failure) -> {
+        compacting.compact(revision, Deadlines.after(PROPOSAL_NANOS)).whenComplete((done, failure) -> {
             if (failure == null || isCompacted(failure)) {
                 LOG.info("history is compacted up to revision {}", revision);
                 doneTo = revision;

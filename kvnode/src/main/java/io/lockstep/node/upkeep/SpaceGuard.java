@@ -1,5 +1,6 @@
 package io.lockstep.node.upkeep;
 
+import io.lockstep.node.clock.Deadlines;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
@@ -61,7 +62,7 @@ public final class SpaceGuard {
 
     private volatile long freeBytes = Long.MAX_VALUE;
     /** The start of the last measurement. Only the clock thread uses it. */
-    private long lookedNanos;
+    private @Nullable Long lookedNanos;
     /** The admitted bytes at that time. */
     private long lookedBytes;
     /**
@@ -81,7 +82,6 @@ public final class SpaceGuard {
         this.raised = raised;
         this.raiser = raiser;
         this.thread = thread;
-        this.lookedNanos = System.nanoTime() - LOOK_NANOS;
     }
 
     public long quotaBytes() {
@@ -147,7 +147,7 @@ public final class SpaceGuard {
     public void onTick(long nowNanos) {
         long admitted = admittedBytes.sum();
         boolean isBurst = limits.quotaBytes() > 0 && admitted - lookedBytes > limits.quotaBytes() / LOOKS_PER_QUOTA;
-        if ((isBurst || nowNanos - lookedNanos >= LOOK_NANOS) && looking.compareAndSet(false, true)) {
+        if ((isBurst || lookedNanos == null || nowNanos - lookedNanos >= LOOK_NANOS) && looking.compareAndSet(false, true)) {
             lookedBytes = admitted;
             lookedNanos = nowNanos;
             thread.execute(() -> {
@@ -167,7 +167,7 @@ public final class SpaceGuard {
         baseBytes = stateBytes - admittedBefore;
         freeBytes = gauges.freeBytes().getAsLong();
         if (isDiskFull() || reachesQuota(stateBytes)) {
-            var unused = raiseAlarm(System.nanoTime() + RAISE_NANOS);
+            var unused = raiseAlarm(Deadlines.after(RAISE_NANOS));
         }
     }
 }
