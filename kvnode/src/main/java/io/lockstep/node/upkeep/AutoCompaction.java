@@ -1,5 +1,6 @@
 package io.lockstep.node.upkeep;
 
+import io.lockstep.proto.failure.Reason;
 import io.lockstep.node.clock.Deadlines;
 import io.lockstep.node.config.CompactionRule;
 import io.lockstep.node.error.KvError;
@@ -79,7 +80,7 @@ public final class AutoCompaction {
                 LOG.info("history is compacted up to revision {}", revision);
                 doneTo = revision;
             } else {
-                LOG.warn("history could not be compacted up to revision {}, will try again: {}", revision, failure);
+                LOG.warn("history could not be compacted up to revision {}, will try again: {}", revision, Reason.of(failure));
             }
             inFlight.set(false);
         });
