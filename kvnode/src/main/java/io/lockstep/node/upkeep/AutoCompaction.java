@@ -1,10 +1,10 @@
 package io.lockstep.node.upkeep;
 
-import io.lockstep.proto.failure.Reason;
 import io.lockstep.node.clock.Deadlines;
 import io.lockstep.node.config.CompactionRule;
 import io.lockstep.node.error.KvError;
 import io.lockstep.node.error.KvException;
+import io.lockstep.proto.failure.Reason;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
@@ -80,7 +80,10 @@ public final class AutoCompaction {
                 LOG.info("history is compacted up to revision {}", revision);
                 doneTo = revision;
             } else {
-                LOG.warn("history could not be compacted up to revision {}, will try again: {}", revision, Reason.of(failure));
+                LOG.warn(
+                        "history could not be compacted up to revision {}, will try again: {}",
+                        revision,
+                        Reason.of(failure));
             }
             inFlight.set(false);
         });

@@ -147,7 +147,8 @@ public final class SpaceGuard {
     public void onTick(long nowNanos) {
         long admitted = admittedBytes.sum();
         boolean isBurst = limits.quotaBytes() > 0 && admitted - lookedBytes > limits.quotaBytes() / LOOKS_PER_QUOTA;
-        if ((isBurst || lookedNanos == null || nowNanos - lookedNanos >= LOOK_NANOS) && looking.compareAndSet(false, true)) {
+        if ((isBurst || lookedNanos == null || nowNanos - lookedNanos >= LOOK_NANOS)
+                && looking.compareAndSet(false, true)) {
             lookedBytes = admitted;
             lookedNanos = nowNanos;
             thread.execute(() -> {

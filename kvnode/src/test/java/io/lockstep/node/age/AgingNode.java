@@ -22,7 +22,7 @@ final class AgingNode implements AutoCloseable {
     final String peerUrl = "http://127.0.0.1:" + SparePorts.take();
     final String clientUrl = "http://127.0.0.1:" + SparePorts.take();
 
-    private final Path directory;
+    final Path directory;
     private final Calendar calendar;
     private final List<Runnable> jobs = new ArrayList<>();
     private final Queue<String> fatals = new ConcurrentLinkedQueue<>();
