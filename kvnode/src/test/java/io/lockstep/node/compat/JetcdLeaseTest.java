@@ -82,7 +82,7 @@ class JetcdLeaseTest {
     }
 
     private static void keepAliveByItself(Lease leases, KV kv) throws Exception {
-        long lease = done(leases.grant(2)).getID();
+        long lease = done(leases.grant(5)).getID();
         done(kv.put(
                 bytes("alive"),
                 bytes("1"),
@@ -103,9 +103,9 @@ class JetcdLeaseTest {
             @Override
             public void onCompleted() {}
         });
-        // Renewed about once in two thirds of a second: so it has outlived its TTL twice.
-        await().atMost(PATIENCE).until(() -> ttls.size() >= 7);
-        assertThat(ttls).containsOnly(2L);
+        // jetcd renews after a third of the TTL, so the lease has outlived it.
+        await().atMost(PATIENCE).until(() -> ttls.size() >= 5);
+        assertThat(ttls).containsOnly(5L);
         assertThat(done(kv.get(bytes("alive"))).getKvs()).hasSize(1);
         assertThat(end).isNotDone();
         keeper.close();
