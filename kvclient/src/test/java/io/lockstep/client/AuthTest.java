@@ -25,10 +25,13 @@ import org.junit.jupiter.api.Timeout;
 @Lockstep(nodes = 3, perMethod = true)
 @Timeout(120)
 class AuthTest {
+    /** One call may wait for several password hashes, which are slow on purpose. */
+    private static final Duration TIMEOUT = Duration.ofSeconds(20);
+
     private static KvClient as(EmbeddedCluster cluster, String user, String password) {
         return KvClient.builder()
                 .endpoints(cluster.endpoints().toArray(String[]::new))
-                .credentials(user, password)
+                .credentials(user, password).timeout(TIMEOUT)
                 .build();
     }
 
@@ -116,7 +119,7 @@ class AuthTest {
     void snapshot_withATokenThatHasEnded_logsInAgain(EmbeddedCluster cluster) throws Exception {
         String only = cluster.endpoints().get(0);
         try (KvClient root =
-                KvClient.builder().endpoints(only).credentials("root", "r").build()) {
+                KvClient.builder().endpoints(only).credentials("root", "r").timeout(TIMEOUT).build()) {
             Auth auth = root.auth();
             done(auth.userAdd("root", "r"));
             done(auth.userGrantRole("root", "root"));
@@ -207,6 +210,7 @@ class AuthTest {
             done(auth.userGrantRole("ann", "letters"));
             done(auth.enable());
 
+            ann.sync().get("a/n"); // a slow log-in would leave the first attempt of the batch in doubt
             AsyncKeyspace keys = ann.keys().async();
             CompletableFuture<Long> first = keys.add("a/n", 1);
             CompletableFuture<Long> unreadable = keys.add("w/n", 1);
