@@ -182,17 +182,17 @@ final class Applier {
     }
 
     /**
-     * Notifies the listener. The order matters: auth events refer to users in the new view, and the result of a log-in
-     * needs the token from its auth event.
+     * Notifies the listener. The order matters: the result of a log-in needs the token from its auth event, and so does
+     * a call that has waited for this view.
      */
     private void report(AppliedChanges changes, long writeNanos) {
         ApplyListener listener = setup.listener();
-        listener.onViewPublished(views.newest());
         listener.onWritten(writeNanos);
         List<AuthEvent> authEvents = state.takeAuthEvents();
         if (!authEvents.isEmpty()) {
             listener.onAuthEvents(authEvents);
         }
+        listener.onViewPublished(views.newest());
         listener.onChanges(changes);
         List<CommandResult> delivered = List.copyOf(results);
         results.clear();

@@ -297,6 +297,9 @@ class AuthCommandsTest {
                 .isEqualTo(KvError.AUTH_OLD_REVISION);
         assertThat(run(Command.newBuilder().setLogIn(logIn).setAuthRevision(now)))
                 .isNull();
+        assertThat(harness.authEventsAtLastView)
+                .as("tokens known when waiting calls continue")
+                .isOne();
         assertThat(as(
                         "root",
                         Command.newBuilder()

@@ -69,6 +69,8 @@ final class StateHarness implements AutoCloseable {
         this.index = state.appliedIndex();
     }
 
+    int authEventsAtLastView;
+
     static StateConfig config(Path directory, StateLimits limits) {
         return new StateConfig(directory, CLUSTER, MEMBER, BOOT, founders(), limits);
     }
@@ -96,6 +98,7 @@ final class StateHarness implements AutoCloseable {
             @Override
             public void onViewPublished(ReadView view) {
                 publishedRevisions.add(view.revision());
+                authEventsAtLastView = authEvents.size();
             }
 
             @Override
