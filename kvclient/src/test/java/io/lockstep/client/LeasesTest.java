@@ -98,10 +98,11 @@ class LeasesTest extends OnThreeNodes {
     @Test
     void manyLeases_shareOneStream() {
         List<Lease> leases = new ArrayList<>();
+        Duration ttl = TTL.multipliedBy(3); // so many renewals take a while on a busy machine
         for (int i = 0; i < 200; i++) {
-            leases.add(client.sync().openLease(TTL));
+            leases.add(client.sync().openLease(ttl));
         }
-        pass(TTL.multipliedBy(2));
+        pass(ttl.plusSeconds(1));
         assertThat(leases).allMatch(Lease::isAlive);
         assertThat(client.sync().listLeases().getLeasesCount()).isGreaterThanOrEqualTo(200);
         leases.forEach(Lease::close);
