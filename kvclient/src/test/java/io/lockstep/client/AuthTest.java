@@ -31,7 +31,8 @@ class AuthTest {
     private static KvClient as(EmbeddedCluster cluster, String user, String password) {
         return KvClient.builder()
                 .endpoints(cluster.endpoints().toArray(String[]::new))
-                .credentials(user, password).timeout(TIMEOUT)
+                .credentials(user, password)
+                .timeout(TIMEOUT)
                 .build();
     }
 
@@ -118,8 +119,11 @@ class AuthTest {
     @Test
     void snapshot_withATokenThatHasEnded_logsInAgain(EmbeddedCluster cluster) throws Exception {
         String only = cluster.endpoints().get(0);
-        try (KvClient root =
-                KvClient.builder().endpoints(only).credentials("root", "r").timeout(TIMEOUT).build()) {
+        try (KvClient root = KvClient.builder()
+                .endpoints(only)
+                .credentials("root", "r")
+                .timeout(TIMEOUT)
+                .build()) {
             Auth auth = root.auth();
             done(auth.userAdd("root", "r"));
             done(auth.userGrantRole("root", "root"));

@@ -100,6 +100,7 @@ final class NodeStart implements Lifecycle.Starter {
                     context.metrics(),
                     this::fail);
             log.useSegments(context.state()::excludesOldReleases, context.state()::spareDiskBytes);
+            log.limitLag(config.limits().truncationLagBytes());
             checkAndReplay(log);
             accepted = true;
             return log;

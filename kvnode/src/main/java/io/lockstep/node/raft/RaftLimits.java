@@ -9,6 +9,7 @@ package io.lockstep.node.raft;
  * @param snapshotLogBytes a snapshot is saved after this many bytes of log
  * @param snapshotEntries a snapshot is saved after this many entries, unless the byte limit is reached first
  * @param truncationLagEntries how many entries the log keeps although a snapshot holds them
+ * @param truncationLagBytes the most that those entries may take
  * @param maxPendingCalls how many requests may be in flight to one peer on one lane; more are refused at once
  */
 public record RaftLimits(
@@ -17,8 +18,10 @@ public record RaftLimits(
         long snapshotLogBytes,
         long snapshotEntries,
         long truncationLagEntries,
+        long truncationLagBytes,
         int maxPendingCalls) {
-    public static final RaftLimits DEFAULTS = new RaftLimits(16 << 20, 64L << 20, 256L << 20, 500_000, 10_000, 4_096);
+    public static final RaftLimits DEFAULTS =
+            new RaftLimits(16 << 20, 64L << 20, 256L << 20, 500_000, 10_000, 128L << 20, 4_096);
 
     public RaftLimits {
         requirePositive("maxEntryBytes", maxEntryBytes);
@@ -34,17 +37,46 @@ public record RaftLimits(
 
     public RaftLimits withMaxEntryBytes(int bytes) {
         return new RaftLimits(
-                bytes, maxLogMemoryBytes, snapshotLogBytes, snapshotEntries, truncationLagEntries, maxPendingCalls);
+                bytes,
+                maxLogMemoryBytes,
+                snapshotLogBytes,
+                snapshotEntries,
+                truncationLagEntries,
+                truncationLagBytes,
+                maxPendingCalls);
     }
 
     public RaftLimits withSnapshotsEvery(long logBytes, long entries) {
         return new RaftLimits(
-                maxEntryBytes, maxLogMemoryBytes, logBytes, entries, truncationLagEntries, maxPendingCalls);
+                maxEntryBytes,
+                maxLogMemoryBytes,
+                logBytes,
+                entries,
+                truncationLagEntries,
+                truncationLagBytes,
+                maxPendingCalls);
     }
 
     public RaftLimits withTruncationLag(long entries) {
         return new RaftLimits(
-                maxEntryBytes, maxLogMemoryBytes, snapshotLogBytes, snapshotEntries, entries, maxPendingCalls);
+                maxEntryBytes,
+                maxLogMemoryBytes,
+                snapshotLogBytes,
+                snapshotEntries,
+                entries,
+                truncationLagBytes,
+                maxPendingCalls);
+    }
+
+    public RaftLimits withTruncationLagBytes(long bytes) {
+        return new RaftLimits(
+                maxEntryBytes,
+                maxLogMemoryBytes,
+                snapshotLogBytes,
+                snapshotEntries,
+                truncationLagEntries,
+                bytes,
+                maxPendingCalls);
     }
 
     private static void requirePositive(String name, long value) {

@@ -21,6 +21,8 @@ final class SnapshotTrigger {
     private final Runnable request;
     /** Set by the apply thread, cleared by the thread that saved the snapshot. */
     private volatile boolean requested;
+    /** Set by the upkeep thread, cleared by the apply thread. */
+    private volatile boolean hurried;
     /** Apply thread only, like the fields below. */
     private long bytes;
 
@@ -49,9 +51,15 @@ final class SnapshotTrigger {
         entries++;
     }
 
+    /** Makes the next snapshot due, however short the log is. Any thread. */
+    void hurry() {
+        hurried = true;
+    }
+
     void check() {
-        if (!requested && isDue(1) && (isDue(PATIENCE) || !awaited.test(newestIndex))) {
+        if (!requested && (hurried || isDue(1)) && (isDue(PATIENCE) || !awaited.test(newestIndex))) {
             requested = true;
+            hurried = false;
             // Entries that are applied during the snapshot count for the next one.
             bytes = 0;
             entries = 0;

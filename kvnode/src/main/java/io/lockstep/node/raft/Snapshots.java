@@ -105,19 +105,39 @@ public final class Snapshots {
     /** Returns the number and the sizes of the newest snapshot's files; none if it is just being replaced. Reads the disk. */
     public LongSummaryStatistics newestFiles() {
         try {
-            Optional<Path> newest = SnapshotFiles.newestIn(context.config().snapshotDirectory());
+            Optional<Path> newest = newest();
             return newest.isPresent() ? SnapshotFiles.sizesIn(newest.get()) : new LongSummaryStatistics();
         } catch (IOException replaced) {
             return new LongSummaryStatistics();
         }
     }
 
+    /** Estimates the size of the log after the newest snapshot. Reads the disk. */
+    public long laterLogBytes() {
+        RaftNode node = context.life().running();
+        return node == null
+                ? 0
+                : node.log()
+                        .estimateBytes(
+                                newest().map(SnapshotFiles::indexOf).orElse(0L),
+                                context.state().appliedIndex());
+    }
+
+    /** Saves a snapshot once the next entry is applied, unless a member still catches up to the newest one. */
+    public void saveEarly() {
+        trigger.hurry();
+    }
+
     private boolean hasAny() {
+        return newest().isPresent();
+    }
+
+    private Optional<Path> newest() {
         try {
-            return SnapshotFiles.newestIn(context.config().snapshotDirectory()).isPresent();
+            return SnapshotFiles.newestIn(context.config().snapshotDirectory());
         } catch (IOException e) {
             LOG.warn("the snapshots can't be listed", e);
-            return false;
+            return Optional.empty();
         }
     }
 

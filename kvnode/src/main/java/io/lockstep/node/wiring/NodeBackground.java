@@ -26,7 +26,7 @@ final class NodeBackground {
     NodeBackground(NodeSetup setup, NodeStorage storage, NodeReplication replication) throws IOException {
         NodeConfig config = setup.config();
         OpenParts parts = setup.parts();
-        upkeep = parts.opened(new NodeUpkeep(config.upkeep(), storage, replication));
+        upkeep = parts.opened(new NodeUpkeep(config, storage, replication));
         StateComparison comparison = parts.opened(
                 new StateComparison(storage, replication, config.upkeep().corruptCheckInterval()));
         LeaderMoves moves = new LeaderMoves(replication.group);

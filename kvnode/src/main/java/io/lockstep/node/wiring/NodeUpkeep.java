@@ -7,6 +7,7 @@ import io.lockstep.api.CompactionRequest;
 import io.lockstep.api.DeleteRangeRequest;
 import io.lockstep.node.apply.ReplicatedState;
 import io.lockstep.node.clock.Deadlines;
+import io.lockstep.node.config.NodeConfig;
 import io.lockstep.node.config.Upkeep;
 import io.lockstep.node.error.KvError;
 import io.lockstep.node.error.KvException;
@@ -52,6 +53,7 @@ final class NodeUpkeep implements Space, AutoCloseable {
     private final Proposer proposer;
     private final Snapshots snapshots;
     private final BooleanSupplier leads;
+    private final boolean keepsLogShort;
     private final SnapshotRenewal renewal;
     private final FileStore disk;
     private final ThreadPoolExecutor thread;
@@ -71,7 +73,9 @@ final class NodeUpkeep implements Space, AutoCloseable {
     private final ExecutorService defragmenting =
             Executors.newCachedThreadPool(task -> newThread(task, "lockstep-defragment"));
 
-    NodeUpkeep(Upkeep settings, NodeStorage storage, NodeReplication replication) throws IOException {
+    NodeUpkeep(NodeConfig config, NodeStorage storage, NodeReplication replication) throws IOException {
+        Upkeep settings = config.upkeep();
+        this.keepsLogShort = PartConfigs.keepsLogShort(config);
         this.memberId = storage.identity.memberId();
         this.state = storage.state;
         this.proposer = replication.proposer;
@@ -150,11 +154,16 @@ final class NodeUpkeep implements Space, AutoCloseable {
         LongSummaryStatistics files = snapshots.newestFiles();
         return new SnapshotRenewal.Sizes(
                 new SnapshotRenewal.Size(files.getCount(), files.getSum()),
-                new SnapshotRenewal.Size(state.tables(), state.sizes().totalBytes()));
+                new SnapshotRenewal.Size(state.tables(), state.sizes().totalBytes()),
+                keepsLogShort ? snapshots.laterLogBytes() : 0);
     }
 
-    private void renewSnapshot() {
-        var unused = snapshots.renew();
+    private void renewSnapshot(SnapshotRenewal.Cause cause) {
+        if (cause == SnapshotRenewal.Cause.LONG_LOG) {
+            snapshots.saveEarly();
+        } else {
+            var unused = snapshots.renew();
+        }
     }
 
     private long freeBytes() {

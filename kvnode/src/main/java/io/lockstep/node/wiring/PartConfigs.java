@@ -40,6 +40,8 @@ final class PartConfigs {
     /** A log entry may exceed the largest allowed request by this many bytes. */
     private static final int ENTRY_OVERHEAD_BYTES = 1 << 20;
 
+    private static final long SHORT_LOG_MARGIN_BYTES = 4 << 20;
+
     private PartConfigs() {}
 
     static StateConfig state(NodeIdentity identity, long bootId, Path directory) {
@@ -75,15 +77,26 @@ final class PartConfigs {
                         new NodeTls(config).peer().map(tls -> tls.withOptional(PeerTlsChange.isUnderWay(config))),
                         gate),
                 new RaftConfig.Timing(config.heartbeatInterval(), config.electionTimeout()),
-                raftLimits(config.limits()));
+                raftLimits(config));
     }
 
-    private static RaftLimits raftLimits(NodeLimits given) {
+    /** Whether the log may be cut before its limits. An archive needs it as a buffer, and an operator's limits count. */
+    static boolean keepsLogShort(NodeConfig config) {
+        NodeLimits given = config.limits();
+        return config.upkeep().archive().isEmpty()
+                && given.snapshotBytes() <= NodeLimits.DEFAULT.snapshotBytes()
+                && given.snapshotEntries() <= NodeLimits.DEFAULT.snapshotEntries()
+                && given.logMarginEntries() <= NodeLimits.DEFAULT.logMarginEntries();
+    }
+
+    private static RaftLimits raftLimits(NodeConfig config) {
+        NodeLimits given = config.limits();
         RaftLimits defaults = RaftLimits.DEFAULTS;
         return defaults.withMaxEntryBytes(
                         Math.max(defaults.maxEntryBytes(), given.maxRequestBytes() + ENTRY_OVERHEAD_BYTES))
                 .withSnapshotsEvery(given.snapshotBytes(), given.snapshotEntries())
-                .withTruncationLag(given.logMarginEntries());
+                .withTruncationLag(given.logMarginEntries())
+                .withTruncationLagBytes(keepsLogShort(config) ? SHORT_LOG_MARGIN_BYTES : defaults.truncationLagBytes());
     }
 
     static LogIns logIns(NodeConfig config, JwtTokens.Issuers issuers, UpkeepClock clock) {

@@ -11,13 +11,25 @@ final class SnapshotRenewalTest {
     private Sizes sizes;
     private boolean renewed;
     private long minutes;
-    private final SnapshotRenewal renewal = new SnapshotRenewal(() -> sizes, () -> renewed = true, Runnable::run, 0);
+    private long logBytes;
+    private final SnapshotRenewal renewal = new SnapshotRenewal(() -> sizes, cause -> renewed = true, Runnable::run, 0);
 
     private boolean renews(Size snapshot, Size state) {
-        sizes = new Sizes(snapshot, state);
+        sizes = new Sizes(snapshot, state, logBytes);
         renewed = false;
         renewal.onTick(TimeUnit.MINUTES.toNanos(++minutes));
         return renewed;
+    }
+
+    @Test
+    void log_thatOutgrowsTheState_isCutAtMostOnceAnHour() {
+        Size small = new Size(20, 1 << 20);
+        Size large = new Size(20, 100 << 20);
+        logBytes = 20 << 20;
+        minutes = 60;
+        assertThat(renews(large, large)).isFalse();
+        assertThat(renews(small, small)).isTrue();
+        assertThat(renews(small, small)).isFalse();
     }
 
     @Test

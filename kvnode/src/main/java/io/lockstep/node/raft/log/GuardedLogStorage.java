@@ -47,9 +47,6 @@ public final class GuardedLogStorage implements LogStorage {
     static final String TORN = "the last append to the Raft log was interrupted, as by a power cut; it was never"
             + " acknowledged, so its {} bytes are dropped";
 
-    /** With large entries, the lag of the cut is bounded by this size instead of their number. */
-    private static final long LAG_BYTES = 128L << 20;
-
     private final LogFiles log;
     private final LogMark mark;
     private final LongSupplier newestSnapshot;
@@ -60,8 +57,8 @@ public final class GuardedLogStorage implements LogStorage {
     private final DurableEnd durable;
     private final Activity writes = new Activity();
 
-    /** Where JRaft last asked to cut the log. Only its log thread uses this. */
-    private long askedToKeep;
+    /** Set before JRaft starts. */
+    private long lagBytes = Long.MAX_VALUE;
 
     /**
      * Makes the log close only once: JRaft closes it, and so does the thread that stops the node, in case JRaft has not
@@ -121,6 +118,11 @@ public final class GuardedLogStorage implements LogStorage {
      */
     public void useSegments(BooleanSupplier allowed, LongSupplier spareBytes) {
         log.useSegments(allowed, spareBytes);
+    }
+
+    /** With large entries, bounds the lag of the cut by this size instead of their number. */
+    public void limitLag(long bytes) {
+        lagBytes = bytes;
     }
 
     /** The index up to which {@link LogMark} says the log is durable; 0 if there is no valid mark. */
@@ -307,12 +309,11 @@ public final class GuardedLogStorage implements LogStorage {
     }
 
     private long lagging(long firstIndexKept) {
-        long before = askedToKeep;
-        askedToKeep = firstIndexKept;
-        long byCount = firstIndexKept - truncationLag;
-        return before > Math.max(0, byCount) && estimateBytes(before, firstIndexKept - 1) >= LAG_BYTES
-                ? before
-                : byCount;
+        long lag = Math.min(truncationLag, firstIndexKept - log.first());
+        while (lag > 0 && estimateBytes(firstIndexKept - lag - 1, firstIndexKept - 1) > lagBytes) {
+            lag = lag * 3 / 4;
+        }
+        return firstIndexKept - lag;
     }
 
     @Override

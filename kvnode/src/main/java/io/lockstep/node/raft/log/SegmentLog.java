@@ -42,6 +42,9 @@ final class SegmentLog implements StoredLog {
     /** A start scans the newest segment, and the disk space of a cut head is freed in such pieces. */
     static final int SEGMENT_BYTES = 32 << 20;
 
+    /** A segment ends early once it has this size and a quarter of the log, so that a short log can stay short. */
+    private static final int SMALL_SEGMENT_BYTES = 4 << 20;
+
     private final Path directory;
     private final int segmentBytes;
 
@@ -56,6 +59,7 @@ final class SegmentLog implements StoredLog {
 
     private final ByteBuffer buffer = ByteBuffer.allocateDirect(SegmentWriter.BUFFER_BYTES);
     private SegmentWriter writer;
+    private long fullBytes;
     private CompletableFuture<Void> deletions = CompletableFuture.completedFuture(null);
     private boolean closed;
 
@@ -101,6 +105,11 @@ final class SegmentLog implements StoredLog {
         this.last = newest().nextIndex() - 1;
         findConfigurations();
         this.writer = new SegmentWriter(newest(), buffer);
+        fitSegmentSize();
+    }
+
+    private void fitSegmentSize() {
+        fullBytes = Math.min(segmentBytes, Math.max(SMALL_SEGMENT_BYTES, bytes(0, last) / 4));
     }
 
     private static long firstIndexOf(List<Segment> some) {
@@ -190,7 +199,7 @@ final class SegmentLog implements StoredLog {
 
     @Override
     public synchronized void append(List<LogEntry> entries) throws IOException {
-        if (newest().end() >= segmentBytes) {
+        if (newest().end() >= fullBytes) {
             continueIn(newest().number + 1, last + 1);
         }
         writer.append(entries);
@@ -212,6 +221,7 @@ final class SegmentLog implements StoredLog {
         more.add(segment);
         last = next - 1;
         segments = List.copyOf(more);
+        fitSegmentSize();
     }
 
     private void requireOpen() throws IOException {
@@ -230,6 +240,7 @@ final class SegmentLog implements StoredLog {
                 .clear();
         List<Segment> all = segments;
         segments = List.copyOf(all.subList(all.indexOf(segmentOf(kept)), all.size()));
+        fitSegmentSize();
         long number = segments.get(0).number;
         deletions = deletions.thenRunAsync(
                 () -> deleteQuietlyBefore(number),

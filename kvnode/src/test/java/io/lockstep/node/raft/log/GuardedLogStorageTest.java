@@ -218,6 +218,15 @@ class GuardedLogStorageTest {
     }
 
     @Test
+    void truncatePrefix_firstAfterAStart_lagsByNoMoreThanItsBytes() throws Exception {
+        append(1, 30);
+        reopen();
+        log.limitLag(1);
+        log.truncatePrefix(21);
+        assertThat(log.getFirstLogIndex()).isEqualTo(21);
+    }
+
+    @Test
     void truncatePrefix_beyondTheNewestSnapshot_keepsWhatIsNowhereElse() {
         append(1, 30);
         newestSnapshot = 4;
