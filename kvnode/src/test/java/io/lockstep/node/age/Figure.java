@@ -6,8 +6,8 @@ enum Figure {
     FILES("files", 1, 20),
     OPEN_FILES("open files", 1, 20),
     DISK("disk without the log, KiB", 1024, 2048),
-    /** The exception: a buffer for absent members and the archive. It fills with age, to three snapshots' worth at most. */
-    LOG("Raft's log, KiB", 1024, 3 * 256 * 1024),
+    /** It is cut in whole segments, up to the snapshot before the newest. */
+    LOG("Raft's log, KiB", 1024, 32 * 1024),
     HEAP("heap, KiB", 1024, 2048),
     NATIVE("native memory, KiB", 1024, 8192),
     THREADS("threads", 1, 10),
