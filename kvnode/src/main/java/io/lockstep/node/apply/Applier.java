@@ -2,6 +2,7 @@ package io.lockstep.node.apply;
 
 import io.lockstep.node.auth.AuthEvent;
 import io.lockstep.node.mvcc.KeyChange;
+import io.lockstep.node.mvcc.ReadView;
 import io.lockstep.node.mvcc.Revisions;
 import io.lockstep.proto.log.Command;
 import io.lockstep.proto.log.CommandBatch;
@@ -50,8 +51,10 @@ final class Applier {
     /** The revisions of the newest view. */
     private Revisions published;
 
-    /** The feature level of the newest view. */
-    private int publishedLevel;
+    /** See {@link FlushRule.Batch#changesCluster}. */
+    private record Cluster(int level, List<MemberRecord> members, boolean hasAuth, long authRevision, long epoch) {}
+
+    private Cluster publishedCluster;
 
     private long batchBeganNanos;
     private boolean hasUnpublished;
@@ -64,7 +67,17 @@ final class Applier {
         this.housekeeping = housekeeping;
         this.reached = state.position();
         this.published = state.revisions();
-        this.publishedLevel = state.level().inUse();
+        this.publishedCluster = cluster();
+    }
+
+    private Cluster cluster() {
+        ReadView view = views.newest();
+        return new Cluster(
+                state.level().inUse(),
+                view.members(),
+                view.permissions().enabled(),
+                view.permissions().revision(),
+                view.site().getEpoch());
     }
 
     /**
@@ -162,7 +175,6 @@ final class Applier {
         long bytes = state.batchBytes();
         int commands = commandsInBatch;
         Revisions before = published;
-        List<MemberRecord> membersBefore = views.newest().members();
         long beginNanos = setup.nanoTime().getAsLong();
         List<KeyChange> changes = views.writeAndPublish(reached);
         long writeNanos = setup.nanoTime().getAsLong() - beginNanos;
@@ -171,10 +183,10 @@ final class Applier {
         batchIsClosed = false;
         commandsInBatch = 0;
         report(new AppliedChanges(before.current(), published.current(), changes), writeNanos);
-        boolean changesCluster = state.level().inUse() != publishedLevel
-                || !views.newest().members().equals(membersBefore);
+        Cluster cluster = cluster();
+        boolean changesCluster = !cluster.equals(publishedCluster);
         housekeeping.written(new FlushRule.Batch(bytes, commands, beginNanos - batchBeganNanos, changesCluster));
-        publishedLevel = state.level().inUse();
+        publishedCluster = cluster;
         batchBeganNanos = beginNanos + writeNanos;
         if (published.compact() > before.compact()) {
             housekeeping.compactTo(state, published.compact());

@@ -27,7 +27,8 @@ final class FlushRule {
      * A batch that the apply thread has written.
      *
      * @param nanos how long it took to execute
-     * @param changesCluster whether it changed the members or the feature level, which a start reads before the replay
+     * @param changesCluster whether it changed the members, the feature level, auth or the leading site. Those must hold
+     *     before the replay, and without one: in an older release, or if the log is lost
      */
     record Batch(long bytes, long commands, long nanos, boolean changesCluster) {}
 

@@ -30,6 +30,7 @@ import io.lockstep.proto.log.LogIn;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -310,6 +311,17 @@ class AuthCommandsTest {
         assertThat(harness.authEvents)
                 .containsExactly(
                         new AuthEvent.LoggedIn("u", bytes("hash-of-token"), password), new AuthEvent.UserEnded("u"));
+    }
+
+    @Test
+    void changeOfAuth_isFlushedWithinSeconds() {
+        run(StateHarness.put("a", "1"));
+        harness.state.flush();
+        harness.runBackground();
+        run(Command.newBuilder().setRoleAdd(AuthRoleAddRequest.newBuilder().setName("new")));
+        harness.nowNanos += TimeUnit.SECONDS.toNanos(10);
+        harness.state.tick();
+        assertThat(harness.background).hasSize(1);
     }
 
     @Test
