@@ -131,7 +131,7 @@ public final class SpaceGuard {
             if (raising == null || raising.isDone()) {
                 LOG.warn(
                         "no space: the state has {} bytes of {}, the disk has {} bytes free and needs {}; raising"
-                                + " NOSPACE",
+                                + " NOSPACE: free some space, then run \"kv alarm disarm\"",
                         baseBytes + admittedBytes.sum(),
                         limits.quotaBytes(),
                         freeBytes,

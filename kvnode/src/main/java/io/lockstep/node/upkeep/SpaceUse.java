@@ -41,7 +41,7 @@ public record SpaceUse(StateSizes sizes, long quotaBytes, long spareBytes, long 
             return "";
         }
         boolean isQuota = limitBytes() == quotaBytes;
-        String advice = historyBytes >= total / 20 ? toFreeHistory(compaction) : toGainSpace(isQuota);
+        String advice = historyBytes >= total / 20 ? toFreeHistory(compaction) : toGainSpace(isQuota, compaction);
         return "has used " + percent() + " % of " + (isQuota ? "its quota" : "the space that its disk allows") + " ("
                 + ByteSize.of(total) + " of " + ByteSize.of(limitBytes()) + "), and about "
                 + ByteSize.of(Math.min(total, historyBytes)) + " of that is history: " + advice;
@@ -50,14 +50,19 @@ public record SpaceUse(StateSizes sizes, long quotaBytes, long spareBytes, long 
     private String toFreeHistory(Compaction compaction) {
         String command = "\"kv compact " + revision + "\" discards it for good";
         return switch (compaction) {
-            case BY_HAND -> command + ", and the setting --auto-compaction-retention 72h keeps only three days";
+            case BY_HAND ->
+                command
+                        + ", and the setting --auto-compaction-retention 72h keeps only three days, counted from when it is set";
             case BY_RETENTION -> command + ", and a lower --auto-compaction-retention keeps less";
             case BY_SOURCE -> "compact at the site that leads, or set a short --auto-compaction-retention there";
         };
     }
 
-    private String toGainSpace(boolean isQuota) {
-        String advice = (isQuota ? "raise --quota-backend-bytes" : "enlarge the disk") + ", or delete keys and compact";
+    private String toGainSpace(boolean isQuota, Compaction compaction) {
+        // A deletion copies the value into the history, so it takes space until it is compacted.
+        String advice = (isQuota ? "raise --quota-backend-bytes" : "enlarge the disk") + ", or delete keys"
+                + (compaction == Compaction.BY_SOURCE ? " at the site that leads" : "") + " and compact after each "
+                + ByteSize.of(Math.max(limitBytes() / 100, (limitBytes() - sizes.totalBytes()) / 4));
         return sizes.removedBytes() >= sizes.totalBytes() / 20
                 ? "\"kv defrag --cluster --command-timeout 10m\" frees what is compacted; if that is too little, "
                         + advice

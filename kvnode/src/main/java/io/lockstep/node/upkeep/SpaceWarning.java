@@ -17,7 +17,7 @@ public final class SpaceWarning {
     private static final long REPEAT_NANOS = TimeUnit.DAYS.toNanos(1);
 
     /** A deletion turns data into history without changing any size, so a measurement also gets old. */
-    private static final long MEASURE_NANOS = TimeUnit.MINUTES.toNanos(10);
+    private static final long MEASURE_NANOS = TimeUnit.MINUTES.toNanos(1);
 
     private final LongSupplier historyBytes;
     private final Executor thread;
@@ -44,6 +44,7 @@ public final class SpaceWarning {
 
     /** Does not block. */
     public synchronized void update(SpaceUse use, SpaceUse.Compaction compaction, long nowNanos) {
+        loggedTenths = Math.min(loggedTenths, use.percent() / 10 + 1); // freed space is warned of again as it fills
         if (use.percent() < SpaceUse.EARLY_PERCENT) {
             text = "";
             measured = null;

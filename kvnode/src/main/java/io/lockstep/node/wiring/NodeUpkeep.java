@@ -263,7 +263,12 @@ final class NodeUpkeep implements Space, AutoCloseable {
 
     @Override
     public String warning() {
-        return stateSpace.warning();
+        String warning = stateSpace.warning();
+        if (!isNoSpaceRaised()) {
+            return warning;
+        }
+        return (warning.isEmpty() ? "has raised the alarm NOSPACE" : warning)
+                + "; once there is space, \"kv alarm disarm\" allows writes again";
     }
 
     @Override

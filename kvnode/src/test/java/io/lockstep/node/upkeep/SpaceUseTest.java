@@ -15,6 +15,7 @@ class SpaceUseTest {
             790 | 700 | 9000 | BY_RETENTION | ''
             800 | 700 | 9000 | BY_RETENTION | .* a lower --auto-compaction-retention .*
             800 | 10  | 9000 | BY_HAND      | .*: raise --quota-backend-bytes.*
+            800 | 10  | 9000 | BY_SOURCE    | .* delete keys at the site that leads and compact after each 50 B
             600 | 500 | 9000 | BY_SOURCE    | .*: compact at the site that leads.*
             90  | 0   | 10   | BY_HAND      | has used 90 % of the space that its disk allows .*: enlarge the disk.*
             """)
