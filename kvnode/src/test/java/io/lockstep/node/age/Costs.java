@@ -122,14 +122,10 @@ final class Costs {
         AgingNode member = life.spareMember();
         ThisProcess.awaitQuiet();
         member.crash();
-        long logBytes = filesIn(member.directory.resolve("raft/log")).stream()
-                .mapToLong(file -> file.toFile().length())
-                .sum();
         measure(Figure.RESTART, () -> {
             member.startAgain();
             return member.client().revision();
         });
-        figures.merge(Figure.RESTART, -logBytes, Long::sum);
         measure(
                 Figure.GET,
                 () -> member.client()

@@ -14,7 +14,8 @@ enum Figure {
     WRITTEN("written in a day, KiB", 1024, 1024),
     ARCHIVE("archive's objects a day kept", 1, 10),
     BACKUP("backup, KiB", 1024, 1024),
-    RESTART("restart, KiB of I/O beyond the log", 1024, 2048),
+    /** A start scans the newest segment of the log, and those with a change of leader. */
+    RESTART("restart, KiB of I/O", 1024, 24 * 1024),
     GET("first get, KiB of I/O", 1024, 64),
     LIST("first list, KiB of I/O", 1024, 64),
     NEW_MEMBER("new member, KiB of I/O", 1024, 4096);
