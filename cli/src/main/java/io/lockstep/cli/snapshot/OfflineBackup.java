@@ -22,7 +22,7 @@ final class OfflineBackup {
             console.note("the backup ends at revision " + member.revision() + " and index " + member.lastIndex()
                     + (member.hasLog()
                             ? ", and includes this member's whole log"
-                            : "; this member has no log, so its newest writes may be missing"));
+                            : "; this member has no log, so its newest writes may be missing, up to an hour of them"));
             console.note("its last entry is of term " + member.end().term()
                     + ". A higher revision does not make a better copy: \"kv recover\" chooses among members");
         }

@@ -130,6 +130,8 @@ public final class StoppedMember implements AutoCloseable {
         long covered = log.installSnapshot(clusterId);
         if (log.exists()) {
             log.replay(covered, state.appliedTerm(), scratch);
+        } else {
+            log.salvage(covered, state.appliedTerm());
         }
         logEnd = log.end();
         refusesToStart = log.refusesToStart();

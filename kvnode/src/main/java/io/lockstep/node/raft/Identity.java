@@ -102,7 +102,8 @@ public final class Identity {
      */
     public static void foundAlone(Path directory, Owner owner, String productVersion) throws IOException {
         Path raft = directory.resolve(RAFT);
-        for (String part : List.of("log", "log.mark", "snapshot", RunKeeper.FILE)) {
+        for (String part : List.of(
+                "log", "log.mark", StoppedLog.DAMAGED, "snapshot", "revision-ages", "lease-ages", RunKeeper.FILE)) {
             DurableFiles.delete(raft.resolve(part));
         }
         Joining.forget(directory);

@@ -2,10 +2,12 @@ package io.lockstep.node.raft;
 
 import com.alipay.sofa.jraft.entity.EnumOutter.EntryType;
 import com.alipay.sofa.jraft.entity.LogEntry;
+import com.alipay.sofa.jraft.entity.LogId;
 import com.alipay.sofa.jraft.option.RaftOptions;
 import com.alipay.sofa.jraft.storage.snapshot.Snapshot;
 import com.alipay.sofa.jraft.storage.snapshot.local.LocalSnapshotMetaTable;
 import io.lockstep.node.raft.log.GuardedLogStorage;
+import io.lockstep.node.raft.log.LogSalvage;
 import io.lockstep.node.raft.log.StartChecks;
 import io.lockstep.node.raft.log.StartFacts;
 import io.lockstep.node.raft.snapshot.SnapshotFiles;
@@ -27,6 +29,9 @@ import java.util.stream.Stream;
 public final class StoppedLog {
     /** The last entry of a log. Raft compares two logs by its term first, and only then by its index. */
     public record End(long term, long index) {}
+
+    /** The name that an operator gives a damaged log, to accept that only a part of it is read. */
+    static final String DAMAGED = "log.damaged";
 
     private final Path raft;
     private final StateMachine state;
@@ -157,11 +162,24 @@ public final class StoppedLog {
             if (entry == null) {
                 throw damaged("entry " + index + " of " + last + " is missing or unreadable");
             }
-            if (entry.getType() == EntryType.ENTRY_TYPE_DATA) {
-                state.apply(index, entry.getId().getTerm(), entry.getData());
-            }
+            apply(entry);
         }
         state.endOfBatch();
+    }
+
+    private void apply(LogEntry entry) {
+        if (entry.getType() == EntryType.ENTRY_TYPE_DATA) {
+            state.apply(entry.getId().getIndex(), entry.getId().getTerm(), entry.getData());
+        }
+    }
+
+    /** Like {@link #replay}, for what is intact of a log that was set aside as damaged, if there is one. */
+    public void salvage(long covered, long appliedTerm) throws IOException {
+        if (LogSalvage.canRead(raft.resolve(DAMAGED))) {
+            long term = covered == snapshotIndex ? Math.max(end.term(), appliedTerm) : appliedTerm;
+            LogSalvage.read(raft.resolve(DAMAGED), new LogId(covered, term), this::apply);
+            state.endOfBatch();
+        }
     }
 
     private Path copyTo(Path scratch) throws IOException {
@@ -177,13 +195,17 @@ public final class StoppedLog {
 
     private IOException damaged(String what) throws IOException {
         List<Path> files = files();
+        Path log = raft.resolve("log");
+        String ofWholeLog = LogSalvage.canRead(log) && !Files.exists(raft.resolve(DAMAGED))
+                ? log + " to " + raft.resolve(DAMAGED) + " and try again, which may lose the writes after the damage"
+                : log + " away and try again, which after a crash loses up to an hour of writes";
         String advice = files.stream()
                 .filter(file -> files.size() > 1
                         && what.contains(file.toString())
                         && file.toFile().length() == 0)
                 .findAny()
                 .map(empty -> "the empty file " + empty + " away and try again")
-                .orElse(raft.resolve("log") + " away and try again, which loses the newest writes");
+                .orElse(ofWholeLog);
         return new IOException("the log in " + raft + " is damaged: " + what + ". Use another member if one is left."
                 + " Otherwise move " + advice);
     }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import com.google.common.base.Throwables;
+import com.google.common.primitives.Bytes;
 import com.google.protobuf.ByteString;
 import io.lockstep.api.KVGrpc;
 import io.lockstep.api.PutRequest;
@@ -12,11 +13,13 @@ import io.lockstep.node.embedded.EmbeddedCluster;
 import io.lockstep.node.raft.RaftStartException;
 import io.lockstep.proto.backup.CopyReport;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -115,6 +118,44 @@ class DamagedLogTest {
         Files.move(away, log.resolve("2.segment"));
         cluster.restart(0);
         assertThat(cluster.awaitLeader()).isZero();
+    }
+
+    private long put(String key) {
+        PutRequest put =
+                PutRequest.newBuilder().setKey(ByteString.copyFromUtf8(key)).build();
+        return KVGrpc.newBlockingStub(cluster.channel(0)).put(put).getHeader().getRevision();
+    }
+
+    private static void damage(Path segment, String key) throws IOException {
+        byte[] bytes = Files.readAllBytes(segment);
+        bytes[Bytes.indexOf(bytes, key.getBytes(StandardCharsets.UTF_8))] ^= 1;
+        Files.write(segment, bytes);
+    }
+
+    @Test
+    void damagedLog_renamedAsAdvised_givesTheUnflushedWritesUpToTheFirstThatIsLost() throws IOException {
+        put("flushed-key");
+        stopOnceThereIs("1.segment");
+        cluster.restart(0);
+        cluster.awaitLeader();
+        long intact = put("first-key");
+        put("second-key");
+        long last = put("third-key");
+        cluster.kill(0);
+        Path renamed = log.resolveSibling("log.damaged");
+        List<Path> segments;
+        try (Stream<Path> files = Files.list(log)) {
+            segments = files.map(Path::getFileName).sorted().toList();
+        }
+
+        damage(log.resolve("1.segment"), "flushed-key");
+        assertThat(report().getProblem()).contains("move " + log + " to " + renamed);
+        Files.move(log, renamed);
+        assertThat(report().getRevision()).isEqualTo(last);
+
+        damage(renamed.resolve(segments.get(segments.size() - 1)), "second-key");
+        assertThat(report().getRevision()).isEqualTo(intact);
+        assertThat(report().getKind()).isEqualTo(CopyReport.Kind.WITHOUT_LOG);
     }
 
     @Test
