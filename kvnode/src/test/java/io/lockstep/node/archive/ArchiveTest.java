@@ -271,12 +271,17 @@ final class ArchiveTest {
         long before = archivedNow();
         long term = node.term();
         CountDownLatch back = new CountDownLatch(1);
+        AtomicInteger hanging = new AtomicInteger();
         store.fails = call -> {
+            hanging.incrementAndGet();
             Uninterruptibles.awaitUninterruptibly(back);
             return false;
         };
         long inGap;
         try {
+            // If the log were cut before the archive hangs, there would be a second gap.
+            put(node, "k", "first");
+            await().atMost(PATIENCE).until(() -> hanging.get() > 0);
             IntStream.range(0, 400).forEach(i -> put(node, "k", "v" + i));
             inGap = now();
             IntStream.range(0, 2000).forEach(i -> put(node, "k", "last"));
