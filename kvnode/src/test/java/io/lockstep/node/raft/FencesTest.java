@@ -14,6 +14,7 @@ import java.io.RandomAccessFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Comparator;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -144,6 +145,21 @@ class FencesTest {
         }
     }
 
+    private static void saveSnapshots(List<Member> members) throws Exception {
+        for (Member member : members) {
+            member.group.snapshots().save().get(20, TimeUnit.SECONDS);
+        }
+    }
+
+    /** Changes the last digit of the last value: a member that installed it would differ from the others for good. */
+    private static Path damageSnapshot(Member member) throws Exception {
+        Path snapshot =
+                SnapshotFiles.newestIn(member.config().snapshotDirectory()).orElseThrow();
+        Path values = SnapshotFiles.checkpointIn(snapshot).resolve("values");
+        flipByte(values, Files.size(values) - 2);
+        return values;
+    }
+
     @Test
     void memberThatWasAwayPastTheLog_catchesUpBySnapshot_butNotByADamagedOne() throws Exception {
         TestCluster cluster = new TestCluster(directory, 3);
@@ -154,16 +170,15 @@ class FencesTest {
             cluster.awaitSame();
             Member away = cluster.follower();
             away.stop();
-            Member leader = cluster.leader();
-            cluster.commit("b", 20);
-            leader.group.snapshots().save().get(20, TimeUnit.SECONDS);
-            cluster.commit("c", 20);
-            leader.group.snapshots().save().get(20, TimeUnit.SECONDS);
-            Path snapshot =
-                    SnapshotFiles.newestIn(leader.config().snapshotDirectory()).orElseThrow();
-            // The last digit of the last value: were it installed, this member would differ from the others for good.
-            Path damaged = SnapshotFiles.checkpointIn(snapshot).resolve("values");
-            flipByte(damaged, Files.size(damaged) - 2);
+            // Either of the two may lead when it returns.
+            List<Member> both = cluster.nodes.stream().filter(Member::isRunning).toList();
+            for (String prefix : List.of("b", "c")) {
+                cluster.commit(prefix, 20);
+                cluster.awaitSame();
+                saveSnapshots(both);
+            }
+            damageSnapshot(both.get(0));
+            Path damaged = damageSnapshot(both.get(1));
 
             away.start();
             // The copy is refused at least once, the state untouched and the member alive.
@@ -177,7 +192,7 @@ class FencesTest {
             assertThat(away.state.installs).isZero();
             assertThat(SnapshotFiles.newestIn(downloads)).isEmpty();
 
-            cluster.leader().group.snapshots().save().get(20, TimeUnit.SECONDS);
+            saveSnapshots(both);
             await().atMost(TestCluster.PATIENCE.multipliedBy(2)).until(() -> away.state.installs > 0);
             cluster.commit("e");
             cluster.awaitSame();
