@@ -190,9 +190,10 @@ class LogMoveTest {
     }
 
     @Test
-    void lag_ofFewButLargeEntries_endsAtTheCutBefore() throws Exception {
+    void lag_ofFewButLargeEntries_endsAtItsBytes() throws Exception {
         lag = 10_000;
         kill();
+        log.limitLag(128 << 20);
         append(3, 1);
         long first = log.getLastLogIndex() + 1;
         for (long index = first; index < first + 13; index++) {
@@ -201,6 +202,6 @@ class LogMoveTest {
         log.truncatePrefix(first + 3);
         assertThat(log.getFirstLogIndex()).isEqualTo(1);
         log.truncatePrefix(first + 13);
-        assertThat(log.getFirstLogIndex()).isEqualTo(first + 3);
+        assertThat(log.getFirstLogIndex()).isBetween(first + 5, first + 7); // at most eight fit
     }
 }
