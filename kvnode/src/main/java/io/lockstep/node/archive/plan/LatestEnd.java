@@ -64,20 +64,20 @@ record LatestEnd(Branches branches, Contents contents, long nowMillis) {
     }
 
     private boolean supersedes(Branch later, Branch earlier) throws IOException {
-        History mine = contents.history(later).orElse(null);
-        History theirs = contents.history(earlier).orElse(null);
-        if (mine == null || theirs == null) {
+        History history = contents.history(later).orElse(null);
+        History rivals = contents.history(earlier).orElse(null);
+        if (history == null || rivals == null) {
             return (later.bases().isEmpty() || earlier.bases().isEmpty())
                     && followsByName(later.first(), earlier.end());
         }
-        int shared = Timelines.lastShared(mine.getTimelinesList(), theirs.getTimelinesList());
+        int shared = Timelines.lastShared(history.getTimelinesList(), rivals.getTimelinesList());
         if (shared < 0) {
             return false;
         }
-        if (Relation.of(theirs, mine).kind() == Relation.Kind.BEHIND) {
-            return mine.getRevision() > theirs.getRevision() || isFurther(later, earlier);
+        if (Relation.of(rivals, history).kind() == Relation.Kind.BEHIND) {
+            return history.getRevision() > rivals.getRevision() || isFurther(later, earlier);
         }
-        return mine.getTimelinesList().stream()
+        return history.getTimelinesList().stream()
                 .skip(shared + 1L)
                 .limit(1)
                 .anyMatch(next -> hasLeft(next, later, earlier));
