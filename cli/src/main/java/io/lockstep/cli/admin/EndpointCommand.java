@@ -94,7 +94,7 @@ public abstract sealed class EndpointCommand extends ClientCommand {
             description = "Shows each server's version, database size, leader, Raft term and index.",
             footer = {"", "Examples:", "  kv endpoint status -w table", "  kv endpoint status --cluster"})
     public static final class Status extends EndpointCommand {
-        private boolean reportsUpgrade;
+        private boolean hasNotes;
 
         Status(Console console) {
             super(console);
@@ -105,7 +105,7 @@ public abstract sealed class EndpointCommand extends ClientCommand {
             Status status = new Status(console);
             status.wholeCluster = true;
             status.output.given = Format.table;
-            status.reportsUpgrade = true;
+            status.hasNotes = true;
             return status;
         }
 
@@ -114,14 +114,10 @@ public abstract sealed class EndpointCommand extends ClientCommand {
             var answers = super.askEach(client, client.maintenance()::status);
             List<Printer.EndpointStatus> known = super.known(answers, Printer.EndpointStatus::new);
             output.printer().status(out, known);
-            if (reportsUpgrade) {
+            if (hasNotes) {
                 List<Optional<StatusResponse>> statuses =
                         known.stream().map(each -> Optional.of(each.status())).toList();
-                SpaceNote.of(statuses, at -> known.get(at).endpoint()).ifPresent(console()::note);
-                String upgrade = UpgradeNote.of(statuses);
-                if (!upgrade.isEmpty()) {
-                    console().note(upgrade);
-                }
+                StatusNotes.of(statuses, at -> known.get(at).endpoint()).forEach(console()::note);
             }
             return super.report(answers, "status");
         }

@@ -2,8 +2,7 @@ package io.lockstep.cli.local;
 
 import io.lockstep.api.StatusResponse;
 import io.lockstep.cli.admin.EndpointCommand;
-import io.lockstep.cli.admin.SpaceNote;
-import io.lockstep.cli.admin.UpgradeNote;
+import io.lockstep.cli.admin.StatusNotes;
 import io.lockstep.cli.command.ClusterFile;
 import io.lockstep.cli.command.Connection;
 import io.lockstep.cli.command.Console;
@@ -71,12 +70,8 @@ final class StatusCommand implements Callable<Integer> {
             String compact = "kv compact --endpoints "
                     + String.join(
                             ",", local.nodes().stream().map(LocalNode::endpoint).toList());
-            SpaceNote.of(statuses, at -> local.nodes().get(at).name())
-                    .ifPresent(line -> console.note(line.replace("kv compact", compact)));
-            String upgrade = UpgradeNote.of(statuses);
-            if (!upgrade.isEmpty()) {
-                console.note(upgrade);
-            }
+            StatusNotes.of(statuses, at -> local.nodes().get(at).name())
+                    .forEach(line -> console.note(line.replace("kv compact", compact)));
         }
         return allAnswer ? CommandFailed.DONE : CommandFailed.FAILED;
     }
