@@ -109,7 +109,7 @@ final class ArchiveModelTest {
                 boolean isIncluded =
                         owner.log.contains(end.last()) && end.last().index() <= state.index();
                 require(
-                        isIncluded || end.last().trueMillis() < owner.restoredMillis,
+                        isIncluded || end.last().revision() == 1 || end.last().trueMillis() < owner.restoredMillis,
                         "latest lacks a write",
                         end.last());
             }

@@ -1,5 +1,6 @@
 package io.lockstep.node.archive;
 
+import io.lockstep.proto.site.Timeline;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -71,6 +72,49 @@ final class PlannerTest {
         assertThat(planner.excerpts(hour(6), hour(6), notes::add))
                 .extracting(each -> each.afterIndex() + "-" + each.lastIndex())
                 .containsExactly("2-5");
+    }
+
+    /** Adds the chain of a cluster that began empty, with one segment and its base. */
+    private void install(int timeline, long hour, long revision, Timeline... later) {
+        Run run = Run.first(1, hour * HOUR, timeline, (int) hour);
+        Name name = new Name(run, 1, hour * HOUR, revision, 0, Name.Kind.SEGMENT);
+        History history = History.newBuilder()
+                .addTimelines(Timeline.newBuilder().setId(timeline))
+                .addAllTimelines(List.of(later))
+                .setRevision(revision)
+                .build();
+        ModelStore.Stored stored =
+                new ModelStore.Stored(List.of(new Write(timeline, 1, revision, 0, 0)), history, null, 0);
+        store.put(name, stored);
+        store.put(name.piece(0, true), stored);
+    }
+
+    private long latest() throws IOException {
+        return restore(new Planner(new Catalog(store.names), store, 100 * HOUR), Moment.LATEST);
+    }
+
+    @Test
+    void clusterWithoutKeys_isNoRivalOfALaterOne_butOfAnEarlierOne() throws IOException {
+        install(1, 1, 1);
+        install(2, 2, 9);
+        assertThat(latest()).isEqualTo(9);
+
+        install(3, 3, 1);
+        assertThatThrownBy(this::latest).hasMessageContaining("several histories");
+    }
+
+    @Test
+    void reinstallation_leftByARecovery_isNoRival_unlessItContinued() throws IOException {
+        install(1, 1, 9);
+        install(2, 2, 4);
+        assertThatThrownBy(this::latest).hasMessageContaining("several histories");
+
+        Timeline.Builder restored = Timeline.newBuilder().setId(3).setCause(Timeline.Cause.RESTORE);
+        install(1, 3, 900, restored.setParentRevision(9).setStartedMillis(3 * HOUR).build());
+        assertThat(latest()).isEqualTo(900);
+
+        install(2, 4, 5);
+        assertThatThrownBy(this::latest).hasMessageContaining("several histories");
     }
 
     @ParameterizedTest

@@ -72,7 +72,8 @@ record LatestEnd(Branches branches, Contents contents, long nowMillis) {
         }
         int shared = Timelines.lastShared(history.getTimelinesList(), rivals.getTimelinesList());
         if (shared < 0) {
-            return false;
+            return (wasEmptyBefore(rivals, earlier, later) && history.getRevision() > Timelines.EMPTY)
+                    || history.getTimelinesList().stream().anyMatch(next -> hasLeft(next, later, earlier));
         }
         if (Relation.of(rivals, history).kind() == Relation.Kind.BEHIND) {
             return history.getRevision() > rivals.getRevision() || isFurther(later, earlier);
@@ -81,6 +82,12 @@ record LatestEnd(Branches branches, Contents contents, long nowMillis) {
                 .skip(shared + 1L)
                 .limit(1)
                 .anyMatch(next -> hasLeft(next, later, earlier));
+    }
+
+    /** A cluster that never had a key is no rival of the next one. A standby is such a cluster until it follows. */
+    private static boolean wasEmptyBefore(History history, Branch branch, Branch next) {
+        return history.getRevision() <= Timelines.EMPTY
+                && branch.end().millis() < next.first().millis();
     }
 
     /** Segments of release 0.4.0 show their history only with a base. */

@@ -46,7 +46,7 @@ public final class Planner {
         if (branches.all().stream().allMatch(branch -> branch.bases().isEmpty())) {
             throw new PlanRefusedException(
                     PlanRefusedException.Why.MISSING_OBJECT,
-                    "it has no complete base: wait if the leader has just begun to archive, or else restart it");
+                    "it has no complete base: wait until the leader has written one, and see \"kv status\" if it fails to");
         }
     }
 

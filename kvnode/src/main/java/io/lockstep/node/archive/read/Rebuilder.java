@@ -39,7 +39,7 @@ record Rebuilder(Archive archive, Path parent, ReadListener listener) {
             split.close();
         }
         throw new IOException("it has no state at revision " + stop.revision()
-                + ", which was skipped, copied together with others, or not archived: use --at " + revision);
+                + ", which was skipped, copied together with others, or not archived: name revision " + revision);
     }
 
     private static boolean isReached(Plan plan, Replay replay) {
