@@ -33,6 +33,15 @@ public record Tips(Listing listing, long nowMillis) {
                 MAX_CHAINS);
     }
 
+    /** Returns some chains of other clusters, such as the one that this one was restored from. */
+    public List<Run> otherChains(long clusterId) throws IOException {
+        return likely(
+                listing.chains().stream()
+                        .filter(chain -> chain.clusterId() != clusterId)
+                        .toList(),
+                1);
+    }
+
     /** Returns some segments of a chain that no other one continues, the highest number first. */
     public List<Name> of(Run chain) throws IOException {
         List<Name> heads = new ArrayList<>();

@@ -26,6 +26,7 @@ import io.lockstep.node.archive.read.AuditTrail;
 import io.lockstep.node.archive.read.Replay;
 import io.lockstep.node.archive.read.Verification;
 import io.lockstep.node.archive.store.Vault;
+import io.lockstep.node.archive.write.Archiver;
 import io.lockstep.node.backup.ReadListener;
 import io.lockstep.node.config.ArchiveSettings;
 import io.lockstep.node.config.HostPort;
@@ -35,6 +36,7 @@ import io.lockstep.node.config.Upkeep;
 import io.lockstep.node.embedded.EmbeddedCluster;
 import io.lockstep.node.ports.SparePorts;
 import io.lockstep.node.restore.Restoration;
+import io.lockstep.node.tls.LogLines;
 import io.lockstep.proto.archive.LogSegment;
 import io.lockstep.proto.time.Times;
 import java.io.IOException;
@@ -551,15 +553,105 @@ final class ArchiveTest {
     }
 
     @Test
-    void quietTime_canBeRestored_andCostsNoListing() throws IOException {
-        put(startAndAwaitBase("a"), "k", "v");
+    void quietTime_canBeRestored_andSoCanOneAfterObjectsAreLost() throws IOException {
+        KvNode node = startAndAwaitBase("a");
+        put(node, "k", "v");
         archivedNow();
-        int listings = store.listings.get();
         archivedNow();
-        long quiet = archivedNow();
+        assertThat(keysAt(archivedNow())).containsExactly("k=v");
 
-        assertThat(store.listings).hasValue(listings);
-        assertThat(keysAt(quiet)).containsExactly("k=v");
+        store.objects.remove(store.stretches().get(0).segments().get(1).toString());
+
+        assertThat(keysAt(archivedNow())).containsExactly("k=v");
+        try (Archive archive = open()) {
+            assertThat(archive.planner()
+                            .plan(Moment.LATEST, "", note -> {})
+                            .way()
+                            .first())
+                    .as("found without a replay")
+                    .isEqualTo(store.catalog().bases().get(1));
+        }
+    }
+
+    @Test
+    void store_emptiedWithoutAFailure_isReported_untilItHasANewBase() throws IOException {
+        KvNode node = startAndAwaitBase("a");
+        put(node, "k", "v");
+        CountDownLatch reported = new CountDownLatch(1);
+        archivedNow();
+        store.fails = call -> {
+            if (call.endsWith(".base")) {
+                Uninterruptibles.awaitUninterruptibly(reported);
+            }
+            return false;
+        };
+        try {
+            store.objects.clear();
+            await().atMost(PATIENCE)
+                    .until(() -> status(node).getArchiveProblem().contains("lost objects"));
+        } finally {
+            reported.countDown();
+        }
+
+        assertThat(keysAt(archivedNow())).containsExactly("k=v");
+        await().atMost(PATIENCE).until(() -> status(node).getArchiveProblem().isEmpty());
+    }
+
+    @Test
+    void stop_warnsOnlyIfTheStoreLacksTheLastChanges() {
+        try (LogLines log = new LogLines(Archiver.class)) {
+            KvNode node = startAndAwaitBase("a");
+            put(node, "k", "stored");
+            node.close();
+            assertThat(log.warnings()).noneMatch(line -> line.contains(store.url));
+
+            node = startAndAwaitBase("a");
+            store.fails = call -> true;
+            put(node, "k", "left");
+            node.close();
+            assertThat(log.warnings()).anyMatch(line -> line.contains("may lack the last changes"));
+        }
+    }
+
+    @Test
+    void leader_stoppedAfterItsFollowers_storesTheLastChanges() throws IOException {
+        settings = settings.withInterval(Duration.ofMinutes(1));
+        EmbeddedCluster cluster = EmbeddedCluster.builder(3)
+                .upkeep(Upkeep.DEFAULT.withArchive(settings))
+                .start();
+        started.push(cluster);
+        await().atMost(PATIENCE)
+                .until(() -> store.stretches().stream()
+                        .anyMatch(way -> way.segments().size() > 1));
+        int leader = cluster.awaitLeader();
+        KvNode last = cluster.node(leader);
+        put(last, "k", "v");
+        cluster.kill((leader + 1) % 3);
+        cluster.kill((leader + 2) % 3);
+        await().atMost(PATIENCE).during(Duration.ofMillis(500)).until(() -> !last.isLeader());
+
+        last.close();
+
+        try (Archive archive = open()) {
+            assertThat(keysAt(archive, Moment.LATEST, "")).containsExactly("k=v");
+        }
+    }
+
+    @Test
+    void leader_withoutTheKey_writesNothingNextToEncryptedObjects() throws IOException {
+        ArchiveSettings withoutKey = settings;
+        settings = settings.withKeyFile(Files.writeString(temp.resolve("key"), "01".repeat(32)));
+        startAndAwaitBase("a").close();
+        Set<String> encrypted = Set.copyOf(store.objects.keySet());
+
+        for (String sameOrOtherCluster : List.of("a", "b")) {
+            KvNode node = start(sameOrOtherCluster, Upkeep.DEFAULT.withArchive(withoutKey));
+            await().atMost(PATIENCE)
+                    .until(() -> status(node).getArchiveProblem().contains("--archive-key-file"));
+            node.close();
+        }
+
+        assertThat(store.objects).containsOnlyKeys(encrypted);
     }
 
     @ParameterizedTest

@@ -16,7 +16,6 @@ import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Predicate;
 
 /** A store in this JVM that fails on demand, and notices if an object is overwritten. */
@@ -26,7 +25,6 @@ public final class MemoryStore implements Store {
     final String url = "memory://" + UUID.randomUUID();
     final Map<String, byte[]> objects = new ConcurrentSkipListMap<>();
     final List<String> overwritten = new CopyOnWriteArrayList<>();
-    final AtomicInteger listings = new AtomicInteger();
 
     /** Whether a call such as "put NAME" fails. It may also block. */
     volatile Predicate<String> fails = call -> false;
@@ -76,8 +74,6 @@ public final class MemoryStore implements Store {
     @Override
     public SortedMap<String, Long> list(String folder, String after, int limit) throws IOException {
         call("list");
-        listings.incrementAndGet();
-
         SortedMap<String, Long> sizes = new TreeMap<>();
         objects.forEach((name, content) -> {
             if (name.startsWith(folder) && name.compareTo(folder + after) > 0 && sizes.size() < limit) {

@@ -1,6 +1,5 @@
 package io.lockstep.node.archive;
 
-import io.lockstep.proto.site.Timeline;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -8,6 +7,7 @@ import io.lockstep.node.archive.ModelStore.Write;
 import io.lockstep.node.archive.plan.Moment;
 import io.lockstep.node.archive.plan.Planner;
 import io.lockstep.proto.site.History;
+import io.lockstep.proto.site.Timeline;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -110,7 +110,11 @@ final class PlannerTest {
         assertThatThrownBy(this::latest).hasMessageContaining("several histories");
 
         Timeline.Builder restored = Timeline.newBuilder().setId(3).setCause(Timeline.Cause.RESTORE);
-        install(1, 3, 900, restored.setParentRevision(9).setStartedMillis(3 * HOUR).build());
+        install(
+                1,
+                3,
+                900,
+                restored.setParentRevision(9).setStartedMillis(3 * HOUR).build());
         assertThat(latest()).isEqualTo(900);
 
         install(2, 4, 5);

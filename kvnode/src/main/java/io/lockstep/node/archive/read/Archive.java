@@ -1,6 +1,7 @@
 package io.lockstep.node.archive.read;
 
 import io.lockstep.node.archive.Catalog;
+import io.lockstep.node.archive.Name;
 import io.lockstep.node.archive.StoredNames;
 import io.lockstep.node.archive.plan.Moment;
 import io.lockstep.node.archive.plan.Plan;
@@ -41,6 +42,13 @@ public final class Archive implements Closeable {
 
     public Catalog catalog() {
         return catalog;
+    }
+
+    /** Fails if a key was given, and it does not open this object. */
+    public void tryKey(Name object) throws IOException {
+        if (vault.hasKey()) {
+            var unused = vault.get(object.toString());
+        }
     }
 
     /** Returns a planner that reads a few segments, and never replays. It knows no history that release 0.4.0 wrote. */

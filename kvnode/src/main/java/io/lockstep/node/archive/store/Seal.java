@@ -49,6 +49,9 @@ final class Seal {
     /** The keys by their ids. The first one encrypts. */
     private final Map<Long, SecretKeySpec> keys = new LinkedHashMap<>();
 
+    /** The threads that read objects write this, and the one that waits for them reads it. */
+    volatile String plainName = "";
+
     /** @throws IOException with a one-line message, which quotes nothing of the file */
     Seal(Optional<Path> keyFile) throws IOException {
         if (keyFile.isPresent()) {
@@ -92,6 +95,10 @@ final class Seal {
         keys.put(id, new SecretKeySpec(key, "AES"));
     }
 
+    boolean hasKey() {
+        return !keys.isEmpty();
+    }
+
     byte[] close(String name, ByteString content) {
         long id = keys.keySet().stream().findFirst().orElse(0L);
         int extra = HEAD_BYTES + (id == 0 ? 0 : NONCE_BYTES + TAG_BYTES) + Integer.BYTES;
@@ -125,11 +132,14 @@ final class Seal {
         }
         byte format = in.get();
         if (format != FORMAT) {
-            throw new UnreadableObjectException("the object " + name + " has format " + format
-                    + ", and this release reads format " + FORMAT + ": use a newer release");
+            throw new UnreadableObjectException(
+                    "the object " + name + " has format " + format + ", and this release reads format " + FORMAT
+                            + ": use a newer release",
+                    false);
         }
         long id = in.getLong();
         if (id == 0) {
+            plainName = hasKey() ? name : "";
             return UnsafeByteOperations.unsafeWrap(object, HEAD_BYTES, end - HEAD_BYTES);
         }
         if (!keys.containsKey(id)) {
@@ -140,7 +150,8 @@ final class Seal {
                                     : "add that key to the file of --archive-key-file, which has only "
                                             + keys.keySet().stream()
                                                     .map(HexFormat.of()::toHexDigits)
-                                                    .collect(Collectors.joining(", "))));
+                                                    .collect(Collectors.joining(", "))),
+                    true);
         }
         int start = HEAD_BYTES + NONCE_BYTES;
         try {

@@ -6,7 +6,15 @@ import java.io.IOException;
 public final class UnreadableObjectException extends IOException {
     private static final long serialVersionUID = 1L;
 
-    UnreadableObjectException(String why) {
+    private final boolean isEncrypted;
+
+    UnreadableObjectException(String why, boolean isEncrypted) {
         super(why);
+        this.isEncrypted = isEncrypted;
+    }
+
+    /** Whether a key is what it needs. */
+    public boolean isEncrypted() {
+        return isEncrypted;
     }
 }

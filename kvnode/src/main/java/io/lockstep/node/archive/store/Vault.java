@@ -80,6 +80,15 @@ public final class Vault implements Closeable {
                                 + ": give a folder, or s3://BUCKET/PREFIX. For another S3 server, add ?endpoint=https://HOST");
     }
 
+    public boolean hasKey() {
+        return seal.hasKey();
+    }
+
+    /** Returns the last object that was read and is not encrypted, although there is a key. */
+    public Optional<String> plainObject() {
+        return Optional.of(seal.plainName).filter(name -> !name.isEmpty());
+    }
+
     public Sealed seal(String name, ByteString content) {
         return new Sealed(name, seal.close(name, content));
     }

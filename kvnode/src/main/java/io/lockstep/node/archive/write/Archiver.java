@@ -64,6 +64,9 @@ public final class Archiver implements AutoCloseable {
     private volatile String problem = "";
     private final AtomicLong failures = new AtomicLong();
 
+    /** Set by the closing thread. From then on, this one stores only what is left. */
+    private volatile boolean isClosing;
+
     /** Set by the closing thread once it no longer waits. The state and the log are closed next. */
     private volatile boolean isAbandoned;
 
@@ -92,9 +95,12 @@ public final class Archiver implements AutoCloseable {
         return Math.max(0, source.clock().wallMillis() - (restorableMillis == 0 ? startedMillis : restorableMillis));
     }
 
-    /** Returns why the last step failed; empty if it did not. */
+    /** Returns why this member, as the leader, can't keep the archive current; otherwise it is empty. */
     public String problem() {
-        return problem;
+        RunWriter current = writer;
+        return problem.isEmpty() && current != null && current.hasLostObjects()
+                ? "it has lost objects, and needs the next base to restore the newest changes"
+                : problem;
     }
 
     public long failures() {
@@ -118,15 +124,9 @@ public final class Archiver implements AutoCloseable {
                                 : Math.max(pauseMillis, settings.interval().toMillis() / 2);
             }
             endExpiry();
-            if (writer != null) {
-                writer.finish();
-                while (!isAbandoned && attempt()) {
-                    // Store what is left, so that a cluster that is stopped has all its writes in the archive.
-                }
+            while (!isAbandoned && attempt()) {
+                // Store what is left, so that a cluster that is stopped has all its writes in the archive.
             }
-            endRun();
-        } catch (IOException e) {
-            LOG.warn("the checkpoint for the archive can't be deleted: {}", Reason.of(e));
         }
     }
 
@@ -167,6 +167,12 @@ public final class Archiver implements AutoCloseable {
 
     private boolean step() throws IOException {
         long term = source.leadingTerm();
+        if (writer != null && isClosing) {
+            writer.finish();
+        }
+        if (writer != null && term == 0 && !source.knowsLeader()) {
+            return awaitSuccessor(writer);
+        }
         if (writer != null && writer.isBroken()) {
             LOG.warn(
                     "the archive has a gap after {}: the log was cut before the store had taken it",
@@ -187,6 +193,14 @@ public final class Archiver implements AutoCloseable {
         return current != null && (store(current) || deleteOne());
     }
 
+    /** The others may have stopped first. The last changes are then still this member's to store, before it stops too. */
+    private boolean awaitSuccessor(RunWriter run) throws IOException {
+        run.dropBase();
+        endExpiry();
+        problem = "";
+        return isClosing && run.step().isPresent();
+    }
+
     private void endRun() throws IOException {
         RunWriter ended = writer;
         writer = null;
@@ -203,7 +217,7 @@ public final class Archiver implements AutoCloseable {
             }
             throw new IOException("it needs feature level 4: update all members, and run \"kv upgrade finish\"");
         }
-        OptionalLong confirmed = source.confirm(term);
+        OptionalLong confirmed = isClosing ? OptionalLong.of(source.clock().wallMillis()) : source.confirm(term);
         if (confirmed.isEmpty()) {
             return null;
         }
@@ -213,7 +227,7 @@ public final class Archiver implements AutoCloseable {
                 : Segments.begin(source, run, beforeGap);
         boolean isResumed = !segments.run.equals(run);
         beforeGap = null;
-        isExpiryOwed = isResumed;
+        isExpiryOwed = isResumed && !isClosing;
         LOG.info(
                 "this member {} the archive {}, in {}",
                 isResumed ? "continues" : "begins a new chain of",
@@ -222,6 +236,9 @@ public final class Archiver implements AutoCloseable {
         RunWriter begun = new RunWriter(term, source, vault, segments, settings.interval());
         if (isResumed) {
             begun.continueChain();
+        }
+        if (isClosing) {
+            begun.finish();
         }
         return begun;
     }
@@ -236,8 +253,12 @@ public final class Archiver implements AutoCloseable {
                 LOG.info("the archive is written again");
                 problem = "";
             }
+        } else if (stored.isPresent() && !isClosing) {
+            run.checkIfDue();
         }
-        if (run.restorableMillis() != 0) {
+        if (run.hasLostObjects()) {
+            restorableMillis = 0;
+        } else if (run.hasBase()) {
             restorableMillis = run.restorableMillis();
             if (isExpiryOwed && stored.isPresent()) {
                 endExpiry();
@@ -276,12 +297,27 @@ public final class Archiver implements AutoCloseable {
 
     @Override
     public void close() throws IOException {
+        isClosing = true;
         closing.release();
         Uninterruptibles.joinUninterruptibly(thread, CLOSING_MILLIS, TimeUnit.MILLISECONDS);
         isAbandoned = true;
-        RunWriter stalled = writer;
-        if (stalled != null) {
-            stalled.abandon();
+        RunWriter last = writer;
+        if (last == null ? source.leadingTerm() != 0 : !last.isComplete()) {
+            warnOfLastChanges(
+                    last != null && !last.hasBase()
+                            ? "it has no base for them yet"
+                            : "the store has not taken them in time");
         }
+        if (last != null) {
+            last.abandon();
+        }
+    }
+
+    /** {@code kv down} looks for these words. */
+    private void warnOfLastChanges(String otherwise) {
+        LOG.warn(
+                "the archive may lack the last changes, so keep the members' disks until a leader has written {} again: {}",
+                settings.url(),
+                problem.isEmpty() ? otherwise : problem);
     }
 }

@@ -44,12 +44,16 @@ final class RunWriter implements Closeable {
     /** A run ends after so many segments, since a file system lists a folder only as a whole, and limits its size. */
     private static final int MAX_SEGMENTS = 100_000;
 
+    /** How many names the full checks may list for each new segment. A day after a base, one is due every 15 minutes. */
+    private static final int NAMES_PER_SEGMENT = 100;
+
     final long term;
     private final long firstNumber;
     private final Source source;
     private final Vault vault;
     private final Segments segments;
     private final long intervalNanos;
+    private final long idleNanos;
 
     private @Nullable Upload upload;
     /** Changed under the lock by the archive's thread, and by the thread that closes the node. */
@@ -58,15 +62,20 @@ final class RunWriter implements Closeable {
     private boolean isSegmentOwed = true;
     private boolean isTurnOfBase;
     private boolean hasGap;
-    private boolean hasLostObjects;
     private boolean isFinishing;
     private long segmentNanos;
     private long baseAllowedNanos;
 
-    /** The time of the newest base that leads up to this run; 0 if there is none. */
-    private long baseMillis;
+    // The archive's thread writes the next three fields. Those of status calls and the closing one read them.
+    /** The newest base that leads up to this run. */
+    private volatile @Nullable Name newestBase;
 
-    private long baseNumber;
+    private volatile long storedIndex;
+    private volatile boolean hasLostObjects;
+
+    private long checkedNanos;
+    private long checkedNumber;
+    private long repairAllowedNanos;
     private long baseBytes;
     private long bytesSinceBase;
     private long storedUntilMillis;
@@ -80,15 +89,18 @@ final class RunWriter implements Closeable {
         this.vault = vault;
         this.segments = segments;
         this.intervalNanos = interval.toNanos();
+        this.idleNanos = Math.min(IDLE_INTERVALS * intervalNanos, TimeUnit.MINUTES.toNanos(1));
+        this.storedIndex = segments.lastIndex();
         this.baseAllowedNanos = source.clock().nanoTime();
+        this.repairAllowedNanos = baseAllowedNanos;
+        this.checkedNanos = baseAllowedNanos;
     }
 
     /** Takes over what the earlier runs of the chain have written. */
     void continueChain() throws IOException {
         NewestBase.before(segments.newest(), firstNumber - MAX_SEGMENTS, new StoredNames(vault))
                 .ifPresent(found -> {
-                    baseMillis = found.name().millis();
-                    baseNumber = found.name().number();
+                    newestBase = found.name();
                     baseBytes = found.bytes();
                     bytesSinceBase = found.bytesSince();
                     storedUntilMillis = segments.newest().millis();
@@ -97,15 +109,49 @@ final class RunWriter implements Closeable {
 
     /** Begins a new base if the store has lost what leads up to the newest segment, as when its disk was replaced. */
     void check() throws IOException {
-        if (baseMillis != 0
-                && NewestBase.before(segments.newest(), baseNumber, new StoredNames(vault))
+        Name needed = newestBase;
+        checkedNanos = source.clock().nanoTime();
+        checkedNumber = segments.newest().number();
+        if (needed != null
+                && NewestBase.before(segments.newest(), needed.number(), new StoredNames(vault))
                         .isEmpty()) {
             LOG.warn("the archive has lost objects of {}, so it needs a new base", run().chain());
-            baseMillis = 0;
-            baseAllowedNanos = source.clock().nanoTime() + (hasLostObjects ? BASE_RETRY_NANOS : 0);
+            newestBase = null;
             hasLostObjects = true;
+            baseAllowedNanos = repairAllowedNanos;
+            repairAllowedNanos = checkedNanos + BASE_RETRY_NANOS;
             close();
         }
+    }
+
+    /** One call in each idle period notices an emptied store. Only a full check finds a single missing object. */
+    void checkIfDue() throws IOException {
+        Name needed = newestBase;
+        if (needed == null || source.clock().nanoTime() - checkedNanos < idleNanos) {
+            return;
+        }
+        checkedNanos = source.clock().nanoTime();
+        long number = segments.newest().number();
+        if ((number - checkedNumber) * NAMES_PER_SEGMENT >= number - needed.number()
+                || new StoredNames(vault)
+                        .from(needed.run(), needed.number(), 1).stream()
+                                .noneMatch(first -> first.name().number() == needed.number())) {
+            check();
+        }
+    }
+
+    /** Whether a new base is needed, because the store has lost objects. */
+    boolean hasLostObjects() {
+        return hasLostObjects;
+    }
+
+    boolean hasBase() {
+        return newestBase != null;
+    }
+
+    /** Whether the archive can restore all that this member has applied. */
+    boolean isComplete() {
+        return hasBase() && storedIndex >= source.state().appliedIndex();
     }
 
     Run run() {
@@ -114,7 +160,12 @@ final class RunWriter implements Closeable {
 
     /** Returns the newest time that this chain can restore; 0 if there is none. */
     long restorableMillis() {
-        return baseMillis == 0 ? 0 : Math.max(baseMillis, storedUntilMillis);
+        return hasBase() ? Math.max(baseMillis(), storedUntilMillis) : 0;
+    }
+
+    private long baseMillis() {
+        Name newest = newestBase;
+        return newest == null ? 0 : newest.millis();
     }
 
     RetentionClock retention() {
@@ -160,10 +211,11 @@ final class RunWriter implements Closeable {
         isTurnOfBase = next.name().kind() == Name.Kind.SEGMENT;
         if (next.name().kind() == Name.Kind.SEGMENT) {
             storedUntilMillis = next.name().millis();
+            storedIndex = segments.lastIndex();
             bytesSinceBase += next.object().bytes().length;
         } else if (next.name().kind() == Name.Kind.BASE) {
-            baseMillis = next.name().millis();
-            baseNumber = next.name().number();
+            newestBase = next.name();
+            hasLostObjects = false;
             baseBytes = Objects.requireNonNull(base).bytes();
             bytesSinceBase = 0;
             isSegmentOwed = true;
@@ -186,6 +238,9 @@ final class RunWriter implements Closeable {
                 !wantsSegment ? OptionalLong.empty() : isFinishing ? source.appliedMillis() : source.confirm(term);
         if (confirmed.isEmpty()) {
             return null;
+        }
+        if (wantsBase) {
+            segments.repeatHistory();
         }
         Optional<Segments.Cut> cut = segments.next(confirmed.getAsLong(), OBJECT_BYTES);
         hasGap = cut.isEmpty();
@@ -222,7 +277,6 @@ final class RunWriter implements Closeable {
     }
 
     private boolean isSegmentDue() {
-        long idleNanos = Math.min(IDLE_INTERVALS * intervalNanos, TimeUnit.MINUTES.toNanos(1));
         if (isFinishing) {
             return segments.hasNews();
         }
@@ -235,14 +289,14 @@ final class RunWriter implements Closeable {
         return base == null
                 && !isFinishing
                 && source.clock().nanoTime() - baseAllowedNanos >= 0
-                && (Math.abs(source.clock().wallMillis() - baseMillis) >= BASE_MILLIS
+                && (Math.abs(source.clock().wallMillis() - baseMillis()) >= BASE_MILLIS
                         || bytesSinceBase > Math.max(baseBytes, MIN_BYTES_BETWEEN_BASES))
                 && source.state().alarms().stream().noneMatch(alarm -> alarm.getAlarm() == AlarmType.CORRUPT);
     }
 
     /** Gives up the base in progress, so that a store that fails for long pins no files on this member's disk. */
     void dropBase() throws IOException {
-        if (base != null && baseMillis != 0) {
+        if (base != null && hasBase()) {
             baseAllowedNanos = source.clock().nanoTime() + BASE_RETRY_NANOS;
         }
         if (upload != null && upload.name().kind() != Name.Kind.SEGMENT) {

@@ -94,6 +94,11 @@ final class Segments {
                 inherited = inherited == null ? clock : inherited;
             }
         }
+        for (Run chain : vault.hasKey() ? List.<Run>of() : tips.otherChains(run.clusterId())) {
+            for (Name tip : tips.of(chain)) {
+                var unused = read(tip, vault); // fails if it is encrypted
+            }
+        }
         return begin(source, run, inherited == null ? RetentionClock.at(run.startedMillis(), window) : inherited);
     }
 
@@ -109,10 +114,16 @@ final class Segments {
         return new Segments(source, run, new Start(imagined, Source.positionOf(entry), retention));
     }
 
+    /** @throws IOException if this member would put a readable copy of the store next to an encrypted one */
     private static Optional<LogSegment> read(Name segment, Vault vault) throws IOException {
         try {
             return Optional.of(LogSegment.parseFrom(vault.get(segment.toString())));
         } catch (DamagedObjectException | UnreadableObjectException | InvalidProtocolBufferException e) {
+            if (e instanceof UnreadableObjectException whole && whole.isEncrypted() && !vault.hasKey()) {
+                throw new IOException(
+                        "it is encrypted, and this member has no key: restart it with --archive-key-file FILE,"
+                                + " or choose another --archive to do without encryption");
+            }
             LOG.warn("the archive is not continued after {}: {}", segment, Reason.of(e));
             return Optional.empty();
         }
@@ -124,6 +135,15 @@ final class Segments {
 
     RetentionClock retention() {
         return retention;
+    }
+
+    long lastIndex() {
+        return position.getIndex();
+    }
+
+    /** Makes the next segment hold the whole history, so that it can be read from a new base on. */
+    void repeatHistory() {
+        history = null;
     }
 
     boolean hasNews() {

@@ -40,6 +40,10 @@ public record Source(
         return now.self() ? now.term() : 0;
     }
 
+    boolean knowsLeader() {
+        return group.leadership().isKnown();
+    }
+
     List<Long> timelines() {
         return state.site().getTimelinesList().stream().map(Timeline::getId).toList();
     }
