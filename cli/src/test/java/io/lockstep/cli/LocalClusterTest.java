@@ -85,11 +85,19 @@ final class LocalClusterTest {
     }
 
     @Test
-    void archive_isRememberedAcrossStarts_andRecoversALostDisk() throws IOException {
-        assertDone(
-                kv.run("up", "--client-ports", ports.get(0).toString(), "--wait", "120s", "--archive", "my archive"));
+    void archive_saysWhenItFails_isRememberedWithItsKey_andRecoversALostDisk() throws IOException {
+        Files.writeString(folder.resolve("key"), "01".repeat(32));
+        Files.createFile(folder.resolve("my archive"));
+        KvRun withKey = new KvRun(Map.of("LOCKSTEP_ARCHIVE_KEY_FILE", "key"), folder);
+        KvRun.Result failing = withKey.run(
+                "up", "--client-ports", ports.get(0).toString(), "--wait", "120s", "--archive", "my archive");
+        assertThat(failing.exitCode()).isEqualTo(1);
+        assertThat(failing.err()).contains("the archive fails at node1: it is a file");
+        assertThat(kv.run("status").err()).contains("the archive fails at node1");
         assertThat(kv.run("up", "--archive", "other").err()).contains("run \"kv down\" first");
-        assertDone(kv.run("down"));
+        assertThat(kv.run("up", "--archive-key-file", "").err()).contains("run \"kv down\" first");
+        assertThat(kv.run("down").err()).contains("may lack the last changes");
+        Files.delete(folder.resolve("my archive"));
         assertDone(kv.run("up", "--wait", "120s"));
         assertDone(kv.run("put", "k", "v"));
         await().atMost(Duration.ofMinutes(1))
@@ -97,7 +105,12 @@ final class LocalClusterTest {
         assertDone(kv.run("down"));
         Files.move(folder.resolve(".lockstep/node1/data"), folder.resolve("lost"));
 
-        assertDone(kv.run("recover", "--archive", "my archive", "--at", "latest", "--yes"));
+        assertThat(kv.run("archive", "verify", "my archive").err()).contains("it is encrypted");
+        Files.writeString(folder.resolve("other key"), "02".repeat(32));
+        assertThat(kv.run("archive", "status", "my archive", "--archive-key-file", "other key")
+                        .err())
+                .contains("add that key");
+        assertDone(withKey.run("recover", "--archive", "my archive", "--at", "latest", "--yes"));
 
         assertDone(kv.run("up", "--wait", "120s"));
         assertThat(kv.run("get", "k").out()).isEqualTo("k\nv\n");

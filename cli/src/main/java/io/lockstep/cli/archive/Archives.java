@@ -28,9 +28,16 @@ final class Archives {
     /** Shows progress while the work runs. */
     static <T> T use(String argument, @Nullable String keyArgument, Console console, Work<T> work) {
         String url = Bytes.text(argument);
+        Vault vault = open(url, keyArgument, console);
         try (Progress progress = Progress.of(console, "listing the archive");
-                Archive archive = Archive.in(open(url, keyArgument, console))) {
-            return work.with(archive, new BackupProgress(progress, console));
+                Archive archive = Archive.in(vault)) {
+            T result = work.with(archive, new BackupProgress(progress, console));
+            vault.plainObject()
+                    .ifPresent(
+                            name -> console.note(
+                                    "the object " + name
+                                            + " is not encrypted, and older ones may not be: check that every member has --archive-key-file"));
+            return result;
         } catch (IOException | StateOpenException | StorageException failed) {
             throw new CommandFailed("the archive " + ShellWord.of(url) + ": " + Reason.of(failed));
         }

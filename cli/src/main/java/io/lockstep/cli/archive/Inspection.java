@@ -1,5 +1,6 @@
 package io.lockstep.cli.archive;
 
+import io.lockstep.cli.admin.ArchiveNote;
 import io.lockstep.cli.command.Console;
 import io.lockstep.cli.output.ArchiveLines;
 import io.lockstep.cli.output.SitePrinter;
@@ -10,12 +11,14 @@ import io.lockstep.client.KeyRange;
 import io.lockstep.node.archive.Name;
 import io.lockstep.node.archive.Stretch;
 import io.lockstep.node.archive.plan.Coverage;
+import io.lockstep.node.archive.plan.Excerpt;
 import io.lockstep.node.archive.plan.Moment;
 import io.lockstep.node.archive.plan.PlanRefusedException;
 import io.lockstep.node.archive.plan.Planner;
 import io.lockstep.node.archive.read.AuditTrail;
 import io.lockstep.node.archive.read.Request;
 import io.lockstep.node.archive.read.Verification;
+import io.lockstep.node.position.TimeToPosition;
 import io.lockstep.proto.failure.Reason;
 import io.lockstep.proto.text.ShellWord;
 import io.lockstep.proto.time.Times;
@@ -35,7 +38,8 @@ record Inspection(String url, @Nullable String keyFile, Console console) {
         return Archives.use(url, keyFile, console, (archive, listener) -> {
             Planner planner = archive.planner();
             long endMillis = 0;
-            for (Stretch stretch : planner.stretches()) {
+            List<Stretch> stretches = planner.stretches();
+            for (Stretch stretch : stretches) {
                 if (endMillis != 0 && endMillis < stretch.first().millis() && !json) {
                     say("gap from " + Times.of(endMillis) + " to "
                             + Times.of(stretch.first().millis()));
@@ -46,9 +50,9 @@ record Inspection(String url, @Nullable String keyFile, Console console) {
                 print(out -> new ArchiveLines(json).stretch(out, stretch, bytes));
                 endMillis = Math.max(endMillis, stretch.endMillis());
             }
+            archive.tryKey(stretches.get(stretches.size() - 1).last());
             if (!json) {
-                say("the newest time is "
-                        + SitePrinter.number(Math.max(0, System.currentTimeMillis() - endMillis) / 1000) + " s ago");
+                say("the newest time is " + SitePrinter.number(ageMillis(stretches) / 1000) + " s ago");
             }
             planner.warnings().forEach(console::note);
             Optional<PlanRefusedException> refusal = refusalOfLatest(planner);
@@ -59,6 +63,16 @@ record Inspection(String url, @Nullable String keyFile, Console console) {
             }
             return report(refusal.map(Reason::of).stream().toList());
         });
+    }
+
+    /** A time in the future would hide that the others are old, so it counts only if there is no other. */
+    private static long ageMillis(List<Stretch> stretches) {
+        long now = System.currentTimeMillis();
+        return stretches.stream()
+                .filter(stretch -> !TimeToPosition.isFuture(stretch.endMillis(), now))
+                .mapToLong(stretch -> Math.max(0, now - stretch.endMillis()))
+                .min()
+                .orElse(0);
     }
 
     private Optional<PlanRefusedException> refusalOfLatest(Planner planner) throws IOException {
@@ -93,6 +107,11 @@ record Inspection(String url, @Nullable String keyFile, Console console) {
                 if (coverage.stretches().isEmpty() && faults.isEmpty()) {
                     faults.add("it has nothing since " + since.moment() + ": see the leader's log");
                 }
+                long ageMillis = ageMillis(coverage.stretches());
+                if (ageMillis > ArchiveNote.MAX_LAG_MILLIS) {
+                    console.note("it has nothing of the last " + SitePrinter.number(ageMillis / 60_000)
+                            + " minutes: if the cluster runs, see \"kv status\"");
+                }
                 return report(faults);
             }
         });
@@ -112,8 +131,14 @@ record Inspection(String url, @Nullable String keyFile, Console console) {
                     ? new Scratch(Scratch.standardParent(console), console)
                     : null) {
                 Planner planner = scratch == null ? archive.planner() : archive.planner(scratch.path, listener);
-                AuditTrail.read(
-                        archive, planner.excerpts(since.moment(), until.moment(), console::note), reader, listener);
+                List<Excerpt> excerpts = planner.excerpts(since.moment(), until.moment(), console::note);
+                if (!since.equals(Asked.START)
+                        && !excerpts.isEmpty()
+                        && excerpts.get(0).afterIndex() < 0) {
+                    console.note("its log begins later than --since, at "
+                            + excerpts.get(0).branch().first().inWords());
+                }
+                AuditTrail.read(archive, excerpts, reader, listener);
                 if (isEmpty.get()) {
                     console.note("the archive has no such request");
                 }

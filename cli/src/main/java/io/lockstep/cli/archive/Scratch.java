@@ -7,27 +7,41 @@ import io.lockstep.node.raft.DurableFiles;
 import io.lockstep.proto.failure.Reason;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.channels.FileChannel;
+import java.nio.channels.OverlappingFileLockException;
+import java.nio.file.DirectoryIteratorException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
-/** A folder for a replay. It is deleted after Ctrl-C too, because it holds all keys, unencrypted. */
+/**
+ * A folder for a replay. It holds all keys, unencrypted, so it is deleted after Ctrl-C too, and after a kill by the next
+ * command. A file lock tells that it is in use, since machines may share its parent.
+ */
 final class Scratch implements AutoCloseable {
     private static final String NAME = "kv-archive";
+    private static final String LOCK = "lock";
+
+    /** A process must not try its own locks: closing any channel of a file releases them. */
+    private static final String OWN = NAME + Long.toUnsignedString(DurableFiles.newNonce()) + "-";
 
     final Path path;
+    private final @Nullable FileChannel lock;
     private final Thread atExit = new Thread(this::delete);
 
     Scratch(Path parent, Console console) {
-        try (DirectoryStream<Path> left = Files.newDirectoryStream(parent, NAME + "[0-9]*")) {
-            // Machines may share the parent, so this one can't tell whether that command has ended.
-            left.forEach(
-                    old -> console.note(old + " holds the keys of another restore: if that was killed, delete it"));
-            path = Files.createTempDirectory(parent, NAME);
+        try {
+            path = Files.createTempDirectory(parent, OWN);
         } catch (IOException failed) {
             throw new CommandFailed("no temporary folder can be made in " + parent + ": " + Reason.of(failed));
         }
+        lock = lock(path);
         Runtime.getRuntime().addShutdownHook(atExit);
+        Stream.of(parent, standardParent(console)).distinct().forEach(folder -> sweep(folder, console));
     }
 
     /** Returns the folder for a command that writes no file of its own. */
@@ -35,10 +49,55 @@ final class Scratch implements AutoCloseable {
         return console.resolve(console.environment("TMPDIR").orElse(System.getProperty("java.io.tmpdir")));
     }
 
+    /** The file gets its name once it is locked. Returns null if the file system has no locks. */
+    private static @Nullable FileChannel lock(Path folder) {
+        Path begun = folder.resolve(LOCK + ".new");
+        FileChannel channel = null;
+        try {
+            channel = FileChannel.open(begun, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE);
+            var unused = channel.lock();
+            Files.move(begun, folder.resolve(LOCK));
+        } catch (IOException unsupported) {
+            // Later commands then name the folder, and leave it.
+        }
+        return channel;
+    }
+
+    private void sweep(Path parent, Console console) {
+        try (DirectoryStream<Path> left = Files.newDirectoryStream(parent, NAME + "[0-9]*")) {
+            for (Path old : left) {
+                if (!old.getFileName().toString().startsWith(OWN)) {
+                    removeIfUnused(old, console);
+                }
+            }
+        } catch (IOException | DirectoryIteratorException unreadable) {
+            // This command does not need that folder's list.
+        }
+    }
+
+    private void removeIfUnused(Path old, Console console) {
+        try {
+            if (!Files.isDirectory(old, LinkOption.NOFOLLOW_LINKS)
+                    || !Files.getOwner(old).equals(Files.getOwner(path))) {
+                return;
+            }
+            try (FileChannel channel = FileChannel.open(old.resolve(LOCK), StandardOpenOption.WRITE)) {
+                if (channel.tryLock() != null) {
+                    DurableFiles.delete(old);
+                    console.note("removed " + old + ", which a killed restore had left");
+                }
+            }
+        } catch (IOException | UncheckedIOException | OverlappingFileLockException unknown) {
+            if (Files.exists(old)) {
+                console.note(old + " holds the keys of another restore: if that was killed, delete it");
+            }
+        }
+    }
+
     /** At an exit, the replay may still create files. */
     private void delete() {
         for (int attempt = 0; attempt < 3; attempt++) {
-            try {
+            try (lock) {
                 DurableFiles.delete(path);
                 return;
             } catch (IOException | UncheckedIOException changing) {

@@ -87,6 +87,8 @@ final class DownCommand implements Callable<Integer> {
         try (LocalCluster local = LocalCluster.open(site, console);
                 Progress unused = Progress.of(console, "waiting for the nodes to stop")) {
             int stopped = local.stop();
+            local.unarchived()
+                    .ifPresent(line -> console.note(wipe ? LocalCluster.UNARCHIVED + ", which --wipe removes" : line));
             if (wipe) {
                 local.wipe();
             }

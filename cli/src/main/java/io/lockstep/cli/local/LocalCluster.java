@@ -24,6 +24,8 @@ import java.util.Collections;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -33,12 +35,16 @@ import org.jspecify.annotations.Nullable;
 public final class LocalCluster implements AutoCloseable {
     private static final Duration STOP_TIMEOUT = Duration.ofSeconds(20);
     private static final String LOCK_FILE = "lock";
+    static final String UNARCHIVED = "the archive may lack the last changes";
 
     private final LocalSite site;
     private final Path directory;
     private final Console console;
     private final @Nullable FileChannel lock;
     private final ClusterFile file;
+
+    /** The threads that stop the nodes add to this, and the command's thread reads it. */
+    private final Queue<String> unarchived = new ConcurrentLinkedQueue<>();
 
     private LocalCluster(LocalSite site, Console console, @Nullable FileChannel lock, ClusterFile file) {
         this.site = site;
@@ -193,6 +199,7 @@ public final class LocalCluster implements AutoCloseable {
                                 : ""));
             }
         }
+        LocalArchive.in(directory).noteIgnoredVariables(console);
         for (LocalNode node : stopped) {
             if (node.isStale()) {
                 console.say(node.name() + " ended without \"kv down\" or \"kv kill\": starting it again");
@@ -240,11 +247,21 @@ public final class LocalCluster implements AutoCloseable {
         return running.size();
     }
 
+    /** Returns the warning of a leader that {@link #stop} has ended before the archive had its last changes. */
+    Optional<String> unarchived() {
+        return Optional.ofNullable(unarchived.peek());
+    }
+
     private void stopOne(LocalNode node, List<String> killed) {
         try {
+            LogTail log = new LogTail(node.log());
+            log.skipToEnd();
             if (!node.stop(STOP_TIMEOUT)) {
                 killed.add(node.name());
             }
+            log.newLines().stream()
+                    .filter(line -> line.contains(UNARCHIVED))
+                    .forEach(line -> unarchived.add(line.substring(line.indexOf(UNARCHIVED))));
         } catch (IOException unwritable) {
             console.error("cannot stop " + node.name() + " or remove its pid file: " + Reason.of(unwritable));
         }
@@ -260,8 +277,13 @@ public final class LocalCluster implements AutoCloseable {
         for (LocalNode node : nodes()) {
             deleteTree(node.directory());
         }
-        for (String own :
-                List.of("cluster.properties", ".gitignore", LocalPeer.MARK, LocalNode.ARCHIVE_FILE, LOCK_FILE)) {
+        for (String own : List.of(
+                "cluster.properties",
+                ".gitignore",
+                LocalPeer.MARK,
+                LocalArchive.URL_FILE,
+                LocalArchive.KEY_PATH_FILE,
+                LOCK_FILE)) {
             Files.deleteIfExists(directory.resolve(own));
         }
         boolean isLast = deleteIfEmpty(directory)

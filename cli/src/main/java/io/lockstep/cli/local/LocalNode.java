@@ -22,9 +22,6 @@ public final class LocalNode {
     /** The system property with the path of the launcher, which is used to start nodes. The launcher sets it. */
     static final String PROGRAM = "kv.program";
 
-    /** The file in the cluster's folder that holds the URL of its archive. */
-    static final String ARCHIVE_FILE = "archive.url";
-
     private static final String JVM_OPTIONS = "LOCKSTEP_JVM_OPTIONS";
 
     /**
@@ -168,17 +165,8 @@ public final class LocalNode {
         command.addAll(List.of("--listen-peer-urls", peer, "--initial-advertise-peer-urls", peer));
         command.addAll(List.of("--initial-cluster", cluster.initialCluster()));
         command.addAll(List.of("--initial-cluster-state", "new", "--initial-cluster-token", cluster.token()));
-        String archive = archiveIn(directory.resolveSibling(""));
-        if (!archive.isEmpty()) {
-            command.add("--archive=" + archive);
-        }
+        command.addAll(LocalArchive.in(directory.resolveSibling("")).flags());
         return command;
-    }
-
-    /** Returns an empty text if the cluster has no archive. */
-    static String archiveIn(Path clusterDirectory) throws IOException {
-        Path file = clusterDirectory.resolve(ARCHIVE_FILE);
-        return Files.exists(file) ? Files.readString(file) : "";
     }
 
     /** Returns the JVM option that selects the compiler, or an empty string for the JVM's default. */

@@ -7,15 +7,12 @@ import io.lockstep.cli.command.Console;
 import io.lockstep.cli.command.LocalSite;
 import io.lockstep.cli.command.Progress;
 import io.lockstep.cli.share.Sharing;
-import io.lockstep.cli.usage.Bytes;
 import io.lockstep.cli.usage.CommandFailed;
 import io.lockstep.cli.usage.DurationConverter;
 import io.lockstep.client.ShareOptions;
 import io.lockstep.client.SharedPrefix.Rule;
 import io.lockstep.proto.fault.LinkFaults;
-import io.lockstep.proto.file.Posix;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
@@ -98,6 +95,14 @@ final class UpCommand implements Callable<Integer> {
     @Nullable
     String archive;
 
+    @Option(
+            names = "--archive-key-file",
+            paramLabel = "FILE",
+            description = "Encrypt the archive with this key from now on. Default with --archive: the variable"
+                    + " LOCKSTEP_ARCHIVE_KEY_FILE.")
+    @Nullable
+    String keyFile;
+
     private final Console console;
 
     UpCommand(Console console) {
@@ -109,6 +114,10 @@ final class UpCommand implements Callable<Integer> {
         LocalSite site = cluster.site(console);
         checkShare(site);
         Optional<List<Integer>> wanted = wantedPorts(site);
+        LocalArchive wantedArchive = LocalArchive.in(site.directory()).with(archive, keyFile, console);
+        if (archive != null || keyFile != null) {
+            wantedArchive.check(site);
+        }
         boolean isNew = ClusterFile.read(site.directory()).isEmpty();
         if (isNew && !site.isFirst()) {
             LocalStandby.requireSource(site, share == null ? "follow" : "share with", console);
@@ -118,9 +127,7 @@ final class UpCommand implements Callable<Integer> {
             if (isNew && share != null) {
                 new LocalPeer(site, console).mark();
             }
-            if (archive != null) {
-                useArchive(Bytes.text(archive), site, local);
-            }
+            useArchive(wantedArchive, local);
             LinkFaults faults = local.faults().read();
             List<LocalNode> started = local.start(local.nodes());
             if (started.isEmpty()) {
@@ -136,6 +143,7 @@ final class UpCommand implements Callable<Integer> {
             }
             console.say("");
             console.say(summary(local, faults));
+            boolean isAsAsked = wantedArchive.url().isEmpty() || reportArchive(wantedArchive, local, faults);
             if (site.isFirst()) {
                 console.say("Next: " + site.typedCall("put greeting hello", console) + "; "
                         + site.typedCall("get greeting", console) + "; " + site.typed("status") + "; "
@@ -144,8 +152,8 @@ final class UpCommand implements Callable<Integer> {
                 connect(site);
             }
             console.say("See it in the browser: " + site.typed("console"));
+            return isAsAsked ? CommandFailed.DONE : CommandFailed.FAILED;
         }
-        return CommandFailed.DONE;
     }
 
     private static String summary(LocalCluster local, LinkFaults faults) {
@@ -157,19 +165,39 @@ final class UpCommand implements Callable<Integer> {
                         + local.site().command("heal") + ".";
     }
 
-    /** The nodes run in folders of their own, so they need an absolute path. An empty URL ends the archiving. */
-    private void useArchive(String given, LocalSite site, LocalCluster local) throws IOException {
-        String url = given.isEmpty() || given.contains(":/")
-                ? given
-                : console.resolve(given).toAbsolutePath().toString();
-        if (url.equals(LocalNode.archiveIn(site.directory()))) {
+    private void useArchive(LocalArchive wanted, LocalCluster local) throws IOException {
+        LocalArchive present = LocalArchive.in(local.site().directory());
+        if (wanted.equals(present)) {
             return;
         }
         if (local.nodes().stream().anyMatch(node -> node.pid().isPresent())) {
-            throw new CommandFailed(
-                    "--archive takes effect when the nodes start: run \"" + site.typed("down") + "\" first");
+            throw new CommandFailed((wanted.url().equals(present.url()) ? "another key file" : "--archive")
+                    + " takes effect when the nodes start: run " + local.site().command("down") + " first");
         }
-        Posix.writeDurably(site.directory().resolve(LocalNode.ARCHIVE_FILE), url.getBytes(StandardCharsets.UTF_8));
+        wanted.write(local.site().directory());
+    }
+
+    /** Returns false if the archive that this command has asked for fails. The nodes run either way. */
+    private boolean reportArchive(LocalArchive used, LocalCluster local, LinkFaults faults) {
+        FirstUpload.Outcome outcome;
+        String problem;
+        try (Readiness readiness = ClusterOptions.readiness(local, console);
+                Progress unused = Progress.of(console, "waiting for the archive")) {
+            FirstUpload upload = new FirstUpload(local, readiness);
+            outcome = upload.await(faults.isEmpty() ? timeout : Duration.ZERO);
+            problem = upload.problem(outcome);
+        }
+        if (!problem.isEmpty()) {
+            console.error(problem);
+            return archive == null && keyFile == null;
+        }
+        if (outcome == FirstUpload.Outcome.WRITTEN) {
+            console.say(
+                    "It archives in " + used.url() + (used.keyFile().isEmpty() ? ", without a key." : ", encrypted."));
+        } else {
+            console.note("the archive has no base yet: see " + local.site().command("status"));
+        }
+        return true;
     }
 
     private void checkShare(LocalSite site) {

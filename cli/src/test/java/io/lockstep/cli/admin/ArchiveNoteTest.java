@@ -37,7 +37,10 @@ final class ArchiveNoteTest {
     void archive_failingHangingOrUnknownToTheLeader_hasOne() {
         assertThat(notes(behind(1, 0), behind(2, 0).setArchiveProblem("no space")))
                 .containsExactly("the archive fails at n2: no space");
-        assertThat(notes(behind(1, 90), behind(2, 7))).singleElement().asString().contains("7 minutes behind");
+        assertThat(notes(behind(1, 90), behind(2, 7)))
+                .singleElement()
+                .asString()
+                .contains("7 minutes behind");
         assertThat(notes(behind(1, 0), member(2))).singleElement().asString().contains("while n2 leads");
     }
 }

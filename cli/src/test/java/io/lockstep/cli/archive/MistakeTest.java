@@ -8,6 +8,8 @@ import io.lockstep.node.config.ArchiveSettings;
 import io.lockstep.node.config.Upkeep;
 import io.lockstep.node.embedded.EmbeddedCluster;
 import io.lockstep.proto.time.Times;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -75,7 +77,7 @@ final class MistakeTest {
     }
 
     @Test
-    void deletedPrefix_namesItsUser_andComesBack_alsoAfterACompaction() {
+    void deletedPrefix_namesItsUser_andComesBack_alsoAfterACompaction() throws IOException {
         KvRun kv = start("archive");
         Stream.of(
                         "put config/limit 10",
@@ -128,6 +130,12 @@ final class MistakeTest {
         assertThat(done(kv, "get config/ --prefix --print-value-only --user ada:a"))
                 .isEqualTo("10\nfast\n");
         assertThat(done(kv, "archive verify archive")).startsWith("verified from ");
+        Files.writeString(temp.resolve("key"), "01".repeat(32));
+        assertThat(kv.run("archive", "verify", "archive", "--archive-key-file", "key")
+                        .err())
+                .contains("is not encrypted");
+        assertThat(kv.run("archive", "log", "archive", "--since", "2 days ago").err())
+                .contains("begins later");
         assertThat(done(kv, "archive log archive config/ --prefix --since 3 --until 5 -w json"))
                 .hasLineCount(2)
                 .contains("config/mode", "user ada");
