@@ -79,7 +79,8 @@ public record LocalArchive(String url, String keyFile) {
         Posix.writeDurably(directory.resolve(URL_FILE), url.getBytes(StandardCharsets.UTF_8));
     }
 
-    List<String> flags() {
+    /** Returns the flags that the nodes get. */
+    public List<String> flags() {
         return Stream.of("--archive=" + url, "--archive-key-file=" + keyFile)
                 .filter(flag -> !flag.equals("--archive=") && !flag.equals("--archive-key-file="))
                 .toList();
