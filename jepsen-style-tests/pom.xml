@@ -38,6 +38,11 @@
     </dependency>
     <dependency>
       <groupId>io.lockstep</groupId>
+      <artifactId>lockstep-cli</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.lockstep</groupId>
       <artifactId>lockstep-s3</artifactId>
       <scope>test</scope>
     </dependency>
@@ -95,6 +100,10 @@
           <forkCount>2</forkCount>
           <!-- What was tested with which faults, and what was skipped and why, must be seen in the build. -->
           <redirectTestOutputToFile>false</redirectTestOutputToFile>
+          <environmentVariables>
+            <!-- The archive would obey the user's proxy. -->
+            <no_proxy>127.0.0.1,localhost</no_proxy>
+          </environmentVariables>
         </configuration>
       </plugin>
     </plugins>

@@ -70,7 +70,7 @@ final class ArchiveSoakTest {
         Path disk = Files.createDirectory(temp.resolve("s3"));
         run("mount", "-t", "tmpfs", "-o", "size=512m", "tmpfs", disk.toString());
         Path logs = Files.createDirectories(Path.of("target", "archive-soak"));
-        try (S3Server store = new S3Server(disk, logs.resolve("s3.log"));
+        try (S3Server store = new S3Server(disk, temp).trustedByThisJvm();
                 Cluster cluster = Cluster.start(new Cluster.Spec(server(store), 3, logs, Set.of(Gear.RELAYS)));
                 KvClient client = KvClient.builder()
                         .endpoints(cluster.urls().toArray(String[]::new))
@@ -116,9 +116,7 @@ final class ArchiveSoakTest {
                 "--snapshot-count=3000",
                 "--log-margin=100",
                 "--auto-compaction-retention=1m"));
-        List<String> program = new ArrayList<>(plain.program());
-        program.addAll(1, List.of("-Daws.accessKeyId=" + S3Server.KEY_ID, "-Daws.secretAccessKey=" + S3Server.SECRET));
-        return new LockstepServer(program, plain.extraFlags(), "");
+        return new LockstepServer(store.asUser(Map.of(), plain.program()), plain.extraFlags(), "");
     }
 
     private void write(KvClient client, int writer) {

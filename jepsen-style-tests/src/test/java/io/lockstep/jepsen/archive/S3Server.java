@@ -6,67 +6,159 @@ import io.lockstep.harness.network.Relay;
 import io.lockstep.harness.process.ServerProcess;
 import io.lockstep.jepsen.run.Machine;
 import io.lockstep.node.ports.SparePorts;
-import java.io.IOException;
 import java.net.InetSocketAddress;
-import java.net.Socket;
-import java.nio.file.Files;
+import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
+import software.amazon.awssdk.core.checksums.RequestChecksumCalculation;
+import software.amazon.awssdk.core.exception.SdkException;
+import software.amazon.awssdk.http.apache5.Apache5HttpClient;
+import software.amazon.awssdk.http.apache5.ProxyConfiguration;
+import software.amazon.awssdk.regions.Region;
+import software.amazon.awssdk.services.s3.S3Client;
 
-/** A real S3 server on 127.0.0.1, behind a relay that can be slow, hang, or refuse. RCLONE_BIN names the program. */
-final class S3Server implements AutoCloseable {
-    static final String BUCKET = "backups";
-    static final String KEY_ID = "tester";
-    static final String SECRET = "only-for-tests";
+/** MinIO on 127.0.0.1, with TLS and a private authority, behind a relay that can be slow, hang, or refuse. MINIO_BIN names the program. */
+public final class S3Server implements AutoCloseable {
+    public static final String BUCKET = "backups";
+    public static final String KEY_ID = "tester";
+    public static final String SECRET = "only-for-tests";
 
-    enum Condition {
+    /** A name that only a test's proxy knows. The bucket may be a part of it. */
+    public static final String DOMAIN = "s3.test";
+
+    public enum Condition {
         SOUND,
         SLOW,
         HANGS,
         REFUSES
     }
 
-    volatile Condition condition = Condition.SOUND;
+    public volatile Condition condition = Condition.SOUND;
 
+    public final InetSocketAddress address = new InetSocketAddress("127.0.0.1", SparePorts.take());
+    public final PrivateCa authority;
+    public final S3Client owner;
+
+    private final Path folder;
     private final ServerProcess process;
     private final Relay relay;
+    private final List<String> properties = new ArrayList<>();
 
-    /** Also gives this JVM the credentials. They are the first that the SDK looks for, so it searches nowhere else. */
-    S3Server(Path data, Path log) throws IOException, InterruptedException {
-        String program = System.getenv("RCLONE_BIN");
-        Machine.require(program != null, "RCLONE_BIN does not name an rclone 1.65 or later");
-        Files.createDirectories(data.resolve(BUCKET));
-        int port = SparePorts.take();
-        process = ServerProcess.start(
-                new ProcessBuilder(
-                        program,
-                        "serve",
-                        "s3",
-                        data.toString(),
-                        "--config=",
-                        "--addr=127.0.0.1:" + port,
-                        "--auth-key=" + KEY_ID + "," + SECRET),
-                log);
-        assertThat(process.awaitReady(() -> answers(port), Duration.ofMinutes(1)))
-                .as(process.logTail())
-                .isTrue();
+    /** @param folder for the certificates and the log */
+    public S3Server(Path data, Path folder) throws Exception {
+        String program = System.getenv("MINIO_BIN");
+        Machine.require(program != null, "MINIO_BIN does not name MinIO's server");
+        this.folder = folder;
+        authority = new PrivateCa(folder);
+        Path certificates = authority.issue(folder.resolve("certificates"), "127.0.0.1", DOMAIN, "*." + DOMAIN);
+        owner = owner();
+        ProcessBuilder minio = new ProcessBuilder(
+                program,
+                "server",
+                "--address=127.0.0.1:" + address.getPort(),
+                "--certs-dir=" + certificates,
+                data + "/minio");
+        minio.environment().clear();
+        minio.environment()
+                .putAll(Map.of(
+                        "HOME",
+                        folder.toString(),
+                        "MINIO_ROOT_USER",
+                        KEY_ID,
+                        "MINIO_ROOT_PASSWORD",
+                        SECRET,
+                        "MINIO_SITE_REGION",
+                        "test",
+                        "MINIO_DOMAIN",
+                        DOMAIN,
+                        "MINIO_UPDATE",
+                        "off",
+                        "MINIO_BROWSER",
+                        "off"));
         relay = new Relay(
                 new InetSocketAddress("127.0.0.1", 0),
-                new InetSocketAddress("127.0.0.1", port),
+                address,
                 accepted -> condition == Condition.REFUSES
                         ? Optional.empty()
                         : Optional.of(new Relay.Gates(this::pass, this::pass)));
-        System.setProperty("aws.accessKeyId", KEY_ID);
-        System.setProperty("aws.secretAccessKey", SECRET);
+        process = ServerProcess.start(minio, folder.resolve("s3.log"));
+        if (!process.awaitReady(this::createBucket, Duration.ofMinutes(2))) {
+            close();
+            throw new AssertionError(process.logTail());
+        }
     }
 
-    private static boolean answers(int port) {
-        try (Socket unused = new Socket("127.0.0.1", port)) {
+    private S3Client owner() {
+        return S3Client.builder()
+                .endpointOverride(URI.create("https://127.0.0.1:" + address.getPort()))
+                .region(Region.of("test"))
+                .credentialsProvider(() -> AwsBasicCredentials.create(KEY_ID, SECRET))
+                .requestChecksumCalculation(RequestChecksumCalculation.WHEN_REQUIRED)
+                .httpClientBuilder(Apache5HttpClient.builder()
+                        .useIdleConnectionReaper(false)
+                        .proxyConfiguration(ProxyConfiguration.builder()
+                                .useEnvironmentVariableValues(false)
+                                .build())
+                        .tlsTrustManagersProvider(authority::trust))
+                .build();
+    }
+
+    private boolean createBucket() {
+        try {
+            owner.createBucket(create -> create.bucket(BUCKET));
             return true;
-        } catch (IOException notYet) {
+        } catch (SdkException notYet) {
             return false;
         }
+    }
+
+    /** Until it is closed. These credentials are the first that a store looks for, so it searches nowhere else. */
+    S3Server trustedByThisJvm() {
+        Map.of(
+                        "aws.accessKeyId",
+                        KEY_ID,
+                        "aws.secretAccessKey",
+                        SECRET,
+                        "javax.net.ssl.trustStore",
+                        authority.trustStore.toString(),
+                        "javax.net.ssl.trustStorePassword",
+                        PrivateCa.PASSWORD)
+                .forEach((name, value) -> {
+                    properties.add(name);
+                    System.setProperty(name, value);
+                });
+        return this;
+    }
+
+    public Map<String, String> variables() {
+        return new HashMap<>(Map.of(
+                "AWS_ACCESS_KEY_ID",
+                KEY_ID,
+                "AWS_SECRET_ACCESS_KEY",
+                SECRET,
+                "AWS_CA_BUNDLE",
+                authority.bundle.toString(),
+                "AWS_EC2_METADATA_DISABLED",
+                "true",
+                "AWS_CONFIG_FILE",
+                folder + "/none",
+                "AWS_SHARED_CREDENTIALS_FILE",
+                folder + "/none"));
+    }
+
+    /** Returns the command with only this server's variables and the given ones. */
+    List<String> asUser(Map<String, String> more, List<String> command) {
+        List<String> words = new ArrayList<>(List.of("env", "-i"));
+        variables().forEach((name, value) -> words.add(name + "=" + value));
+        more.forEach((name, value) -> words.add(name + "=" + value));
+        words.addAll(command);
+        return words;
     }
 
     private void pass(int bytes) throws InterruptedException {
@@ -79,16 +171,20 @@ final class S3Server implements AutoCloseable {
         Thread.sleep(condition == Condition.SLOW ? 500 + bytes / 20 : 0);
     }
 
-    String url(String bucket) {
-        return "s3://" + bucket + "/prod?region=test&endpoint=http://127.0.0.1:" + relay.port();
+    public String endpoint() {
+        return "https://127.0.0.1:" + relay.port();
+    }
+
+    public String url(String bucket) {
+        return "s3://" + bucket + "/prod?region=test&endpoint=" + endpoint();
     }
 
     @Override
     public void close() {
-        System.clearProperty("aws.accessKeyId");
-        System.clearProperty("aws.secretAccessKey");
+        properties.forEach(System::clearProperty);
         condition = Condition.REFUSES;
         relay.close();
-        process.kill();
+        owner.close();
+        assertThat(process.kill()).isTrue();
     }
 }

@@ -53,11 +53,10 @@ final class FolderPages {
     Page fetch(S3Client s3) {
         int count = last == null ? Math.min(limit, MAX_PAGE) : MAX_PAGE;
         if (last != null && last.token().isEmpty()) {
-
             var page = s3.listObjects(
                     list -> list.bucket(bucket).prefix(folder).delimiter("/").marker(lastKey));
             return new Page(
-                    page.contents(), page.commonPrefixes(), Objects.requireNonNullElse(page.isTruncated(), false), "");
+                    page.contents(), page.commonPrefixes(), isTruncated(page.isTruncated(), page.name(), ""), "");
         }
         var page = s3.listObjectsV2(list -> list.bucket(bucket)
                 .prefix(folder)
@@ -67,10 +66,16 @@ final class FolderPages {
                 .continuationToken(last == null ? null : last.token()));
         String token = Objects.requireNonNullElse(page.nextContinuationToken(), "");
         return new Page(
-                page.contents(),
-                page.commonPrefixes(),
-                Objects.requireNonNullElse(page.isTruncated(), !token.isEmpty()),
-                token);
+                page.contents(), page.commonPrefixes(), isTruncated(page.isTruncated(), page.name(), token), token);
+    }
+
+    /** The SDK takes any web page for an empty listing. */
+    private static boolean isTruncated(@Nullable Boolean said, @Nullable String bucket, String token) {
+        if (said == null && bucket == null && token.isEmpty()) {
+            throw new SetupException(
+                    "the answer is no listing of a bucket: check that the endpoint is the address of S3's API");
+        }
+        return Objects.requireNonNullElse(said, !token.isEmpty());
     }
 
     void add(Page page) throws IOException {

@@ -1,75 +1,60 @@
 package io.lockstep.s3;
 
-import com.google.common.base.Throwables;
 import io.lockstep.node.archive.store.Store;
 import io.lockstep.proto.failure.Reason;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.UncheckedIOException;
-import java.net.URI;
-import java.net.UnknownHostException;
 import java.time.Duration;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
-import software.amazon.awssdk.core.checksums.RequestChecksumCalculation;
-import software.amazon.awssdk.core.checksums.ResponseChecksumValidation;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import software.amazon.awssdk.core.exception.RetryableException;
-import software.amazon.awssdk.core.exception.SdkException;
 import software.amazon.awssdk.core.sync.RequestBody;
 import software.amazon.awssdk.http.ContentStreamProvider;
-import software.amazon.awssdk.http.urlconnection.UrlConnectionHttpClient;
-import software.amazon.awssdk.regions.Region;
 import software.amazon.awssdk.services.s3.S3Client;
-import software.amazon.awssdk.services.s3.S3ClientBuilder;
 import software.amazon.awssdk.services.s3.model.GetObjectResponse;
 import software.amazon.awssdk.services.s3.model.NoSuchKeyException;
 import software.amazon.awssdk.services.s3.model.S3Exception;
 import software.amazon.awssdk.utils.Md5Utils;
 
-/** The objects below one prefix of a bucket. The SDK finds and renews the credentials, and repeats calls that fail. */
+/** The objects below one prefix of a bucket. */
 final class S3Store implements Store {
-    private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(5);
-    private static final Duration SILENCE_TIMEOUT = Duration.ofSeconds(20);
+    private static final Logger LOG = LoggerFactory.getLogger(S3Store.class);
+    private static final int NOT_IMPLEMENTED = 501;
 
-    /** The limit for a call with all its attempts. The SDK has none by default, and a write to a socket has none at all. */
-    private static final Duration CALL_TIMEOUT = Duration.ofSeconds(60);
-
+    private final S3Url url;
     private final String bucket;
     private final String prefix;
-    private final Optional<URI> endpoint;
-    private final Optional<String> region;
+    private final Supplier<AwsSettings> settings;
+    private final Duration silence;
 
-    /** Built by the first call, since the search for a region may take seconds. Guarded by this. */
-    private @Nullable S3Client client;
+    /** Made by the first call, since the search for credentials and a region may take seconds. Guarded by this. */
+    private @Nullable Connection connection;
 
-    S3Store(String bucket, String prefix, Optional<URI> endpoint, Optional<String> region) {
-        this.bucket = bucket;
-        this.prefix = prefix;
-        this.endpoint = endpoint;
-        this.region = region;
+    /** Only one thread deletes. */
+    private boolean hasWarnedOfVersions;
+
+    S3Store(S3Url url, Supplier<AwsSettings> settings, Duration silence) {
+        this.url = url;
+        this.bucket = url.bucket();
+        this.prefix = url.prefix();
+        this.settings = settings;
+        this.silence = silence;
     }
 
-    /** Other servers than Amazon's often reject the SDK's trailing checksums and its signed chunks. All check an MD5. */
-    private synchronized S3Client client() {
-        if (client == null) {
-            S3ClientBuilder builder = S3Client.builder()
-                    .httpClientBuilder(UrlConnectionHttpClient.builder()
-                            .connectionTimeout(CONNECT_TIMEOUT)
-                            .socketTimeout(SILENCE_TIMEOUT))
-                    .overrideConfiguration(limits -> limits.apiCallTimeout(CALL_TIMEOUT))
-                    .requestChecksumCalculation(RequestChecksumCalculation.WHEN_REQUIRED)
-                    .responseChecksumValidation(ResponseChecksumValidation.WHEN_REQUIRED)
-                    .serviceConfiguration(
-                            s3 -> s3.chunkedEncodingEnabled(false).pathStyleAccessEnabled(endpoint.isPresent()));
-            endpoint.ifPresent(builder::endpointOverride);
-            region.or(() -> endpoint.map(other -> System.getenv().getOrDefault("AWS_REGION", "us-east-1")))
-                    .ifPresent(name -> builder.region(Region.of(name)));
-            client = builder.build();
+    private synchronized Connection connection() throws IOException {
+        try {
+            if (connection == null) {
+                connection = new Connection(url, settings.get(), silence);
+            }
+            return connection;
+        } catch (RuntimeException failed) {
+            throw new IOException(Failures.ofSetup(failed));
         }
-        return client;
     }
 
     @Override
@@ -118,63 +103,46 @@ final class S3Store implements Store {
 
     @Override
     public void delete(String name) throws IOException {
-        call(
+        var deleted = call(
                 "s3:DeleteObject",
                 s3 -> s3.deleteObject(delete -> delete.bucket(bucket).key(prefix + name)));
+        if (Boolean.TRUE.equals(deleted.deleteMarker())
+                && !call("s3:DeleteObjectVersion", s3 -> deleteVersions(s3, name))
+                && !hasWarnedOfVersions) {
+            hasWarnedOfVersions = true;
+            LOG.warn(
+                    "the bucket {} keeps the versions of expired objects, so it never shrinks: allow s3:ListBucketVersions and"
+                            + " s3:DeleteObjectVersion, or give it a rule that expires noncurrent versions",
+                    bucket);
+        }
+    }
+
+    /** Returns false if the bucket's owner protects them, by permissions or by a lock. */
+    private boolean deleteVersions(S3Client s3, String name) {
+        try {
+            new Versions(bucket, prefix + name).delete(s3);
+            return true;
+        } catch (S3Exception refused) {
+            if (refused.statusCode() >= 500 && refused.statusCode() != NOT_IMPLEMENTED) {
+                throw refused;
+            }
+            return false;
+        }
     }
 
     private <T> T call(String permission, Function<S3Client, T> request) throws IOException {
+        Connection open = connection();
         try {
-            return request.apply(client());
-        } catch (S3Exception refused) {
-            throw new IOException(explain(refused, permission));
-        } catch (SdkException | UncheckedIOException failed) {
-            throw new IOException(explain(failed));
+            return open.call(request);
+        } catch (RuntimeException failed) {
+            throw new IOException(open.failures().ofStore(permission, failed));
         }
-    }
-
-    /** Uses only the error's code, because some servers repeat the request's headers in the text. */
-    private String explain(S3Exception refused, String permission) {
-        String code =
-                Objects.requireNonNullElse(refused.awsErrorDetails().errorCode(), "status " + refused.statusCode());
-        return switch (code) {
-            case "NoSuchBucket" -> "the bucket " + bucket + " does not exist: create it, or correct the URL";
-            case "InvalidAccessKeyId", "SignatureDoesNotMatch", "ExpiredToken", "InvalidToken" ->
-                "the store refuses the credentials (" + code + "): check AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY";
-            case "AccessDenied", "status 403" ->
-                "the store denies access (" + code + "): the credentials need the permission " + permission
-                        + " in the bucket " + bucket;
-            case "PermanentRedirect", "AuthorizationHeaderMalformed", "status 301" ->
-                "the bucket " + bucket + " is in another region: add ?region="
-                        + refused.awsErrorDetails()
-                                .sdkHttpResponse()
-                                .firstMatchingHeader("x-amz-bucket-region")
-                                .orElse("NAME")
-                        + " to the URL";
-            case "RequestTimeTooSkewed" -> "this machine's clock differs too much from the store's: set it";
-            default ->
-                "the store answers " + permission + " with " + code
-                        + ": check its space, its log, and the URL's endpoint";
-        };
-    }
-
-    private String explain(RuntimeException failed) {
-        String text = String.valueOf(failed.getMessage());
-        if (text.contains("Unable to load credentials")) {
-            return "there are no credentials for S3: set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, or give this machine a role";
-        }
-        if (text.contains("Unable to load region")) {
-            return "the bucket's region is unknown: add ?region=NAME to the URL, or set AWS_REGION";
-        }
-        Throwable cause = Throwables.getRootCause(failed);
-        String why = cause instanceof UnknownHostException ? "its host name is unknown" : Reason.of(cause);
-        return "the store" + endpoint.map(url -> " at " + url).orElse("") + " does not answer: " + why;
     }
 
     @Override
     public synchronized void close() {
-        if (client != null) {
-            client.close();
+        if (connection != null) {
+            connection.close();
         }
     }
 }

@@ -42,8 +42,9 @@ public class LogConfigurator extends ContextAwareBase implements Configurator {
     private static final long MAX_TOTAL_BYTES = 200 * FileSize.MB_COEFFICIENT;
     private static final int MAX_FILE_DAYS = 14;
 
-    /** Libraries that log too much at level INFO. */
-    private static final List<String> CHATTY = List.of("com.alipay.sofa.jraft", "io.netty", "io.grpc");
+    /** Libraries that log too much at level INFO. At DEBUG, those for S3 would log credentials and whole objects. */
+    private static final List<String> CHATTY =
+            List.of("com.alipay.sofa.jraft", "io.netty", "io.grpc", "org.apache.hc", "software.amazon.awssdk");
 
     /** This logger prints a stack trace for an unknown host name, which the peer link already reports in one line. */
     private static final String CHANNELS = "io.grpc.internal.ManagedChannelImpl";

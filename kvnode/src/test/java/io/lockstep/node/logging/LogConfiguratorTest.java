@@ -104,6 +104,7 @@ class LogConfiguratorTest {
             context.getLogger("io.lockstep.node.KvNode").debug("detail at {}", level);
             context.getLogger("io.lockstep.node.KvNode").info("event at {}", level);
             context.getLogger("io.grpc.Server").info("state at {}", level);
+            context.getLogger("org.apache.hc.client5.http.wire").debug("a session token at {}", level);
             context.getLogger("io.grpc." + level).warn("trouble at {}", level);
         }
         context.stop();

@@ -1,0 +1,48 @@
+package io.lockstep.s3;
+
+import io.lockstep.proto.failure.Reason;
+import io.lockstep.proto.pem.Certificates;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.security.KeyStore;
+import java.security.cert.X509Certificate;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import javax.net.ssl.TrustManager;
+import javax.net.ssl.TrustManagerFactory;
+import javax.net.ssl.X509TrustManager;
+import org.jspecify.annotations.Nullable;
+
+/** A file of private authorities. The JVM's own stay trusted, since its trust store may be what a member relies on. */
+record CaBundle(String file, String setting) {
+    static Optional<CaBundle> of(AwsSettings settings) {
+        return settings.variable("AWS_CA_BUNDLE")
+                .map(file -> new CaBundle(file, "AWS_CA_BUNDLE"))
+                .or(() ->
+                        settings.ofProfile("ca_bundle").map(file -> new CaBundle(file, "the AWS profile's ca_bundle")));
+    }
+
+    TrustManager[] trust() {
+        try {
+            List<X509Certificate> all = new ArrayList<>(Certificates.read(Path.of(file)));
+            all.addAll(List.of(((X509TrustManager) managers(null)[0]).getAcceptedIssuers()));
+            KeyStore store = KeyStore.getInstance(KeyStore.getDefaultType());
+            store.load(null, null);
+            for (X509Certificate authority : all) {
+                store.setCertificateEntry("ca" + store.size(), authority);
+            }
+            return managers(store);
+        } catch (IOException | GeneralSecurityException e) {
+            throw new SetupException(setting + " must name a PEM file with certificates: " + Reason.of(e));
+        }
+    }
+
+    /** @param store null for the JVM's */
+    private static TrustManager[] managers(@Nullable KeyStore store) throws GeneralSecurityException {
+        TrustManagerFactory factory = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
+        factory.init(store);
+        return factory.getTrustManagers();
+    }
+}
