@@ -31,8 +31,10 @@ public final class When {
             Pattern.compile("(?i)(?:(?<day>today|yesterday|\\d{4}-\\d\\d-\\d\\d)(?:T|,? +(?:at +)?))?"
                     + "(?<hour>\\d{1,2})(?::(?<minute>\\d\\d)(?<second>:\\d\\d(?:[.,]\\d{1,9})?)?|(?= *[ap]m))"
                     + " *(?<half>[ap]m\\b)? *(?<zone>\\S*)");
-    private static final Pattern UNIT = Pattern.compile(
-            "(?i)(?<![a-z])(d)ays?|(?<![a-z])(h)(?:ours?|rs?)|(?<![a-z])(m)in(?:ute)?s?|(?<![a-z])(s)ec(?:ond)?s?");
+    private static final Pattern UNIT = Pattern.compile("days?|h(?:ours?|rs?)|min(?:ute)?s?|sec(?:ond)?s?");
+
+    /** A number and its unit. Commas and "and" may stand only between two of these. */
+    private static final Pattern PART = Pattern.compile("([\\d.]+) *(\\p{L}+)(?:$|,? *(?:and +)?(?=[\\d.]))");
 
     private static final DateTimeFormatter DATE = DateTimeFormatter.ofPattern("MMM d uuuu", Locale.US);
 
@@ -88,6 +90,13 @@ public final class When {
         if (text.matches("\\d{1,2}[./]\\d{1,2}[./].*")) {
             throw refused("may have the day or the month first: write the date like 2026-12-29");
         }
+        if (text.matches("0\\d[0-5]\\d")) {
+            throw refused("may be a time or a revision: write " + text.substring(0, 2) + ":" + text.substring(2)
+                    + ", or the revision without a leading zero");
+        }
+        if (text.matches(".*\\d,\\d.*")) {
+            throw refused("has a comma in a number: write it like 1.5 hours, or 1500 seconds");
+        }
         if (text.matches("@?\\d+")) {
             throw refused("is a number, not a time: write it like " + EXAMPLES + ", or @SECONDS since 1970");
         }
@@ -95,15 +104,20 @@ public final class When {
     }
 
     private Optional<Duration> ago() {
-        if (text.contains("+")) {
-            return Optional.empty(); // "+5m" is a duration, but not in the past
-        }
         String span = text.toLowerCase(Locale.ROOT).replaceFirst("^an? ", "1 ").replaceFirst("^-| *ago$", "");
         if (span.matches("\\d{1,4} *weeks?")) {
             return Optional.of(Duration.ofDays(7 * Long.parseLong(span.replaceAll("\\D", ""))));
         }
-        return GoDuration.parseWithDays(
-                UNIT.matcher(span).replaceAll("$1$2$3$4").replaceAll("(?<!\\d) +| +(?!\\d)|,|and", ""));
+        StringBuilder parts = new StringBuilder();
+        for (Matcher part = PART.matcher(span.strip()); part.regionStart() < part.regionEnd(); ) {
+            if (!part.lookingAt()) {
+                return Optional.empty();
+            }
+            String unit = part.group(2);
+            parts.append(part.group(1)).append(UNIT.matcher(unit).matches() ? unit.substring(0, 1) : unit);
+            part.region(part.end(), part.regionEnd());
+        }
+        return GoDuration.parseWithDays(parts.toString());
     }
 
     private Instant of(Matcher clock) {
