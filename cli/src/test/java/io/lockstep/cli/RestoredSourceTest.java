@@ -7,6 +7,7 @@ import io.lockstep.cli.Machines.Machine;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -61,15 +62,29 @@ final class RestoredSourceTest {
         return Long.parseLong(site.done("put", key, "v", "-w", "json").replaceAll("(?s).*\"revision\":(\\d+).*", "$1"));
     }
 
+    /** The revision before that change is one that the site has skipped to. */
+    private static void assertFirstChangeCanBeUndone(Machine site) {
+        await().atMost(Machines.PATIENCE)
+                .pollInSameThread()
+                .until(() -> site.kv("get", "first", "--at", "now").exitCode() == 0);
+        String time = Instant.now().toString();
+        assertThat(site.done("export", "")).contains("first");
+        site.done("del", "first");
+        site.done("undo", "first", "--to", time, "--yes");
+        assertThat(site.done("get", "first")).isEqualTo("first\nv\n");
+    }
+
     @Test
     void standby_ofARecoveredSource_isAdvisedToLead_andTheSourceRejoins() throws IOException {
         source.done("recover", "--config-file", source.settingsFile(), backup, "--lost", "n1", "--yes");
         source.start();
+        assertFirstChangeCanBeUndone(source);
         long recovered = put(source, "recovered");
 
         awaitStatus(standby, "to keep this site's data and lead with it, run \"kv site promote");
         standby.done("site", "promote", "--force", "--yes");
 
+        assertFirstChangeCanBeUndone(standby);
         assertThat(put(standby, "promoted")).isGreaterThan(recovered);
         awaitStatus(source, "has taken over");
         assertThat(standby.kv("recover", "--other-endpoints", "10.1.0.1:2379").err())
@@ -91,6 +106,7 @@ final class RestoredSourceTest {
                 "1000000000000",
                 "--mark-compacted");
         source.start();
+        assertFirstChangeCanBeUndone(source);
         long restored = put(source, "restored");
 
         awaitStatus(standby, "to keep this site's data");

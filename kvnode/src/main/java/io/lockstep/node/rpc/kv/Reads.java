@@ -241,15 +241,16 @@ public final class Reads {
     /**
      * Rejects a minimum revision that was lost in a promotion. The promoted site has skipped past all revisions of its
      * former source, but lacks the last changes. A session that saw one of them must not silently go back in time.
+     * The last skipped revision is the site's own, since it starts there.
      */
     private static void requireKnown(long minRevision, SiteRecord site) {
-        if (minRevision > site.getSharedRevision() && minRevision < site.getFirstRevision()) {
+        if (minRevision > site.getSharedRevision() && minRevision < site.getFirstRevision() - 1) {
             throw new KvException.Rejected(
                     KvError.OTHER_CLUSTER,
                     "it has seen revision " + minRevision + " of a site that was lost, of which revision "
                             + site.getSharedRevision() + " was the last to arrive here");
         }
-        // A forced cluster has skipped revisions too. The last skipped one is its own, since it starts there.
+        // A restored or forced cluster has skipped revisions too.
         Timeline newest = site.getTimelinesCount() == 0
                 ? Timeline.getDefaultInstance()
                 : site.getTimelines(site.getTimelinesCount() - 1);

@@ -144,5 +144,10 @@ class StandbyCallsTest {
                         "etcdserverpb.KV/Range",
                         GET.toBuilder().setMinRevision(2).build()))
                 .isCompleted();
+        assertThat(call(
+                        "etcdserverpb.KV/Range",
+                        GET.toBuilder().setMinRevision(4).build()))
+                .as("the revision at which the promoted site starts")
+                .isCompleted();
     }
 }
