@@ -116,6 +116,14 @@ groups:
         annotations:
           summary: "{{ $labels.job }}: member {{ $labels.member_id }} is {{ $value | humanizeDuration }} behind"
           description: "Its disk, CPU or network is slower than the others'. Until it has caught up, the cluster bears fewer failures."
+      # Up to 2 s, a time still finds its revision. A jump of a single member's clock shows for ten minutes.
+      - alert: LockstepWrongClock
+        expr: abs(lockstep_clock_offset_seconds{job=~"lockstep(-.+)?"}) > 2
+        for: 2m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }}: a clock is wrong by {{ $value | humanizeDuration }}"
+          description: "Synchronise the clocks; \"kv status\" says more. A leader's wrong times stay in the history and the archive."
       - alert: LockstepSiteStopped
         expr: max by (job) (lockstep_site_stopped{job=~"lockstep(-.+)?"}) > 0
         for: 5m

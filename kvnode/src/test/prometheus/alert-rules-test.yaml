@@ -17,6 +17,7 @@ tests:
       - {series: 'lockstep_disk_min_free_bytes{job="lockstep",instance="n1"}', values: "250x120"}
       - {series: 'etcd_disk_wal_fsync_duration_seconds_bucket{job="lockstep",instance="n1",le="0.016"}', values: "0+1000x120"}
       - {series: 'etcd_disk_wal_fsync_duration_seconds_bucket{job="lockstep",instance="n1",le="+Inf"}', values: "0+1001x120"}
+      - {series: 'lockstep_clock_offset_seconds{job="lockstep",instance="n1"}', values: "1.5x120"}
       - {series: 'lockstep_member_lag_seconds{job="lockstep",instance="n1",member_id="2"}', values: "0x20 40x3 0x97"}
       - {series: 'lockstep_proposals_refused_total{job="lockstep",instance="n1"}', values: "0x50 300x70"}
       - {series: 'process_open_fds{job="lockstep",instance="n1"}', values: "600x120"}
@@ -90,6 +91,7 @@ tests:
       - {series: 'process_resident_memory_bytes{job="lockstep",instance="n1"}', values: "2000000000x120"}
       - {series: 'process_start_time_seconds{job="lockstep",instance="n1"}', values: "1x40 2x10 3x10 4x60"}
       - {series: 'lockstep_accepted_writes_lost_total{job="lockstep",instance="n1"}', values: "0x80 3x40"}
+      - {series: 'lockstep_clock_offset_seconds{job="lockstep",instance="n2"}', values: "0x80 -3600x40"}
       - {series: 'lockstep_member_stalled{job="lockstep",instance="n2"}', values: "1x88 0 1x30"}
       - {series: 'lockstep_site_two_leaders{job="lockstep",instance="n1"}', values: "1x120"}
       - {series: 'lockstep_members_changing{job="lockstep",instance="n1"}', values: "1x120"}
@@ -110,6 +112,7 @@ tests:
           - {labels: '{alertname="LockstepFillsUp"}', value: 2}
           - {labels: '{alertname="LockstepSlowDisk"}', value: 1}
           - {labels: '{alertname="LockstepMemberLags"}', value: 1}
+          - {labels: '{alertname="LockstepWrongClock"}', value: 1}
           - {labels: '{alertname="LockstepOverloaded"}', value: 1}
           - {labels: '{alertname="LockstepManyOpenFiles"}', value: 1}
           - {labels: '{alertname="LockstepHeapFillsUp"}', value: 1}

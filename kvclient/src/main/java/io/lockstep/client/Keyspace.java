@@ -144,7 +144,9 @@ public final class Keyspace {
     /**
      * Returns the revision that the store had at this time, by the leaders' clocks. Read at it with {@link
      * GetOptions#revision}. The call fails with {@code OUT_OF_RANGE} if the time is compacted, or lies before the first
-     * change whose time is known.
+     * change whose time is known. Times in this machine's future are wrong, and are passed over. If a wrong clock has
+     * made the time ambiguous, it fails with {@code FAILED_PRECONDITION}, and the message names the candidates. A member
+     * that has just started with a history of millions of revisions may answer {@code ABORTED}: call again.
      */
     public long revisionAt(Instant time) {
         return await(keys -> keys.revisionAt(time));

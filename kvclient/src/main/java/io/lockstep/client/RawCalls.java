@@ -12,8 +12,11 @@ import io.lockstep.api.WatchCreateRequest;
 import io.lockstep.client.internal.call.Caller;
 import io.lockstep.client.internal.conflict.Resolutions;
 import io.lockstep.client.internal.keys.RangeScan;
+import io.lockstep.client.internal.keys.TimeLookup;
 import io.lockstep.client.internal.once.TtlPut;
 import io.lockstep.client.internal.stream.WatchStream;
+import io.lockstep.proto.history.RevisionAtRequest;
+import io.lockstep.proto.history.RevisionAtResponse;
 import io.lockstep.proto.share.ConflictsRequest;
 import io.lockstep.proto.share.ConflictsResponse;
 import io.lockstep.proto.share.ResolveRequest;
@@ -65,6 +68,11 @@ public final class RawCalls {
     /** Runs a transaction. */
     public CompletableFuture<TxnResponse> txn(TxnRequest request) {
         return caller.outer(caller.txn(request));
+    }
+
+    /** Finds a time in the history, as {@link Keyspace#revisionAt} does. The response has a revision, or candidates. */
+    public CompletableFuture<RevisionAtResponse> revisionAt(RevisionAtRequest request) {
+        return caller.outer(TimeLookup.send(caller, request));
     }
 
     /** Reads one page of the open conflicts of shared keys. */

@@ -6,6 +6,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.IntFunction;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /** The lines below a status table: what needs the operator although the members serve. */
@@ -17,9 +18,16 @@ public final class StatusNotes {
         List<StatusResponse> all = statuses.stream()
                 .map(status -> status.orElse(StatusResponse.getDefaultInstance()))
                 .toList();
-        return Stream.of(space(all, nameAt), ArchiveNote.of(statuses, nameAt), UpgradeNote.of(statuses))
-                .filter(line -> !line.isEmpty())
+        Stream<String> others =
+                Stream.of(space(all, nameAt), ArchiveNote.of(statuses, nameAt), UpgradeNote.of(statuses));
+        return Stream.concat(clocks(all, nameAt), others.filter(line -> !line.isEmpty()))
                 .toList();
+    }
+
+    private static Stream<String> clocks(List<StatusResponse> all, IntFunction<String> nameAt) {
+        return IntStream.range(0, all.size())
+                .filter(at -> !all.get(at).getClockWarning().isEmpty())
+                .mapToObj(at -> nameAt.apply(at) + " " + Shown.line(all.get(at).getClockWarning()));
     }
 
     /** Returns the warning of the largest member that has one. Members hold the same data, so one line is enough. */

@@ -2,45 +2,95 @@ package io.lockstep.cli.command;
 
 import io.grpc.Status;
 import io.lockstep.cli.usage.CommandFailed;
+import io.lockstep.cli.usage.Past;
 import io.lockstep.client.ClientException;
 import io.lockstep.client.KvClient;
+import io.lockstep.proto.history.RevisionAtRequest;
+import io.lockstep.proto.history.RevisionAtResponse;
 import io.lockstep.proto.time.Times;
-import java.time.Instant;
 
-/** Turns a time into a revision, and tells the user which one it is. */
-public final class Moments {
-    private Moments() {}
-
-    /** Returns the revision without a note. The look-up is linearizable, whatever {@code --consistency} says. */
-    public static long lookUp(Instant time, KvClient client) {
-        try {
-            return Waiting.on(client.keys().async().revisionAt(time));
-        } catch (ClientException failed) {
-            if (Explain.isWithoutLeader(failed)) {
-                throw Explain.advised(
-                        failed,
-                        "finding a time needs a majority, which " + failed.endpoint()
-                                + " does not reach: ask another member, or try again later");
-            }
-            throw failed;
-        }
-    }
-
+/**
+ * Turns a time into a revision, and tells the user which one it is. The look-up is linearizable, whatever {@code
+ * --consistency} says: a member that lags would name a revision that is too old.
+ */
+public record Moments(KvClient client, Console console) {
     /** @param otherwise what to do if the history does not have the time */
-    public static long revisionAt(Instant time, KvClient client, Console console, String otherwise) {
+    public long revisionAt(Past past, String otherwise) {
+        if (past.time() == null) {
+            return past.revision();
+        }
+        long millis = past.time().toEpochMilli();
         try {
-            long revision = lookUp(time, client);
-            console.note("at " + Times.of(time.toEpochMilli()) + " the store had revision " + revision);
+            long revision = lookUp(millis, new Candidates(client, past, false));
+            console.note("at " + Times.of(millis) + " the store had revision " + revision);
             return revision;
         } catch (ClientException failed) {
             if (failed.code() == Status.Code.OUT_OF_RANGE) {
                 throw new CommandFailed(failed.reason() + "; " + otherwise);
             }
-            if (failed.code() == Status.Code.UNIMPLEMENTED) {
-                throw new CommandFailed(
-                        "this server does not know the times of changes, which needs Lockstep 0.4.0: name a revision");
-            }
             throw failed;
         }
+    }
+
+    /** Returns the first revision from this point on, or 0 if the history does not reach back so far. */
+    public long firstSince(Past past) {
+        if (past.time() == null) {
+            return past.revision();
+        }
+        try {
+            return lookUp(past.time().toEpochMilli() - 1, new Candidates(client, past, true)) + 1;
+        } catch (ClientException failed) {
+            if (failed.code() != Status.Code.OUT_OF_RANGE) {
+                throw failed;
+            }
+            console.note(failed.reason());
+            return 0;
+        }
+    }
+
+    private long lookUp(long millis, Candidates candidates) {
+        RevisionAtResponse answer = ask(millis);
+        if (answer.getPassedOverMillis() != 0) {
+            console.note("a leader's clock was ahead, so times in the future, such as "
+                    + Times.of(answer.getPassedOverMillis()) + ", were passed over");
+        }
+        if (answer.getCandidatesCount() > 0) {
+            throw candidates.refusal(answer.getCandidatesList(), console);
+        }
+        if (answer.getEarliest()) {
+            console.note("two leaders' clocks differed a little at that time, so the earliest state of it is taken");
+        }
+        return answer.getRevision();
+    }
+
+    /** A member answers ABORTED while it reads the times of a long history. Each call takes that further. */
+    private RevisionAtResponse ask(long millis) {
+        RevisionAtRequest request = RevisionAtRequest.newBuilder()
+                .setTimeMillis(millis)
+                .setNowMillis(System.currentTimeMillis())
+                .setListCandidates(true)
+                .build();
+        while (true) {
+            try {
+                return Waiting.on(client.raw().revisionAt(request));
+            } catch (ClientException failed) {
+                if (failed.code() != Status.Code.ABORTED) {
+                    throw explained(failed);
+                }
+            }
+        }
+    }
+
+    private static RuntimeException explained(ClientException failed) {
+        if (Explain.isWithoutLeader(failed)) {
+            return Explain.advised(
+                    failed,
+                    "finding a time needs a majority, which " + failed.endpoint()
+                            + " does not reach: ask another member, or try again later");
+        }
+        return failed.code() == Status.Code.UNIMPLEMENTED
+                ? new CommandFailed(
+                        "this server does not know the times of changes, which needs Lockstep 0.4.0: name a revision")
+                : failed;
     }
 }

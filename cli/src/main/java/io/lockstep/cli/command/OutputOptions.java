@@ -23,6 +23,8 @@ public final class OutputOptions {
     @Option(names = "--hex", description = "Print keys and values as \\x68\\x69.")
     public boolean hex;
 
+    private boolean isHexGiven;
+
     /**
      * Chooses the output format. The environment variable applies to all commands, so a command that lacks the
      * variable's format falls back to simple.
@@ -35,7 +37,13 @@ public final class OutputOptions {
             Format preferred = Variables.read(console, "WRITE_OUT", new Named());
             format = command.prints(preferred) ? preferred : Format.simple;
         }
+        isHexGiven = hex;
         hex = hex || (Variables.has(console, "HEX") && Variables.read(console, "HEX", new BooleanConverter()));
+    }
+
+    /** Whether the command line has {@code --hex}. The variable applies to all commands, so none refuses it. */
+    public boolean isHexGiven() {
+        return isHexGiven;
     }
 
     private static final class Named implements ITypeConverter<Format> {

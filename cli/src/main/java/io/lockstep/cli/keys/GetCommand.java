@@ -8,19 +8,18 @@ import io.lockstep.cli.command.ClientCommand;
 import io.lockstep.cli.command.Console;
 import io.lockstep.cli.command.Explain;
 import io.lockstep.cli.command.Moments;
-import io.lockstep.cli.command.Variables;
 import io.lockstep.cli.output.Format;
 import io.lockstep.cli.output.Text;
 import io.lockstep.cli.usage.Bytes;
 import io.lockstep.cli.usage.CommandFailed;
 import io.lockstep.cli.usage.ConsistencyConverter;
+import io.lockstep.cli.usage.Past;
 import io.lockstep.cli.usage.RangeOptions;
 import io.lockstep.cli.usage.When;
 import io.lockstep.client.ClientException;
 import io.lockstep.client.Consistency;
 import io.lockstep.client.GetOptions;
 import io.lockstep.client.KvClient;
-import java.time.Instant;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -73,7 +72,10 @@ final class GetCommand extends ClientCommand {
     @Option(names = "--rev", paramLabel = "N", description = "Read at this revision. Default: the newest.")
     long revision;
 
-    @Option(names = "--at", paramLabel = "TIME", description = "Read as of this time, such as " + When.EXAMPLES + ".")
+    @Option(
+            names = "--at",
+            paramLabel = "TIME|N",
+            description = "Read as of this time, such as " + When.EXAMPLES + "; or at this revision.")
     @Nullable
     String at;
 
@@ -120,7 +122,7 @@ final class GetCommand extends ClientCommand {
             description = "Print on standard error how stale the result may be, and how it was served.")
     boolean showStaleness;
 
-    private @Nullable Instant time;
+    private @Nullable Past past;
 
     GetCommand(Console console) {
         super(console);
@@ -144,20 +146,47 @@ final class GetCommand extends ClientCommand {
         if (at != null && revision != 0) {
             throw CommandFailed.usage("--at and --rev both say when: choose one");
         }
-        time = at == null ? null : When.of("--at", at);
+        past = at == null ? null : Past.of("--at", at);
         if (limit < 0) {
             throw CommandFailed.usage("--limit is " + limit + "; it must be 0 (no limit) or more");
         }
+        if (countOnly) {
+            checkCount();
+        }
+        if (keysOnly && valueOnly) {
+            noteNoEffect("--keys-only reads no values, so --print-value-only prints empty lines");
+        }
+        if (output.isHexGiven() && (output.format == Format.json || output.format == Format.fields)) {
+            noteNoEffect("--hex has no effect with -w " + output.format);
+        }
+    }
+
+    private void checkCount() {
+        if (keysOnly || valueOnly) {
+            throw CommandFailed.usage("--count-only and " + (keysOnly ? "--keys-only" : "--print-value-only")
+                    + " both say what to print: choose one");
+        }
+        boolean isSimple = output.format == Format.simple;
+        if (limit > 0 || sortBy != null || order != null || (isSimple && output.isHexGiven())) {
+            String why =
+                    "--count-only counts all keys and prints none: leave out --limit, --sort-by, --order and --hex";
+            if (isSimple) {
+                throw CommandFailed.usage(why);
+            }
+            noteNoEffect(why);
+        }
+    }
+
+    /** etcdctl accepts such a pair, so scripts that were written for it must not fail. */
+    private void noteNoEffect(String why) {
+        console().note("kv: " + why);
     }
 
     private void checkRaw() {
         if (!keys.isSingle(end)) {
             throw CommandFailed.usage("--raw prints one value: name a single key, or use \"kv export\" for several");
         }
-        if (keysOnly
-                || countOnly
-                || output.format != Format.simple
-                || (output.hex && !Variables.has(console(), "HEX"))) {
+        if (keysOnly || countOnly || output.format != Format.simple || output.isHexGiven()) {
             throw CommandFailed.usage(
                     "--raw prints the value as it is: leave out --keys-only, --count-only, --hex and -w");
         }
@@ -170,8 +199,8 @@ final class GetCommand extends ClientCommand {
 
     @Override
     public int run(KvClient client, Text out) {
-        if (time != null) {
-            revision = Moments.revisionAt(time, client, console(), "only a backup or an archive has older values");
+        if (past != null) {
+            revision = new Moments(client, console()).revisionAt(past, "only a backup or an archive has older values");
         }
         RangeResponse answer;
         try {

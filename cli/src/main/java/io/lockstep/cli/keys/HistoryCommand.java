@@ -1,6 +1,5 @@
 package io.lockstep.cli.keys;
 
-import io.grpc.Status;
 import io.lockstep.api.RangeResponse;
 import io.lockstep.cli.command.ClientCommand;
 import io.lockstep.cli.command.Console;
@@ -12,14 +11,13 @@ import io.lockstep.cli.output.KeyLines;
 import io.lockstep.cli.output.Text;
 import io.lockstep.cli.usage.Bytes;
 import io.lockstep.cli.usage.CommandFailed;
+import io.lockstep.cli.usage.Past;
 import io.lockstep.cli.usage.RangeOptions;
 import io.lockstep.cli.usage.When;
 import io.lockstep.client.Change;
 import io.lockstep.client.ClientException;
 import io.lockstep.client.KeyRange;
 import io.lockstep.client.KvClient;
-import io.lockstep.proto.time.Times;
-import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import org.jspecify.annotations.Nullable;
@@ -54,8 +52,9 @@ final class HistoryCommand extends ClientCommand {
 
     @Option(
             names = "--since",
-            paramLabel = "TIME",
-            description = "Print only changes from this time on, such as " + When.EXAMPLES + ".")
+            paramLabel = "TIME|N",
+            description =
+                    "Print only changes from this time on, such as " + When.EXAMPLES + "; or from this revision on.")
     @Nullable
     String since;
 
@@ -72,7 +71,7 @@ final class HistoryCommand extends ClientCommand {
 
     private final Deque<Change> lastChanges = new ArrayDeque<>();
     private long changes;
-    private @Nullable Instant start;
+    private @Nullable Past start;
 
     HistoryCommand(Console console) {
         super(console);
@@ -92,7 +91,14 @@ final class HistoryCommand extends ClientCommand {
     public void check() {
         read.check();
         keys.check(key, null);
-        start = since == null ? null : When.of("--since", since);
+        start = since == null ? null : Past.of("--since", since);
+        if (start != null && read.revision > 0 && start.revision() > read.revision) {
+            throw CommandFailed.usage(
+                    "--since " + start.revision() + " lies after --rev " + read.revision + ", where the list ends");
+        }
+        if (output.isHexGiven() && output.format == Format.json) {
+            throw CommandFailed.usage("--hex is only for -w simple: JSON has bytes that are not UTF-8 as base64");
+        }
         isLong |= console().terminal() || !keys.isSingle(null);
         if (limit < 0 || limit > MAX_LIMIT) {
             throw CommandFailed.usage("--limit is " + limit + "; it must be 0 (no limit) to " + MAX_LIMIT);
@@ -111,14 +117,11 @@ final class HistoryCommand extends ClientCommand {
                 .range(read.first(KeyRange.single(keys.of(key, null).key()))
                         .setKeysOnly(true)
                         .build()));
+        long first = start == null ? 0 : new Moments(client, console()).firstSince(start);
         long compacted;
         try {
             compacted = client.keys()
-                    .history(
-                            keys.of(key, null),
-                            firstRevision(client),
-                            read.revisionOf(now),
-                            change -> take(change, lines));
+                    .history(keys.of(key, null), first, read.revisionOf(now), change -> take(change, lines));
         } catch (ClientException failed) {
             throw ReadOptions.incomplete(
                     "history", failed, connection.who(console()).isPresent());
@@ -128,7 +131,7 @@ final class HistoryCommand extends ClientCommand {
             String what = (keys.isSingle(null) ? "the key " : keys.prefix ? "the prefix " : "the range from ")
                     + Bytes.quoted(key);
             console()
-                    .note(what + " has no history" + (start == null ? "" : " since " + Times.of(start.toEpochMilli()))
+                    .note(what + " has no history" + (start == null ? "" : " since " + start.inWords())
                             + (keys.isSingle(null) && key.endsWith("/")
                                     ? "; for the keys that begin with it, add --prefix"
                                     : ""));
@@ -137,19 +140,6 @@ final class HistoryCommand extends ClientCommand {
             console().note("what was overwritten or deleted before revision " + compacted + " is compacted");
         }
         return CommandFailed.DONE;
-    }
-
-    /** If the history does not reach back so far, all of it is printed. */
-    private long firstRevision(KvClient client) {
-        try {
-            return start == null ? 0 : Moments.lookUp(start.minusMillis(1), client) + 1;
-        } catch (ClientException failed) {
-            if (failed.code() != Status.Code.OUT_OF_RANGE) {
-                throw failed;
-            }
-            console().note(failed.reason());
-            return 0;
-        }
     }
 
     private void take(Change change, KeyLines lines) {

@@ -23,6 +23,7 @@ import io.lockstep.cli.scan.KeyPages;
 import io.lockstep.cli.scan.KeyPairs;
 import io.lockstep.cli.usage.Bytes;
 import io.lockstep.cli.usage.CommandFailed;
+import io.lockstep.cli.usage.Past;
 import io.lockstep.cli.usage.RangeOptions;
 import io.lockstep.cli.usage.When;
 import io.lockstep.client.ClientException;
@@ -32,7 +33,6 @@ import io.lockstep.client.UnknownOutcome;
 import io.lockstep.proto.failure.Reason;
 import io.lockstep.proto.text.ShellWord;
 import java.io.IOException;
-import java.time.Instant;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CancellationException;
@@ -97,7 +97,7 @@ final class UndoCommand extends ClientCommand {
     /** The revision to go back to, once it is known. */
     private long before;
 
-    private @Nullable Instant time;
+    private @Nullable Past past;
     private long skipped;
     private long kept;
     private boolean hasKeys;
@@ -118,33 +118,40 @@ final class UndoCommand extends ClientCommand {
                     "give either --revision N, which takes back that revision, or --to N|TIME, which takes"
                             + " back all after it; \"kv history KEY\" shows the revisions");
         }
-        if (to == null || to.matches("-?\\d{1,18}")) {
-            before = to != null ? Long.parseLong(to) : Math.max(0, Objects.requireNonNull(revision)) - 1;
-            if (before < 1) {
-                throw CommandFailed.usage(
-                        "an empty store has revision 1: give --to 1 or more, or --revision 2 or more");
-            }
-            if (archive.isGiven() && to == null) {
-                throw CommandFailed.usage("--archive can't take back a single revision: give --to " + before
-                        + ", which takes back all after it");
-            }
-        } else if (!archive.isGiven()) {
-            time = When.of("--to", to);
+        if (revision != null) {
+            checkRevision(revision);
+        } else if (to != null && !archive.isGiven()) {
+            past = Past.of("--to", to);
         }
         archive.choose("--to", archive.isGiven() ? to : null);
         if (key != null) {
             keys.check(key, end);
-        } else if (to != null) {
-            throw CommandFailed.usage("--to needs a KEY: for all keys, give \"\" --prefix");
+        } else if (to != null || !keys.isSingle(null)) {
+            throw CommandFailed.usage((to != null ? "--to" : keys.prefix ? "--prefix" : "--from-key")
+                    + " needs a KEY: for all keys, give \"\" --prefix");
+        }
+        if (output.isHexGiven() || output.format != Format.simple) {
+            throw CommandFailed.usage("an undo prints its steps as commands of kv: leave out --hex and -w");
+        }
+    }
+
+    private void checkRevision(long taken) {
+        if (taken < 2) {
+            throw CommandFailed.usage("an empty store has revision 1: give --revision 2 or more");
+        }
+        before = taken - 1;
+        if (archive.isGiven()) {
+            throw CommandFailed.usage("--archive can't take back a single revision: give --to " + before
+                    + ", which takes back all after it");
         }
     }
 
     @Override
     public int run(KvClient client, Text out) {
         KeyRange range = key == null ? KeyRange.from(KeyPages.ZERO) : keys.of(key, end);
-        if (time != null) {
-            before = Moments.revisionAt(
-                    time, client, console(), "nothing was written. If there is an archive, add --archive URL");
+        if (past != null) {
+            before = new Moments(client, console())
+                    .revisionAt(past, "nothing was written. If there is an archive, add --archive URL");
         }
         try (Writes writes = new Writes(client)) {
             long now = archive.isGiven() ? showArchived(client, range, writes) : showHistory(client, range, writes);

@@ -238,6 +238,38 @@ final class UndoTest {
     }
 
     @Test
+    void optionsThatCombine_eachHaveTheirEffect() {
+        keys.put("a", "2");
+        long first = revision();
+        keys.put("b", "1");
+        keys.put("b", "3");
+        long last = revision();
+
+        assertThat(kv("get app/ --prefix --at " + (last - 1) + " --sort-by VALUE --keys-only --limit 1"))
+                .isEqualTo("app/b\n\n");
+        assertThat(kv("get app/ --prefix --order DESCEND --print-value-only --hex"))
+                .isEqualTo("\\x33\n\\x32\n");
+        assertThat(kv("get app/ --prefix --count-only --consistency stale --at " + first))
+                .isEqualTo("1\n");
+        assertThat(kv("get app/b --raw --rev " + (last - 1))).isEqualTo("1");
+        assertThat(kv("get app/a --keys-only --print-value-only")).contains("prints empty lines");
+        assertThat(kv("get app/a --hex -w json")).contains("--hex has no effect");
+        assertThat(kv("get app/ --prefix --count-only --limit 1 -w fields")).contains("\"Count\" : 2", "counts all");
+        assertThat(kv("history app/b --hex --limit 1 --since " + first + " --rev " + (last - 1)))
+                .isEqualTo((last - 1) + "\tPUT\t\\x31\n");
+        assertThat(kv("history app/ --prefix -w json --since " + last).lines()).hasSize(1);
+        assertThat(kv("undo app/ --prefix --dry-run --yes --to " + first)).contains("1 key would be written");
+        assertThat(revision()).isEqualTo(last);
+    }
+
+    private String kv(String line) {
+        KvRun.Result result = new KvRun(Map.of("LOCKSTEP_ENDPOINTS", cluster.endpoint(0)), Path.of("."))
+                .run(line.replace("app/", app).split(" "));
+        assertThat(result.exitCode()).as(result.err()).isZero();
+        return (result.out() + result.err()).replace(app, "app/");
+    }
+
+    @Test
     void forgottenPrefixOption_isExplained() {
         assertThat(undo("app/ --revision " + deleteMany(1, "old")).err()).contains("add --prefix");
     }
@@ -250,6 +282,7 @@ final class UndoTest {
                 "app/ --to 1 --revision 2 | give either --revision",
                 "--to 5 | --to needs a KEY",
                 "app/ --to 0 | an empty store has revision 1",
+                "app/ --to 0230 | may be a time or a revision",
                 "--revision 1 | an empty store has revision 1",
                 "--revision 999999 | has not reached 999999"
             })

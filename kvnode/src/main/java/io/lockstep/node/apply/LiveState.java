@@ -148,7 +148,8 @@ final class LiveState {
                 new StatePosition(position.index(), position.term(), position.begunIndex()),
                 cluster,
                 permissions,
-                writer.counts());
+                writer.counts(),
+                writer.stamps());
     }
 
     /**

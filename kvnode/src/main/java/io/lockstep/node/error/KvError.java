@@ -213,6 +213,9 @@ public enum KvError {
     MIN_REVISION_NEGATIVE(Code.INVALID_ARGUMENT, "lockstep: min_revision must be 0 or more"),
     DIAL_UNREADABLE(Code.INVALID_ARGUMENT, "lockstep: the dial can't be read"),
     OTHER_CLUSTER(Code.FAILED_PRECONDITION, "lockstep: the session is of another cluster: begin a new one"),
+    TIME_AMBIGUOUS(
+            Code.FAILED_PRECONDITION, "lockstep: a wrong clock has made this time ambiguous, so name a revision"),
+    TIMES_UNREAD(Code.ABORTED, "lockstep: this member is still reading the times of its history: try again"),
     STALENESS_NOT_PROVEN(Code.UNAVAILABLE, "lockstep: this member lags more than was asked for"),
     ACK_UNKNOWN(Code.INVALID_ARGUMENT, "lockstep: ack must be ACK_ACCEPTED, ACK_QUORUM, ACK_ALL or ACK_SITES"),
     ACK_WITHOUT_SITES(
@@ -252,6 +255,7 @@ public enum KvError {
         PERMISSION_DENIED(7),
         RESOURCE_EXHAUSTED(8),
         FAILED_PRECONDITION(9),
+        ABORTED(10),
         OUT_OF_RANGE(11),
         UNIMPLEMENTED(12),
         UNAVAILABLE(14),

@@ -14,6 +14,7 @@ import io.lockstep.node.share.ShareReader;
 import io.lockstep.node.storage.Reader;
 import io.lockstep.node.storage.Snapshot;
 import io.lockstep.node.storage.WalkTooLongException;
+import io.lockstep.proto.history.RevisionAtRequest;
 import io.lockstep.proto.history.RevisionAtResponse;
 import io.lockstep.proto.log.MemberRecord;
 import io.lockstep.proto.share.Share;
@@ -40,6 +41,7 @@ public final class DatabaseView implements ReadView {
     private final ClusterFacts cluster;
     private final Permissions permissions;
     private final KeyCounts counts;
+    private final StampOrder stamps;
     private final RangeExecutor ranges;
     private final RangeExecutor shortRanges;
     /** The number of holders: the publisher, and readers on any thread. Once it is 0, it stays 0. */
@@ -56,13 +58,15 @@ public final class DatabaseView implements ReadView {
             StatePosition position,
             ClusterFacts cluster,
             Permissions permissions,
-            KeyCounts counts) {
+            KeyCounts counts,
+            StampOrder stamps) {
         this.snapshot = snapshot;
         this.revisions = revisions;
         this.position = position;
         this.cluster = cluster;
         this.permissions = permissions;
         this.counts = counts;
+        this.stamps = stamps;
         this.ranges =
                 new RangeExecutor(snapshot, revisions, range -> counts.count(range, snapshot), this::requireNotCutOff);
         Reader hurried = snapshot.hurried();
@@ -72,7 +76,7 @@ public final class DatabaseView implements ReadView {
 
     /** Returns this view on a newer snapshot, which must contain the same state. The caller holds the new view. */
     public DatabaseView on(Snapshot younger) {
-        return new DatabaseView(younger, revisions, position, cluster, permissions, counts);
+        return new DatabaseView(younger, revisions, position, cluster, permissions, counts, stamps);
     }
 
     @Override
@@ -249,8 +253,14 @@ public final class DatabaseView implements ReadView {
     }
 
     @Override
-    public RevisionAtResponse.Builder revisionAt(long millis) {
-        return use(() -> new TimeSearch(snapshot, revisions, cluster.site().getTimelinesList()).find(millis));
+    public RevisionAtResponse.Builder revisionAt(RevisionAtRequest request, Runnable mayContinue) {
+        return use(() -> new TimeSearch(snapshot, revisions, cluster.site().getTimelinesList())
+                .find(request, stamps.falls(snapshot.uncached(), revisions, mayContinue)));
+    }
+
+    @Override
+    public long newestStampMillis() {
+        return stamps.newestMillis();
     }
 
     @Override

@@ -50,6 +50,7 @@ public final class MvccWriter {
 
     private boolean commandDeletedRange;
     private Stamp stamp = Stamp.UNKNOWN;
+    private final StampOrder stamps;
 
     /** The size from which values are stored as {@link LargeValues}. */
     private int largeFromBytes = Integer.MAX_VALUE;
@@ -60,6 +61,7 @@ public final class MvccWriter {
         this.maxCommandChangeBytes = maxCommandChangeBytes;
         this.counts = KeyCounts.read(batch);
         this.copy = new HiddenCopy(batch);
+        this.stamps = new StampOrder(batch.written(), revisions.current());
         batch.keepCommand();
     }
 
@@ -77,6 +79,10 @@ public final class MvccWriter {
         stamp = next;
     }
 
+    public StampOrder stamps() {
+        return stamps;
+    }
+
     /** Returns the store's revisions as of the last {@link #keepCommand}. */
     public Revisions revisions() {
         return revisions;
@@ -87,8 +93,11 @@ public final class MvccWriter {
      * the newest.
      */
     public Revisions revisionsWithin() {
-        boolean unchanged = changedKeys.isEmpty() && !commandDeletedRange;
-        return unchanged ? revisions : new Revisions(nextRevision(), revisions.compact());
+        return hasChanged() ? new Revisions(nextRevision(), revisions.compact()) : revisions;
+    }
+
+    private boolean hasChanged() {
+        return !changedKeys.isEmpty() || commandDeletedRange;
     }
 
     private long nextRevision() {
@@ -388,6 +397,9 @@ public final class MvccWriter {
 
     /** Keeps the changes of the current command, so that the next command sees them. */
     public void keepCommand() {
+        if (hasChanged()) {
+            stamps.note(nextRevision(), stamp.millis());
+        }
         revisions = revisionsWithin();
         changedKeys.clear();
         commandDeletedRange = false;

@@ -8,6 +8,7 @@ import io.lockstep.api.TxnResponse;
 import io.lockstep.node.auth.Permissions;
 import io.lockstep.node.lease.LeaseReader;
 import io.lockstep.node.share.ShareReader;
+import io.lockstep.proto.history.RevisionAtRequest;
 import io.lockstep.proto.history.RevisionAtResponse;
 import io.lockstep.proto.log.MemberRecord;
 import io.lockstep.proto.share.Share;
@@ -110,8 +111,15 @@ public interface ReadView extends ChangeHistory, AutoCloseable {
         return hashKv(revision, () -> {});
     }
 
-    /** Finds the revision that the store had at this time. The response has no header. */
-    RevisionAtResponse.Builder revisionAt(long millis);
+    /**
+     * Finds the revision that the store had at a time, or its candidates. The response has no header.
+     *
+     * @param mayContinue runs now and then during the scan of {@link StampOrder}, and may end it by an exception
+     */
+    RevisionAtResponse.Builder revisionAt(RevisionAtRequest request, Runnable mayContinue);
+
+    /** Returns the time of the newest change, which may be newer than this view; 0 if it is unknown. Reads no disk. */
+    long newestStampMillis();
 
     /** Returns the replicated member list, sorted by unsigned member id. */
     List<MemberRecord> members();

@@ -1,20 +1,23 @@
 package io.lockstep.node.mvcc;
 
-import io.lockstep.node.storage.Cursor;
-import io.lockstep.node.storage.Family;
+import io.lockstep.node.position.Placement;
+import io.lockstep.node.position.Placement.Stamped;
+import io.lockstep.node.position.Placement.Verdict;
+import io.lockstep.node.position.TimeToPosition;
 import io.lockstep.node.storage.Reader;
+import io.lockstep.proto.history.RevisionAtRequest;
 import io.lockstep.proto.history.RevisionAtResponse;
+import io.lockstep.proto.history.RevisionAtResponse.Candidate;
 import io.lockstep.proto.site.Timeline;
 import java.util.List;
+import java.util.NavigableSet;
+import java.util.TreeSet;
+import java.util.stream.LongStream;
 
-/**
- * Finds the revision that the store had at a time, by bisecting the stamps in the history.
- *
- * <p>The result is a revision that is stamped no later than the time, and whose successor is stamped later. If a leader's
- * clock was behind its predecessor's, there may be several such revisions, and any of them is right within the error of
- * those clocks. A revision without a stamp counts as early, but is never the result: it may have come later.
- */
+/** Shows the stamps of a view's history to {@link TimeToPosition}, and returns its result as revisions. */
 final class TimeSearch {
+    private static final long EMPTY_STORE = Revisions.NEW_STORE.current();
+
     private final Reader reader;
     private final Revisions revisions;
     private final List<Timeline> timelines;
@@ -25,37 +28,69 @@ final class TimeSearch {
         this.timelines = timelines;
     }
 
-    RevisionAtResponse.Builder find(long millis) {
-        long oldest = Math.max(Revisions.NEW_STORE.current(), revisions.compact());
-        long early = oldest - 1;
-        long late = revisions.current() + 1;
-        while (late - early > 1) {
-            long middle = early + (late - early) / 2;
-            if (millisOf(middle) <= millis) {
-                early = middle;
-            } else {
-                late = middle;
-            }
+    RevisionAtResponse.Builder find(RevisionAtRequest request, StampOrder.Falls falls) {
+        TimeToPosition search = new TimeToPosition(request.getTimeMillis(), request.getNowMillis());
+        long oldest = Math.max(EMPTY_STORE, revisions.compact());
+        long first = Math.min(Math.max(oldest, falls.unlistedTo()), revisions.current()) + 1;
+        LongStream.range(oldest, first).forEach(revision -> search.see(revision, millisOf(revision)));
+        for (long next : stretchStarts(falls).subSet(first, false, revisions.current() + 1, true)) {
+            search.seeRising(first, next - 1, this::millisOf);
+            first = next;
         }
-        boolean isKnown = early >= oldest && (early == Revisions.NEW_STORE.current() || millisOf(early) != 0);
-        return RevisionAtResponse.newBuilder()
-                .setRevision(isKnown ? early : 0)
-                .setNextMillis(late > revisions.current() ? 0 : millisOf(late));
+        return response(search.result());
     }
 
-    /** A revision that a restore or a promotion has skipped to has no changes, but its timeline has a start. */
+    /** The start of a timeline is no stamp, so the falls say nothing about it. The last start is the history's end. */
+    private NavigableSet<Long> stretchStarts(StampOrder.Falls falls) {
+        NavigableSet<Long> starts = new TreeSet<>(falls.revisions());
+        timelines.forEach(timeline -> starts.add(timeline.getFirstRevision()));
+        starts.add(revisions.current() + 1);
+        return starts;
+    }
+
+    /**
+     * A revision that a restore or a promotion has skipped to has no stamp, nor has the last one of older data. But the
+     * store had it when the next timeline began. That is of no use if further revisions without stamps follow.
+     */
     private long millisOf(long revision) {
-        try (Cursor rows =
-                reader.cursor(Family.HISTORY, Change.firstKeyOf(revision), Change.firstKeyOf(revision + 1))) {
-            if (rows.valid()) {
-                return Change.stampIn(rows.valueHead(Change.HEAD_BYTES)).millis();
-            }
+        long stamp = StampOrder.millisOf(reader, revision);
+        if (stamp != 0 || revision == EMPTY_STORE) {
+            return stamp;
         }
         return timelines.stream()
-                .filter(timeline ->
-                        timeline.getFirstRevision() == revision + 1 && timeline.getParentRevision() < revision)
+                .filter(timeline -> timeline.getFirstRevision() == revision + 1)
+                .filter(timeline -> revision == revisions.current() || StampOrder.millisOf(reader, revision + 1) != 0)
                 .mapToLong(Timeline::getStartedMillis)
-                .findAny()
+                .filter(millis -> millis != 0)
+                .min()
                 .orElse(0);
+    }
+
+    private static RevisionAtResponse.Builder response(Placement placement) {
+        RevisionAtResponse.Builder response = RevisionAtResponse.newBuilder();
+        if (placement.passedOver() != null) {
+            response.setPassedOverMillis(placement.passedOver().millis());
+        }
+        if (placement.verdict() == Verdict.AMBIGUOUS) {
+            placement.candidates().forEach(each -> response.addCandidates(candidate(each)));
+            return response;
+        }
+        Candidate found = candidate(placement.first());
+        // A revision without a stamp may have come later.
+        boolean isKnown = found.getMillis() != 0 || found.getRevision() == EMPTY_STORE;
+        return response.setRevision(isKnown ? found.getRevision() : 0)
+                .setNextMillis(found.getNextMillis())
+                .setEarliest(placement.verdict() == Verdict.EARLIEST);
+    }
+
+    private static Candidate candidate(Placement.Candidate point) {
+        Stamped last = point.last();
+        Stamped next = point.next();
+        return Candidate.newBuilder()
+                .setRevision(last == null ? 0 : last.place())
+                .setMillis(last == null ? 0 : last.millis())
+                .setNextRevision(next == null ? 0 : next.place())
+                .setNextMillis(next == null ? 0 : next.millis())
+                .build();
     }
 }

@@ -1,4 +1,7 @@
-/** Turns a time into a place in a log, for the state's history and the archive alike. It is pure, so any thread may use it. */
+/**
+ * Turns a time into a place in a log, for the state's history and the archive alike, and notices the wrong clocks that
+ * make this hard. It is pure, so any thread may use it.
+ */
 @NullMarked
 package io.lockstep.node.position;
 

@@ -26,6 +26,14 @@ public interface MemberCare {
      */
     void setLogLevel(String level);
 
+    /** Returns this member's time in milliseconds since 1970. */
+    long wallMillis();
+
+    /** Returns a text to follow the member's name if a clock seems wrong, and otherwise an empty one. */
+    default String clockWarning() {
+        return "";
+    }
+
     /** Returns a status with only the fields about the archive. */
     default StatusResponse archiveStatus() {
         return StatusResponse.getDefaultInstance();

@@ -29,6 +29,7 @@ final class NodeBackground {
         upkeep = parts.opened(new NodeUpkeep(config, storage, replication));
         StateComparison comparison = parts.opened(
                 new StateComparison(storage, replication, config.upkeep().corruptCheckInterval()));
+        ClockComparison clocks = new ClockComparison(storage, replication);
         LeaderMoves moves = new LeaderMoves(replication.group);
         OpenBackups backups = parts.opened(new OpenBackups(storage.directory, storage.identity, storage.state::freeze));
         maintenance = new NodeMaintenance(
@@ -37,6 +38,7 @@ final class NodeBackground {
                 backups,
                 replication.gate,
                 setup.logLevel(),
+                clocks,
                 NodeArchive.start(setup, storage, replication));
         members = new NodeMembers(storage, replication, config.limits().maxLearners());
         parts.opened(new MemberKeeper(members)).start();
@@ -60,6 +62,7 @@ final class NodeBackground {
                 lag::onTick,
                 nowNanos -> upkeep.onTick(storage.clock.nanoTime()),
                 nowNanos -> comparison.onTick(storage.clock.nanoTime()),
+                nowNanos -> clocks.onTick(storage.clock.nanoTime()),
                 moves::onTick,
                 members::onTick,
                 sites::onTick,
@@ -71,6 +74,7 @@ final class NodeBackground {
         LiveMetrics metrics = new LiveMetrics(setup.metrics());
         members.register(metrics);
         upkeep.register(metrics);
+        clocks.register(metrics);
         writers.register(metrics);
         sites.register(metrics, storage.state);
         new ShareMetrics(setup.metrics(), shares::shares, links).register();

@@ -18,6 +18,7 @@ record NodeMaintenance(
         OpenBackups backups,
         ReadGate gate,
         Consumer<String> logLevel,
+        ClockComparison clocks,
         Optional<Archiver> archiver)
         implements MemberCare {
     /** How long a backup waits until this member is known to be up to date. Without a majority it is made anyway. */
@@ -43,6 +44,16 @@ record NodeMaintenance(
     @Override
     public void setLogLevel(String level) {
         logLevel.accept(level);
+    }
+
+    @Override
+    public long wallMillis() {
+        return clocks.wallMillis();
+    }
+
+    @Override
+    public String clockWarning() {
+        return clocks.warning();
     }
 
     @Override

@@ -15,6 +15,7 @@ import io.lockstep.node.mvcc.Stamp;
 import io.lockstep.node.storage.ApplyBatch;
 import io.lockstep.node.storage.Database;
 import io.lockstep.node.storage.StorageMemory;
+import io.lockstep.proto.history.RevisionAtRequest;
 import io.lockstep.proto.log.Command;
 import io.lockstep.proto.log.CommandBatch;
 import io.lockstep.proto.log.DeletionBounds;
@@ -80,9 +81,16 @@ final class StampsTest {
     private static List<Long> revisionsAt(ReplicatedState state, long... millis) {
         try (ReadView view = state.acquireView()) {
             return LongStream.of(millis)
-                    .mapToObj(time -> view.revisionAt(time).getRevision())
+                    .mapToObj(time -> view.revisionAt(request(time), () -> {}).getRevision())
                     .toList();
         }
+    }
+
+    private static RevisionAtRequest request(long millis) {
+        return RevisionAtRequest.newBuilder()
+                .setTimeMillis(millis)
+                .setNowMillis(1000)
+                .build();
     }
 
     @Test

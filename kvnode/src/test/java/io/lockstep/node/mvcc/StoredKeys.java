@@ -39,7 +39,8 @@ public final class StoredKeys implements AutoCloseable {
                 new StatePosition(1, 1, 1),
                 new ClusterFacts(1, List.of(), Set.of(), List.of(), SiteRecord.getDefaultInstance(), List.of()),
                 Permissions.NONE,
-                writer.counts());
+                writer.counts(),
+                writer.stamps());
     }
 
     @Override

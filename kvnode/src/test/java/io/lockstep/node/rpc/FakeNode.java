@@ -38,6 +38,7 @@ import io.lockstep.node.rpc.auth.Passwords;
 import io.lockstep.node.rpc.auth.SimpleTokens;
 import io.lockstep.node.watch.WatchHub;
 import io.lockstep.node.watch.WatchLimits;
+import io.lockstep.proto.history.RevisionAtRequest;
 import io.lockstep.proto.history.RevisionAtResponse;
 import io.lockstep.proto.log.Command;
 import io.lockstep.proto.log.MemberRecord;
@@ -297,6 +298,11 @@ public final class FakeNode
     }
 
     @Override
+    public long wallMillis() {
+        return 0;
+    }
+
+    @Override
     public void setLogLevel(String level) {
         if (!level.equals("debug")) {
             throw new IllegalArgumentException("no level \"" + level + "\"");
@@ -493,8 +499,13 @@ public final class FakeNode
         }
 
         @Override
-        public RevisionAtResponse.Builder revisionAt(long millis) {
+        public RevisionAtResponse.Builder revisionAt(RevisionAtRequest request, Runnable mayContinue) {
             throw new UnsupportedOperationException("the fake has no stamps");
+        }
+
+        @Override
+        public long newestStampMillis() {
+            return 0;
         }
 
         @Override

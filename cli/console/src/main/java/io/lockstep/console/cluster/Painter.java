@@ -139,6 +139,7 @@ final class Painter {
                 status.getDbSize(),
                 status.getDbSizeQuota(),
                 status.getSpaceWarning(),
+                status.getClockWarning(),
                 seen.load().stalled());
     }
 

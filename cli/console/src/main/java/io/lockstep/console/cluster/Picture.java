@@ -56,6 +56,7 @@ public record Picture(List<SiteView> sites, List<Link> links, List<Problem> prob
      * @param lag the log entries by which the member trails the most advanced one
      * @param quotaBytes 0 if there is no quota
      * @param spaceWarning empty if the member has enough space, or is of a release that does not warn
+     * @param clockWarning empty unless the member has noticed a wrong clock
      */
     public record Figures(
             String version,
@@ -67,6 +68,7 @@ public record Picture(List<SiteView> sites, List<Link> links, List<Problem> prob
             double sizeBytes,
             double quotaBytes,
             String spaceWarning,
+            String clockWarning,
             boolean stalled) {}
 
     /**

@@ -87,6 +87,9 @@ final class Problems {
                     site.role() == SiteStatus.Role.LEADS ? "slow" : "link",
                     member.name() + " may be more than 10 s behind");
         }
+        if (!figures.clockWarning().isEmpty()) {
+            warning("clock", member.name() + " " + figures.clockWarning());
+        }
         if (!figures.spaceWarning().isEmpty()) {
             warning("space", member.name() + " " + figures.spaceWarning());
         } else if (figures.quotaBytes() > 0 && figures.sizeBytes() > MAX_SHARE_OF_QUOTA * figures.quotaBytes()) {

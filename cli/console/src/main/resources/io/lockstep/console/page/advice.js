@@ -72,6 +72,14 @@ export const ADVICE = {
     ],
     manual: 'docs/operate/recovery.md#a-disk-is-full',
   },
+  clock: {
+    title: 'A clock is wrong',
+    steps: [
+      { text: 'On the machine of each member, see whether the clock is synchronised, and correct it.', command: 'timedatectl' },
+      { text: 'Changes keep the times that the leader gave them. To go back to one of those, name its revision.' },
+    ],
+    manual: 'docs/operate/monitoring.md#a-wrong-clock',
+  },
   corrupt: {
     title: "The members' data differs",
     steps: [

@@ -106,6 +106,13 @@ final class PainterTest {
     }
 
     @Test
+    void clockWarning_ofAMember_isShownUnderItsName() {
+        answers("n1", status(1, 1, 1).setClockWarning("has a wrong clock"));
+
+        assertThat(from("n1").problems()).extracting(Problem::text).containsExactly("n1 has a wrong clock");
+    }
+
+    @Test
     void alarm_comesBeforeTheWarningAboutTheQuota() {
         answers("n1", status(1, 1, 1).setDbSize(90).setDbSizeQuota(100).addErrors("memberID:1 alarm:NOSPACE "));
 

@@ -5,6 +5,7 @@ import io.lockstep.client.internal.call.Caller;
 import io.lockstep.client.internal.call.Futures;
 import io.lockstep.proto.history.HistoryGrpc;
 import io.lockstep.proto.history.RevisionAtRequest;
+import io.lockstep.proto.history.RevisionAtResponse;
 import io.lockstep.proto.time.Times;
 import java.time.Instant;
 import java.util.concurrent.CompletableFuture;
@@ -13,20 +14,27 @@ import java.util.concurrent.CompletableFuture;
 public final class TimeLookup {
     private TimeLookup() {}
 
+    /** Sends this machine's time along, because the member that answers may be the one whose clock is wrong. */
     public static CompletableFuture<Long> revisionAt(Caller caller, Instant time) {
         RevisionAtRequest request = RevisionAtRequest.newBuilder()
                 .setTimeMillis(time.toEpochMilli())
+                .setNowMillis(System.currentTimeMillis())
                 .build();
+        return Futures.map(send(caller, request), RevisionAtResponse::getRevision);
+    }
+
+    /** The response has a revision, or candidates. */
+    public static CompletableFuture<RevisionAtResponse> send(Caller caller, RevisionAtRequest request) {
         return Futures.map(caller.read(HistoryGrpc.getRevisionAtMethod(), request), answer -> {
-            if (answer.getRevision() == 0) {
+            if (answer.getRevision() == 0 && answer.getCandidatesCount() == 0) {
                 throw caller.refusal(
                         Status.Code.OUT_OF_RANGE,
-                        "the history does not reach back to " + Times.of(time.toEpochMilli())
+                        "the history does not reach back to " + Times.of(request.getTimeMillis())
                                 + (answer.getNextMillis() == 0
                                         ? ": it has no change with a known time"
                                         : ": its first known time is " + Times.of(answer.getNextMillis())));
             }
-            return answer.getRevision();
+            return answer;
         });
     }
 }

@@ -121,6 +121,7 @@ public final class MaintenanceService {
                 .setStorageVersion(ApiLevel.CLUSTER_VERSION)
                 .setDbSizeQuota(services.space().quotaBytes())
                 .setSpaceWarning(services.space().warning())
+                .setClockWarning(services.care().clockWarning())
                 .setDowngradeInfo(DowngradeInfo.getDefaultInstance())
                 .setFeatureLevel(level.inUse())
                 .setKnownFeatureLevel(level.known())

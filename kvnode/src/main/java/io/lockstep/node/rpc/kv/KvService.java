@@ -30,8 +30,6 @@ import io.lockstep.node.rpc.RpcCall;
 import io.lockstep.node.rpc.UnaryRpc;
 import io.lockstep.node.rpc.Writes;
 import io.lockstep.proto.history.HistoryGrpc;
-import io.lockstep.proto.history.RevisionAtRequest;
-import io.lockstep.proto.history.RevisionAtResponse;
 import io.lockstep.proto.log.Command;
 import io.lockstep.proto.write.AddRequest;
 import io.lockstep.proto.write.AddResponse;
@@ -52,6 +50,7 @@ public final class KvService {
     private final AckedWrites writes;
     private final Writes log;
     private final LargeDeletions largeDeletions;
+    private final TimeReads times;
 
     public KvService(WriteCommands commands, Reads reads, AckedWrites writes, NodeServices services) {
         this.checks = commands.checks();
@@ -60,6 +59,7 @@ public final class KvService {
         this.writes = writes;
         this.log = services.writes();
         this.largeDeletions = new LargeDeletions(writes, log, services.space());
+        this.times = new TimeReads(reads, () -> services.care().wallMillis());
     }
 
     public List<Rpc> rpcs() {
@@ -69,7 +69,7 @@ public final class KvService {
                 new UnaryRpc<>(KVGrpc.getDeleteRangeMethod(), KEYS, json("kv/deleterange"), this::deleteRange),
                 new UnaryRpc<>(KVGrpc.getTxnMethod(), KEYS, json("kv/txn"), this::txn, true),
                 new UnaryRpc<>(WritesGrpc.getAddMethod(), KEYS, json("writes/add"), this::add),
-                new UnaryRpc<>(HistoryGrpc.getRevisionAtMethod(), USER, json("history/revision"), this::revisionAt),
+                new UnaryRpc<>(HistoryGrpc.getRevisionAtMethod(), USER, json("history/revision"), times::revisionAt),
                 new UnaryRpc<>(KVGrpc.getCompactMethod(), ROOT, json("kv/compaction"), this::compact));
     }
 
@@ -167,14 +167,6 @@ public final class KvService {
 
     private CompletableFuture<TxnResponse> readTxn(TxnRequest request, RpcCall call) {
         return reads.read(call, ReadDial.of(request, call.dial()), Reads.Cost.SCAN, new TxnRead(request));
-    }
-
-    private CompletableFuture<RevisionAtResponse> revisionAt(RevisionAtRequest request, RpcCall call) {
-        return reads.ofKeys(
-                call,
-                (view, header) -> view.revisionAt(request.getTimeMillis())
-                        .setHeader(header)
-                        .build());
     }
 
     private CompletableFuture<CompactionResponse> compact(CompactionRequest request, RpcCall call) {

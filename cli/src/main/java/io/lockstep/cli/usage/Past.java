@@ -1,0 +1,27 @@
+package io.lockstep.cli.usage;
+
+import io.lockstep.proto.time.Times;
+import java.time.Instant;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A point in the history, as an option has named it: a time, or else a revision.
+ *
+ * @param revision 0 if there is a time
+ */
+public record Past(String option, @Nullable Instant time, long revision) {
+    /** A number with a leading zero is no revision: it may be a time without its colon. */
+    public static Past of(String option, String argument) {
+        String text = argument.strip();
+        if (text.matches("0|-\\d+")) {
+            throw CommandFailed.usage("an empty store has revision 1: give " + option + " 1 or more");
+        }
+        return text.matches("[1-9]\\d{0,17}")
+                ? new Past(option, null, Long.parseLong(text))
+                : new Past(option, When.of(option, argument), 0);
+    }
+
+    public String inWords() {
+        return time == null ? "revision " + revision : Times.of(time.toEpochMilli());
+    }
+}

@@ -1,0 +1,167 @@
+package io.lockstep.cli.undo;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import io.lockstep.cli.KvRun;
+import io.lockstep.client.KvClient;
+import io.lockstep.node.clock.UpkeepClock;
+import io.lockstep.node.config.NodeFlags;
+import io.lockstep.node.ports.SparePorts;
+import io.lockstep.node.wiring.Node;
+import io.lockstep.node.wiring.PeerCut;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import picocli.CommandLine;
+
+@Tag("cluster")
+final class WrongClockTest {
+    private static final long YEAR_MINUTES = Duration.ofDays(365).toMinutes();
+
+    private final Instant begin = Instant.now().minusSeconds(3600).truncatedTo(ChronoUnit.SECONDS);
+
+    /** The test's thread sets these, and the nodes' threads read them. */
+    private final List<AtomicLong> minutes =
+            Stream.generate(AtomicLong::new).limit(3).toList();
+
+    private final AtomicLong skippedNanos = new AtomicLong();
+    private final List<Node> nodes = new ArrayList<>();
+    private final List<String> endpoints = new ArrayList<>();
+
+    @TempDir
+    Path folder;
+
+    @AfterEach
+    void stop() {
+        nodes.forEach(Node::close);
+    }
+
+    private void start(int count, String... more) throws Exception {
+        List<String> peers = Stream.generate(WrongClockTest::url).limit(count).toList();
+        for (int i = 0; i < count; i++) {
+            endpoints.add(url());
+            Stream<String> own = Stream.of(
+                    "--name=n" + i,
+                    "--data-dir=" + folder.resolve("n" + i),
+                    "--listen-peer-urls=" + peers.get(i),
+                    "--initial-advertise-peer-urls=" + peers.get(i),
+                    "--listen-client-urls=" + endpoints.get(i),
+                    "--advertise-client-urls=" + endpoints.get(i),
+                    IntStream.range(0, count)
+                            .mapToObj(each -> "n" + each + "=" + peers.get(each))
+                            .collect(Collectors.joining(",", "--initial-cluster=", "")));
+            NodeFlags flags = CommandLine.populateCommand(
+                    new NodeFlags(), Stream.concat(own, Stream.of(more)).toArray(String[]::new));
+            nodes.add(Node.start(flags.toConfig(), (what, cause) -> {}, level -> {}, new PeerCut(), clock(i)));
+        }
+    }
+
+    private static String url() {
+        return "http://127.0.0.1:" + SparePorts.take();
+    }
+
+    private UpkeepClock clock(int node) {
+        return new UpkeepClock() {
+            @Override
+            public long nanoTime() {
+                return System.nanoTime() + skippedNanos.get();
+            }
+
+            @Override
+            public long wallMillis() {
+                return minute(minutes.get(node).get()).toEpochMilli();
+            }
+
+            @Override
+            public void onAdvance(Runnable catchUp) {}
+        };
+    }
+
+    private Instant minute(long minute) {
+        return begin.plus(Duration.ofMinutes(minute));
+    }
+
+    private KvRun.Result kv(String line) {
+        return new KvRun(
+                        Map.of("LOCKSTEP_ENDPOINTS", String.join(",", endpoints), "LOCKSTEP_COMMAND_TIMEOUT", "1m"),
+                        folder)
+                .run(line.split(" "));
+    }
+
+    private void putAt(long minute, String key, String value) {
+        minutes.get(0).set(minute);
+        assertThat(kv("put " + key + " " + value).exitCode()).isZero();
+    }
+
+    /** Returns the notes of {@code kv status}, once a comparison of the clocks has led to such a one. */
+    private String awaitNote(String part) {
+        return await().atMost(Duration.ofMinutes(1))
+                .until(
+                        () -> {
+                            skippedNanos.addAndGet(Duration.ofSeconds(5).toNanos());
+                            return kv("status").err();
+                        },
+                        notes -> notes.contains(part));
+    }
+
+    @Test
+    void clockOnceAhead_compactsNothing_andEachTimeGivesTheTrueStateOrARefusalWhoseAdviceWorks() throws Exception {
+        start(1, "--auto-compaction-retention=24h");
+        putAt(1, "app/early", "1");
+        putAt(YEAR_MINUTES, "other", "1");
+        putAt(YEAR_MINUTES, "other", "2");
+        skippedNanos.addAndGet(Duration.ofHours(2).toNanos()); // the retention takes its next look
+        awaitNote("jump");
+        putAt(10, "app/late", "1");
+        putAt(20, "app/early", "mistake");
+
+        KvRun.Result undone = kv("undo app/ --prefix --yes --to " + minute(15));
+        assertThat(undone.err()).contains("were passed over", "had revision 5");
+        assertThat(undone.out()).startsWith("put app/early 1 ").endsWith("\n1 key written\n");
+
+        for (String command : List.of("undo other --yes --to ", "get other --at ", "history other --since ")) {
+            KvRun.Result refused = kv(command + minute(5));
+            assertThat(refused.exitCode()).isOne();
+            assertThat(refused.out()).isEmpty();
+            assertThat(refused.err())
+                    .contains(command.startsWith("history") ? "--since 3  after revision 2 of" : " 2  after revision 2")
+                    .contains("(PUT app/early by client 127.0.0.1), before revision 3 of", "after revision 4 of");
+        }
+        assertThat(kv("get other --at 3").out()).isEqualTo("other\n1\n");
+        assertThat(kv("history other --since 4").out()).isEqualTo("4\tPUT\t2\n");
+        assertThat(kv("undo other --yes --to 2").out()).startsWith("delete other");
+        try (KvClient client = KvClient.builder().endpoints(endpoints.get(0)).build()) {
+            assertThatThrownBy(() -> client.keys().revisionAt(minute(5)))
+                    .hasMessageContaining("ambiguous")
+                    .hasMessageContaining(", or 4 of ");
+        }
+    }
+
+    @Test
+    void oneWrongClockOfThree_isNamedByStatus() throws Exception {
+        minutes.get(1).set(-180);
+        start(3);
+
+        await().atMost(Duration.ofMinutes(1))
+                .untilAsserted(() -> assertThat(awaitNote("3 hours behind the other members'")
+                                .lines()
+                                .filter(line -> line.contains("has a clock")))
+                        .singleElement()
+                        .asString()
+                        .startsWith(endpoints.get(1)));
+    }
+}

@@ -1,0 +1,50 @@
+package io.lockstep.node.rpc.kv;
+
+import io.lockstep.node.error.KvError;
+import io.lockstep.node.error.KvException;
+import io.lockstep.node.mvcc.ReadView;
+import io.lockstep.node.rpc.RpcCall;
+import io.lockstep.proto.history.RevisionAtRequest;
+import io.lockstep.proto.history.RevisionAtResponse;
+import io.lockstep.proto.time.Times;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.LongSupplier;
+import java.util.stream.Collectors;
+
+/** Serves {@code RevisionAt}. An ambiguous time is an error unless the caller asks for candidates, as old ones never do. */
+record TimeReads(Reads reads, LongSupplier wallMillis) {
+    /** How long one call may use a thread of the read pool to scan the history. */
+    private static final Duration MAX_SCAN = Duration.ofSeconds(3);
+
+    CompletableFuture<RevisionAtResponse> revisionAt(RevisionAtRequest request, RpcCall call) {
+        RevisionAtRequest dated = request.getNowMillis() != 0
+                ? request
+                : request.toBuilder().setNowMillis(wallMillis.getAsLong()).build();
+        return reads.ofKeys(
+                call,
+                (view, header) -> find(view, dated, call).setHeader(header).build());
+    }
+
+    private static RevisionAtResponse.Builder find(ReadView view, RevisionAtRequest request, RpcCall call) {
+        long endNanos = System.nanoTime() + call.patienceNanos(MAX_SCAN);
+        RevisionAtResponse.Builder found = view.revisionAt(request, () -> {
+            if (System.nanoTime() - endNanos > 0) {
+                throw new KvException.Failed(KvError.TIMES_UNREAD);
+            }
+        });
+        if (found.getCandidatesCount() > 0 && !request.getListCandidates()) {
+            throw new KvException.Rejected(
+                    KvError.TIME_AMBIGUOUS,
+                    found.getCandidatesList().stream().map(TimeReads::inWords).collect(Collectors.joining(", or ")));
+        }
+        return found;
+    }
+
+    private static String inWords(RevisionAtResponse.Candidate candidate) {
+        return candidate.getRevision() == 0
+                ? "one that is compacted"
+                : candidate.getRevision()
+                        + (candidate.getMillis() == 0 ? "" : " of " + Times.of(candidate.getMillis()));
+    }
+}
