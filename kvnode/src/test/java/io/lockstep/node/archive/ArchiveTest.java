@@ -415,7 +415,7 @@ final class ArchiveTest {
                 usual.watchProgressInterval(),
                 usual.maxLearners());
         KvNode node = startAndAwaitBase("a");
-        long revision = put(node, "k", "v".repeat(10 << 20));
+        put(node, "k", "v".repeat(10 << 20));
         var unused = AuthGrpc.newBlockingStub(node.channel())
                 .userAdd(AuthUserAddRequest.newBuilder()
                         .setName("ada")
@@ -425,7 +425,11 @@ final class ArchiveTest {
                 .hashKV(HashKVRequest.getDefaultInstance())
                 .getHash();
         Path backup = temp.resolve("at.db");
-        try (Replay replay = restore(archivedNow(), "");
+        long millis = archivedNow();
+        long aheadOfTheClock = 1L << 51;
+        Name later = new Name(Run.first(1, millis + 1, 1, 1), 1, millis + 1, aheadOfTheClock, 0, Name.Kind.BASE);
+        store.objects.put(later.toString(), new byte[0]);
+        try (Replay replay = restore(millis, "");
                 OutputStream out = Files.newOutputStream(backup)) {
             assertThat(replay.hash().hash()).as("A1").isEqualTo(hash);
             replay.writeTo(out);
@@ -438,7 +442,9 @@ final class ArchiveTest {
                 .build());
         started.push(restored);
 
-        assertThat(put(restored, "next", "")).as("no revision is used twice").isGreaterThan(revision + 100_000_000);
+        assertThat(put(restored, "next", ""))
+                .as("no revision is used twice")
+                .isGreaterThan(aheadOfTheClock + 100_000_000);
         assertThat(AuthGrpc.newBlockingStub(restored.channel())
                         .userList(AuthUserListRequest.getDefaultInstance())
                         .getUsersList())

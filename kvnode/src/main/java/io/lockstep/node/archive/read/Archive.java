@@ -87,6 +87,10 @@ public final class Archive implements Closeable {
                     "at " + moment
                             + " this standby had no copy of its source's keys yet: name a later time, or use the source's archive");
         }
+        replay.newestRevision = catalog.branches().stream()
+                .mapToLong(branch -> branch.end().revision())
+                .max()
+                .orElse(0);
         return replay;
     }
 

@@ -50,6 +50,9 @@ public final class Replay implements Closeable {
 
     private long millis;
 
+    /** The highest revision of the whole archive, which clients may have seen. */
+    long newestRevision;
+
     /** The entry that was applied command by command; 0 if none was. */
     private long splitIndex;
 
@@ -236,7 +239,10 @@ public final class Replay implements Closeable {
     /** Writes a backup. Clients have seen later revisions, so its restore skips as many as a forced start would. */
     public void writeTo(OutputStream out) throws IOException {
         long nowMicros = TimeUnit.MILLISECONDS.toMicros(System.currentTimeMillis());
-        long skipped = RestoredSite.skippedByForce(revision(), member.site().getEpoch(), nowMicros);
+        long seen = Math.max(revision(), newestRevision);
+        long skipped = seen
+                - revision()
+                + RestoredSite.skippedByForce(seen, member.site().getEpoch(), nowMicros);
         member.writeTo(
                 out, BackupManifest.newBuilder().setSkippedRevisions(skipped).build());
     }
