@@ -18,7 +18,10 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.time.Duration;
 import java.util.Arrays;
+import java.util.Comparator;
+import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -62,15 +65,15 @@ class ReturningMemberTest {
                 .getRaftAppliedIndex();
         for (String other : others) {
             long id = nodes.node(other).inner().memberId();
-            await().atMost(NamedNodes.PATIENCE).until(() -> remembered(witness, id) >= index);
+            await().atMost(NamedNodes.PATIENCE)
+                    .until(() -> remembered(witness, id).getIndex() >= index);
         }
     }
 
-    private long remembered(String witness, long memberId) throws IOException {
+    private Progress remembered(String witness, long memberId) throws IOException {
         byte[] file = Files.readAllBytes(nodes.directory(witness).resolve("raft/runs"));
         return RunRecord.parseFrom(Arrays.copyOf(file, file.length - Integer.BYTES))
-                .getPeersOrDefault(memberId, Progress.getDefaultInstance())
-                .getIndex();
+                .getPeersOrDefault(memberId, Progress.getDefaultInstance());
     }
 
     @Test
@@ -137,6 +140,72 @@ class ReturningMemberTest {
         nodes.put("a", "third");
         assertThat(nodes.keys("b")).containsExactly("old", "second", "third");
         assertThat(nodes.fatals).isEmpty();
+    }
+
+    /** Starts a copy of a member that is down, at an address that no member knows. */
+    private KvNode startClone(String name) throws IOException {
+        nodes.copy(name, "clone");
+        return nodes.start(NodeConfig.embedded(nodes.directory("clone"))
+                .memberOf("clone", nodes.urls("clone"), "token")
+                .clientUrls()
+                .timing(Duration.ofMillis(50), Duration.ofMillis(500)));
+    }
+
+    @Test
+    void member_whoseCloneRanWhereNobodyReachedIt_continues() throws IOException {
+        long id = nodes.node("c").inner().memberId();
+        nodes.node("c").close();
+        nodes.put("a", "new");
+        startClone("c");
+        await().during(Duration.ofSeconds(3))
+                .atMost(Duration.ofSeconds(20))
+                .until(() -> remembered("a", id).getRun() <= 1);
+        nodes.crash("clone");
+
+        start("c");
+
+        assertThat(nodes.keys("c")).containsExactly("new", "old");
+        assertThat(nodes.fatals).isEmpty();
+    }
+
+    @Test
+    void member_whoseCloneWasElected_stops() throws IOException {
+        List<String> byLog = Stream.of(ALL)
+                .sorted(Comparator.comparing(name -> nodes.node(name).isLeader()))
+                .toList();
+        byLog.forEach(nodes::crash);
+        String witness = byLog.get(0);
+        String original = byLog.get(2);
+        long id = startClone(original).inner().memberId();
+        start(witness);
+        nodes.put("clone", "new");
+        await().atMost(NamedNodes.PATIENCE).until(() -> remembered(witness, id).getRun() == 2);
+        nodes.crash("clone");
+
+        start(original);
+
+        assertThat(nodes.awaitFatal()).contains("member " + original, "is an older copy", "start number 2");
+    }
+
+    @Test
+    void member_restoredAgainWhileItsClusterRuns_stops_andIsReplacedAsAdvised() throws IOException {
+        Path backup = RestorationTest.save(nodes.node("a").channel(), temp.resolve("backup.db"));
+        Recovery replace = new Recovery(false, true);
+        for (String name : ALL) {
+            nodes.wipe(name);
+        }
+        nodes.restore(backup, ALL);
+        nodes.copy("c", "unused");
+        nodes.found(replace, ALL);
+        nodes.put("c", "new");
+        nodes.setBack("c", "unused");
+
+        nodes.start(nodes.settings("c", ALL).recovery(replace));
+
+        assertThat(nodes.awaitFatal()).contains("was restored or recovered anew", "away, and start the node again");
+        nodes.wipe("c");
+        nodes.start(nodes.settings("c", ALL).recovery(replace));
+        assertThat(nodes.keys("c")).containsExactly("new", "old");
     }
 
     private void restore(Path backup) throws IOException {

@@ -35,14 +35,14 @@ public final class FirstIdentity {
 
     private FirstIdentity() {}
 
-    static NodeIdentity of(NodeConfig config) throws IOException, RaftStartException {
+    static NodeIdentity of(NodeConfig config, boolean isLost) throws IOException, RaftStartException {
         Path directory = config.dataDirectory();
         if (config.recovery().forceNewCluster()) {
             throw new ConfigException("--force-new-cluster needs a member's data, and \"" + directory
                     + "\" has none: check --data-dir, or start without --force-new-cluster");
         }
         Optional<JoinReply> welcome = Joining.welcome(directory);
-        NodeIdentity identity = welcome.isPresent() ? NodeIdentity.of(welcome.get()) : fromSettings(config);
+        NodeIdentity identity = welcome.isPresent() ? NodeIdentity.of(welcome.get()) : fromSettings(config, isLost);
         StoredState.delete(directory.resolve(DataDirectory.STATE));
         if (Identity.owner(directory)
                 .filter(owner -> !owner.equals(identity.owner()))
@@ -52,7 +52,7 @@ public final class FirstIdentity {
         return identity;
     }
 
-    private static NodeIdentity fromSettings(NodeConfig config) throws IOException, RaftStartException {
+    private static NodeIdentity fromSettings(NodeConfig config, boolean isLost) throws IOException, RaftStartException {
         Founding.check(config.name(), config.advertisePeerUrl(), config.initialCluster());
         List<PeerAddress> others = config.initialCluster().values().stream()
                 .filter(url -> !url.equals(config.advertisePeerUrl()))
@@ -60,7 +60,9 @@ public final class FirstIdentity {
                 .toList();
         Optional<PeerTls> tls = new NodeTls(config).peer();
         boolean replace = config.recovery().replaceLostMembers();
-        if (config.newCluster() && !(replace && new Probes(others, tls).runsWithout(config.dataDirectory()))) {
+        if (config.newCluster()
+                && !isLost
+                && !(replace && new Probes(others, tls).runsWithout(config.dataDirectory()))) {
             return founder(config);
         }
         JoinRequest request = JoinRequest.newBuilder()

@@ -37,17 +37,21 @@ public record NodeIdentity(long clusterId, long memberId, PeerAddress address, L
         firstMembers = List.copyOf(firstMembers);
     }
 
-    /** Determines this node's identity. May block to ask the members of a running cluster. */
-    public static NodeIdentity of(NodeConfig config) throws IOException, RaftStartException {
+    /**
+     * Determines this node's identity. May block to ask the members of a running cluster.
+     *
+     * @param isLost whether the node knows that its cluster runs without it, so that it must not bootstrap one
+     */
+    public static NodeIdentity of(NodeConfig config, boolean isLost) throws IOException, RaftStartException {
         Path directory = config.dataDirectory();
         PeerReach.warning(config).ifPresent(LOG::warn);
         ClusterOfOne alone = new ClusterOfOne(config);
         alone.resume();
         Optional<StoredState> state = StoredState.in(directory.resolve(DataDirectory.STATE));
         if (!Identity.hasTakenPart(directory)
-                && !RestoreMark.isIn(directory)
+                && !Identity.isRestored(directory)
                 && state.map(StoredState::isEmpty).orElse(true)) {
-            return FirstIdentity.of(config);
+            return FirstIdentity.of(config, isLost);
         }
         Optional<NodeIdentity> forced = alone.forceIfAsked();
         if (forced.isPresent()) {
@@ -104,7 +108,7 @@ public record NodeIdentity(long clusterId, long memberId, PeerAddress address, L
                         .filter(settings -> settings.initialCluster().containsKey(FirstIdentity.founderName(settings)))
                         .map(FirstIdentity::founder))
                 .filter(first -> owner.equals(Optional.of(first.owner())))
-                .filter(first -> !RestoreMark.isIn(directory))
+                .filter(first -> !Identity.isRestored(directory))
                 .orElseThrow(() -> RaftStartException.forGood("the data directory " + directory + " has lost "
                         + directory.resolve(DataDirectory.STATE) + ": put it back. " + StartChecks.RESTORE));
     }

@@ -6,10 +6,10 @@ import io.lockstep.node.config.HostPort;
 import io.lockstep.node.config.NodeConfig;
 import io.lockstep.node.config.Settings;
 import io.lockstep.node.raft.DurableFiles;
+import io.lockstep.node.raft.Identity;
 import io.lockstep.proto.log.MemberRecord;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -21,16 +21,10 @@ import java.util.stream.Stream;
  * member's own earlier log. The member's new log alone can't rebuild such a state.
  */
 public final class RestoreMark {
-    private static final String FILE = "RESTORED";
-
     private RestoreMark() {}
 
-    static boolean isIn(Path directory) {
-        return Files.exists(directory.resolve(FILE));
-    }
-
     public static void write(Path directory, String origin) throws IOException {
-        DurableFiles.write(directory.resolve(FILE), (origin + "\n").getBytes(StandardCharsets.UTF_8));
+        DurableFiles.write(directory.resolve(Identity.RESTORED), (origin + "\n").getBytes(StandardCharsets.UTF_8));
     }
 
     /**

@@ -205,9 +205,17 @@ final class Bootstrap {
     }
 
     private String refusal(PeerMember by) {
-        return config.title() + " has an empty data directory, but it was a member of the running cluster "
+        String before = ", but it was a member of the running cluster "
                 + Long.toHexString(config.cluster().id()) + " before (says " + by.idText() + " at "
-                + by.address().hostPort() + "): " + REMEDY;
+                + by.address().hostPort() + "): ";
+        if (!Identity.isRestored(config.directory())) {
+            return config.title() + " has an empty data directory" + before + REMEDY;
+        }
+        return config.title() + " was restored or recovered anew" + before + "a backup or a recovery's file serves"
+                + " only for a cluster's first start. Move " + config.directory() + " away, and "
+                + (config.cluster().replacesLost()
+                        ? "start the node again, which then replaces the member"
+                        : "remove the member and add it again (docs/operate/recovery.md)");
     }
 
     /** Stores the nonce of a founder that has not bootstrapped, so that it can do so after this member. */

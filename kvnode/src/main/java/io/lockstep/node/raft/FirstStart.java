@@ -38,6 +38,8 @@ final class FirstStart implements AutoCloseable {
     private final Lifecycle.Starter node;
     private final Thread thread;
     private final Thread probes;
+    /** Only a node with an empty directory can join as a new member. Restored data may be the only copy. */
+    private final boolean isReplaceable;
 
     /**
      * Held by the bootstrap thread while it runs JRaft's code, and by the closing thread while it interrupts. An
@@ -51,6 +53,7 @@ final class FirstStart implements AutoCloseable {
         this.bootstrap = bootstrap;
         this.messenger = transport.calls();
         this.node = node;
+        this.isReplaceable = config.cluster().replacesLost() && !Identity.isRestored(config.directory());
         this.thread = DaemonThreads.newThread(
                 this::run, "raft-bootstrap-" + config.me().idText());
         this.probes = DaemonThreads.newThread(this::probe, thread.getName() + "-probes");
@@ -58,7 +61,7 @@ final class FirstStart implements AutoCloseable {
 
     void start() {
         thread.start();
-        if (config.cluster().replacesLost()) {
+        if (isReplaceable) {
             probes.start();
         }
     }
@@ -84,7 +87,7 @@ final class FirstStart implements AutoCloseable {
     }
 
     private void refused(String why) {
-        context.life().onFatal(why, config.cluster().replacesLost() ? new DiskLost() : null);
+        context.life().onFatal(why, isReplaceable ? new DiskLost() : null);
     }
 
     private void run() {

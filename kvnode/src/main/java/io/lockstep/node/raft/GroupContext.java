@@ -28,6 +28,6 @@ record GroupContext(
         } catch (IOException e) {
             LoggerFactory.getLogger(GroupContext.class).error("the reason for this stop can't be saved", e);
         }
-        life.onFatal(why, null);
+        life.onFatal(config.withRescue(why), null);
     }
 }

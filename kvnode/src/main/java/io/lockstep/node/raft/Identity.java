@@ -28,6 +28,9 @@ import java.util.stream.Stream;
  * it.
  */
 public final class Identity {
+    /** The file that marks a directory whose first state came from a backup, a recovery or an earlier log. */
+    public static final String RESTORED = "RESTORED";
+
     private static final String FILE = "FORMAT";
     private static final String RAFT = "raft";
     private static final String REFUSED = "refused";
@@ -42,8 +45,9 @@ public final class Identity {
             Files.createDirectories(config.directory());
             Optional<String> refusal = refusal(config.directory());
             if (refusal.isPresent()) {
-                throw RaftStartException.forGood(refusal.get() + ". An earlier start found this; to check it again,"
-                        + " delete " + config.raftDirectory().resolve(REFUSED));
+                throw RaftStartException.forGood(
+                        config.withRescue(refusal.get()) + ". An earlier start found this; to check it again,"
+                                + " delete " + config.raftDirectory().resolve(REFUSED));
             }
             if (Files.exists(file)) {
                 check(config, file);
@@ -87,6 +91,10 @@ public final class Identity {
                 || Bootstrap.stored(directory.resolve(RAFT))
                         .map(FoundingRecord::getFounded)
                         .orElse(Files.exists(directory.resolve(FILE)));
+    }
+
+    public static boolean isRestored(Path directory) {
+        return Files.exists(directory.resolve(RESTORED));
     }
 
     /** Frees a directory for another owner. Its member must not have {@linkplain #hasTakenPart taken part}. */

@@ -64,7 +64,7 @@ public final class RaftGroup implements AutoCloseable {
     public static RaftGroup start(RaftConfig config, EventLoops clientLoops, RaftOwner owner)
             throws RaftStartException {
         if (config.cluster().members().gone().contains(config.me().memberId())) {
-            throw RaftStartException.forGood(config.removal());
+            throw RaftStartException.forGood(config.withRescue(config.removal()));
         }
         SystemProperties.apply();
         Identity.claim(config);

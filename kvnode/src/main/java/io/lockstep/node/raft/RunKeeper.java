@@ -37,9 +37,8 @@ final class RunKeeper implements Witness {
     static final String FILE = "runs";
 
     private static final Logger LOG = LoggerFactory.getLogger(RunKeeper.class);
-    private static final String ADVICE = ". Keep this data directory, since it may hold writes that no other has. If"
-            + " the other members have a majority, replace this one. Otherwise run \"kv recover\""
-            + " (docs/operate/members.md)";
+    private static final String ADVICE =
+            ". If the other members have a majority, replace this one. Otherwise run \"kv recover\"";
 
     private final GroupContext context;
     private final Path file;
@@ -57,6 +56,8 @@ final class RunKeeper implements Witness {
     private volatile @Nullable Runs runs;
     /** A peer that remembers a run of a member that is still bootstrapping. Written by event loops. */
     private volatile @Nullable PeerMember earlyWitness;
+    /** Whether a peer has connected to this run. Written by event loops, read by the watchdog. */
+    private volatile boolean wasReached;
 
     /** @param bootstraps whether this member must talk to the others before it can begin its first run */
     RunKeeper(GroupContext context, boolean bootstraps) throws RaftStartException {
@@ -101,7 +102,7 @@ final class RunKeeper implements Witness {
         if (witness != null) {
             String why = setBack(witness, "all of the member's earlier starts");
             context.stopForGood(why);
-            throw RaftStartException.forGood(why);
+            throw RaftStartException.forGood(context.config().withRescue(why));
         }
         Runs begun = earlier.begin(DurableFiles.newNonce(), term, lastIndex);
         try {
@@ -120,10 +121,19 @@ final class RunKeeper implements Witness {
                 .build();
     }
 
+    /**
+     * Whether this run may have promised anything. A node gets entries and requests for votes only on streams that the
+     * others open, and without those its log grows only if it leads.
+     */
+    private boolean takesPart(Runs own) {
+        RaftNode node = context.life().node();
+        return wasReached || (node != null && node.durableIndex() > own.newest().getIndex());
+    }
+
     /** Sends this member's progress to each peer that lacks it. Called by the watchdog; does not block. */
     void report(PeerTransport transport) {
         Runs own = runs;
-        if (own == null) {
+        if (own == null || !takesPart(own)) {
             return;
         }
         Progress now = now(own);
@@ -178,6 +188,11 @@ final class RunKeeper implements Witness {
     @Override
     public Progress remembered(long memberId) {
         return peers.getOrDefault(memberId, Progress.getDefaultInstance());
+    }
+
+    @Override
+    public void onReached() {
+        wasReached = true;
     }
 
     @Override

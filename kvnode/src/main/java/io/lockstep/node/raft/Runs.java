@@ -17,7 +17,9 @@ import java.util.stream.Stream;
  * Its disk must know that mark, and must have had that term and that entry when the run was over.
  *
  * <p><b>Why no sound disk fails.</b> A member reports only what is durable. Its term never falls, and an applied entry
- * is committed, so no leader removes it. The check uses what the next start found, so catching up hides no loss.
+ * is committed, so no leader removes it. The check uses what the next start found, so catching up hides no loss. A
+ * run is reported only once it can have voted or stored an entry. So a clone that runs at another address, where no
+ * member reaches it, leaves no mark that the original lacks.
  *
  * @param starts what the disk held at the start of the newest runs, oldest first
  */

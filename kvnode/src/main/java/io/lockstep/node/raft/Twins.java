@@ -84,9 +84,8 @@ final class Twins implements AutoCloseable {
                 && !context.view().members().gone().contains(other.getMemberId());
         if (isTwin && other.getForcedSinceMicros() < standing().getForcedSinceMicros()) {
             context.stopForGood(context.config().title() + " and the member at " + address.hostPort()
-                    + " have both forced a new cluster, and that one continues. Keep this data directory, since it"
-                    + " may hold writes that no other has: move it away, and add this member to that cluster"
-                    + " (docs/operate/members.md)");
+                    + " have both forced a new cluster, and that one continues: move this data directory away, and"
+                    + " add this member to that cluster");
         }
     }
 

@@ -7,8 +7,8 @@ package io.lockstep.node.raft;
  * the log names other members, and the list is read again once the log is replayed.
  *
  * <p>But a single-member cluster cannot gain a member without this node. If an unknown member connects to its leader,
- * which knows everybody it has ever added, this node has lost its disk and bootstrapped a second time. Two clusters
- * with one identity would then answer clients, so this node stops.
+ * which knows everybody it has ever added, this node has lost its disk and bootstrapped a second time, or its disk was
+ * set back to when it was alone. Two clusters with one identity would then answer clients, so this node stops.
  */
 final class UnknownMembers {
     private final GroupContext context;
@@ -26,15 +26,20 @@ final class UnknownMembers {
         if (!node.configuration().isAlone()) {
             return true;
         }
-        // Read the list after Raft's configuration: a member that has left the latter is listed as removed by then.
-        boolean isRemoved = context.view().members().gone().contains(guest.memberId());
-        if (context.view().leads() && !isRemoved) {
+        // Read the list last: a member that has left Raft's configuration is listed as removed by then, and a leader
+        // has applied every addition.
+        if (context.view().leads() && !knows(context.view().members(), guest)) {
             RaftConfig config = context.config();
             context.stopForGood(config.title() + " has bootstrapped the cluster "
                     + Long.toHexString(config.cluster().id())
-                    + " a second time: " + guest.idText() + " at "
-                    + guest.address().hostPort() + " was a member before; " + Bootstrap.REMEDY);
+                    + " a second time, or its disk was set back to when it was alone: " + guest.idText() + " at "
+                    + guest.address().hostPort() + " is a member that it does not know; " + Bootstrap.REMEDY);
         }
         return false;
+    }
+
+    private static boolean knows(GroupMembers list, PeerMember guest) {
+        return list.gone().contains(guest.memberId())
+                || list.find(guest.memberId()).isPresent();
     }
 }

@@ -68,7 +68,7 @@ public final class Node implements AutoCloseable {
         this.cut = cut;
         this.clock = clock;
         try {
-            running = open();
+            running = open(false);
         } catch (Throwable e) {
             close();
             throw e;
@@ -78,9 +78,11 @@ public final class Node implements AutoCloseable {
         }
     }
 
-    private Running open() throws IOException, RaftStartException {
-        NodeSetup setup = new NodeSetup(config, this::onFatal, logLevel, cut, clock, new PrometheusRegistry(), parts);
-        NodeStorage storage = new NodeStorage(setup);
+    /** @param isLost whether this node has found its cluster running without it */
+    private Running open(boolean isLost) throws IOException, RaftStartException {
+        FatalListener listener = (what, cause) -> onFatal(what, cause, isLost);
+        NodeSetup setup = new NodeSetup(config, listener, logLevel, cut, clock, new PrometheusRegistry(), parts);
+        NodeStorage storage = new NodeStorage(setup, isLost);
         NodeReplication replication = new NodeReplication(setup, storage);
         NodeBackground background = new NodeBackground(setup, storage, replication);
         ClientSide clients = new ClientSide(setup, storage, replication, background);
@@ -103,8 +105,8 @@ public final class Node implements AutoCloseable {
                         .toList());
     }
 
-    private void onFatal(String what, @Nullable Throwable cause) {
-        if (cause instanceof DiskLost) {
+    private void onFatal(String what, @Nullable Throwable cause, boolean hasRestarted) {
+        if (cause instanceof DiskLost && !hasRestarted) {
             lost.release();
         } else {
             failed = true;
@@ -112,17 +114,14 @@ public final class Node implements AutoCloseable {
         }
     }
 
-    /** Restarts the node's parts if this node tried to bootstrap a cluster that turned out to be running already. */
+    /** Restarts the node's parts, once, if this node tried to bootstrap a cluster that turned out to be running. */
     private void rejoin() {
         try {
-            while (true) {
-                lost.acquire();
-                synchronized (this) {
-                    if (closed) {
-                        return;
-                    }
+            lost.acquire();
+            synchronized (this) {
+                if (!closed) {
                     uninterrupted(parts::closeAll);
-                    running = open();
+                    running = open(true);
                 }
             }
         } catch (InterruptedException e) {

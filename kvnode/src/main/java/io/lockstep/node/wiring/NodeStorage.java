@@ -42,7 +42,7 @@ final class NodeStorage {
     final AppliedEvents events;
     final ReplicatedState state;
 
-    NodeStorage(NodeSetup setup) throws IOException, RaftStartException {
+    NodeStorage(NodeSetup setup, boolean isLost) throws IOException, RaftStartException {
         NodeConfig config = setup.config();
         OpenParts parts = setup.parts();
         clock = setup.clock();
@@ -54,7 +54,7 @@ final class NodeStorage {
         NativeCode.load(directory);
         PeerTlsChange.check(config);
         new NodeTls(config).prepare();
-        identity = NodeIdentity.of(config);
+        identity = NodeIdentity.of(config, isLost);
         answers = parts.opened(new AnswerThreads());
         logIns = PartConfigs.logIns(config, new JwtTokens.Issuers(identity.clusterId(), this::hasFirstRelease), clock);
         parts.opened(logIns.passwords());

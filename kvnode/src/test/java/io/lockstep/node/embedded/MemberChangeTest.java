@@ -85,11 +85,11 @@ class MemberChangeTest {
         KvNode wanderer = newcomers.restartFounder(dead);
         await().atMost(Newcomers.PATIENCE).until(() -> !newcomers.fatals.isEmpty());
         assertThat(newcomers.fatals)
-                .containsExactly("member " + ClusterPlan.name(dead) + " (" + Long.toHexString(wanderer.memberId())
-                        + ") was removed from the cluster " + clusterId(cluster.channel(last))
-                        + ": to use it again, move its data directory away, add it with \"kv member add\","
-                        + " and start it with the settings that this prints. If the cluster was forced, keep that"
-                        + " directory: it may have writes that the cluster lacks");
+                .singleElement()
+                .asString()
+                .startsWith("member " + ClusterPlan.name(dead) + " (" + Long.toHexString(wanderer.memberId())
+                        + ") was removed from the cluster " + clusterId(cluster.channel(last)))
+                .contains("kv member add", "may hold writes that the cluster lacks");
     }
 
     private static String clusterId(Channel channel) {

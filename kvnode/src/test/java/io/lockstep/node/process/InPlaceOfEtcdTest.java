@@ -184,7 +184,9 @@ class InPlaceOfEtcdTest {
         nodes.node("default").close();
 
         for (String listeners : List.of(both, "http://0.0.0.0:2380")) {
-            assertThat(NodeIdentity.of(config("", flags + listeners)).address().hostPort())
+            assertThat(NodeIdentity.of(config("", flags + listeners), false)
+                            .address()
+                            .hostPort())
                     .isEqualTo(here("127.0.0.1:2380"));
         }
     }

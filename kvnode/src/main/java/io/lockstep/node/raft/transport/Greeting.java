@@ -134,6 +134,7 @@ final class Greeting {
     }
 
     HelloReply accept(Hello hello) {
+        witness.onReached();
         return reply(true, "", false).setTestimony(witness.testify(hello)).build();
     }
 

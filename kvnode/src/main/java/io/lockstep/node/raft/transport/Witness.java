@@ -22,6 +22,9 @@ public interface Witness {
         return Progress.getDefaultInstance();
     }
 
+    /** Called before this member accepts a stream that a peer has opened. */
+    default void onReached() {}
+
     default Testimony testify(Hello hello) {
         return Testimony.getDefaultInstance();
     }
