@@ -267,6 +267,32 @@ public final class Sites {
     }
 
     /**
+     * Makes this leading site skip past the revision of a site that it has replaced, so that the other one can follow
+     * it. Does nothing if this site is ahead. As in a promotion, the history counts as compacted, watches end, and leases
+     * restart. Writes are refused for a moment. Repeat the call after an {@link UnknownOutcome}, which may leave them
+     * refused.
+     *
+     * @param returned a client of the other site
+     */
+    public CompletableFuture<Void> overtake(KvClient returned) {
+        return caller.outer(returned.sites().calls.current().thenCompose(there -> {
+            long revision = there.getHeader().getRevision();
+            LeadSiteRequest request = LeadSiteRequest.newBuilder()
+                    .setOvertaken(new Site(there.getHeader().getClusterId(), returned.endpoints()).wire())
+                    .setOvertakenRevision(revision)
+                    .build();
+            return calls.lead(request).thenAccept(here -> {
+                if (here.getHeader().getRevision() <= revision) {
+                    throw caller.refusal(
+                            Status.Code.FAILED_PRECONDITION,
+                            "the leading site can't skip past revision " + revision
+                                    + ": upgrade its members to a release after 0.4.0 first");
+                }
+            });
+        }));
+    }
+
+    /**
      * Removes a permanently lost site from the sites that this site knows and contacts. A standby that is still running
      * registers again.
      *

@@ -67,6 +67,13 @@ final class OwnChanges implements AutoCloseable {
                 && (status.role() == SiteStatus.Role.LEADS || compare().kind() != Comparison.Kind.BEHIND);
     }
 
+    /** A site that still leads may be a drill, which is no reason to disturb the other site. */
+    Optional<Overtaking> overtaking() {
+        boolean isReplaced = new SiteLook(console).of(site).status().role() != SiteStatus.Role.LEADS;
+        return source.filter(other -> isReplaced && compare().sharedRevision() > 0)
+                .flatMap(other -> Overtaking.ifNeeded(site, other, console));
+    }
+
     String describe() {
         long shared = compare().sharedRevision();
         return shared == 0
@@ -100,8 +107,17 @@ final class OwnChanges implements AutoCloseable {
                 comparison.sharedRevision() == 0
                         ? "all " + changes + " of this site are saved in " + file + doubt(comparison)
                         : changes + " that only this site has are saved in " + file + ": "
-                                + SiteCommand.advice(source.orElseThrow(), "replay " + Words.escape(file.toString()))
+                                + replayOf(file, comparison)
                                 + " writes them back, unless you have replayed them before");
+    }
+
+    /** After a later promotion, the replay would take the list for that of an earlier loss. */
+    private String replayOf(Path file, Comparison comparison) {
+        KvClient leads = source.orElseThrow();
+        boolean looksOld = Waiting.on(SiteLook.ask(leads, leads.endpoints()))
+                .filter(status -> status.sharedRevision() > comparison.sharedRevision())
+                .isPresent();
+        return SiteCommand.advice(leads, "replay " + Words.escape(file.toString()) + (looksOld ? " --force" : ""));
     }
 
     private static String doubt(Comparison comparison) {

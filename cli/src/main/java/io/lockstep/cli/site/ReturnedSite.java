@@ -80,9 +80,12 @@ public record ReturnedSite(KvClient client, Connection connection, OtherSite oth
                             : "its changes up to revision " + SitePrinter.number(before.sharedRevision())
                                     + ". The later ones will be saved in a file, and written to " + name(leads)
                                     + " unless their keys have changed there."));
+            Optional<Overtaking> overtaking = Overtaking.ifNeeded(client, leads, console);
+            overtaking.map(Overtaking::warning).ifPresent(this::say);
             if (!agrees.test("Make " + name(client) + " a standby of " + name(leads) + "?")) {
                 return CommandFailed.DONE;
             }
+            overtaking.ifPresent(Overtaking::run);
             // Stops this site's writes, if it still accepts any, and checks that it can follow.
             follow(successor, FollowOption.KEEP_CHANGES);
             Comparison last = compare(leads, successor);

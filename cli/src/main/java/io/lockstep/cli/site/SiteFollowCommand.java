@@ -16,6 +16,7 @@ import io.lockstep.client.Sites.FollowOption;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -146,11 +147,14 @@ final class SiteFollowCommand extends SiteCommand {
             if (!own.mayExist()) {
                 return;
             }
+            Optional<Overtaking> overtaking = own.overtaking();
+            overtaking.map(Overtaking::warning).ifPresent(console()::note);
             String question =
                     own.describe() + ". Delete them here" + (discard ? "?" : ", after saving them in a file?");
             if (!yes && !Question.isAgreed(question, console())) {
                 throw new CommandFailed("nothing was changed");
             }
+            overtaking.ifPresent(Overtaking::run);
             if (!discard) {
                 stopWrites(client, options);
                 own.save(save).ifPresent(saved -> print(console().text().line(saved)));

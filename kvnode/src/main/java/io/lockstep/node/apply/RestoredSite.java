@@ -27,12 +27,22 @@ public record RestoredSite(SiteRecord now, long clusterId, long revision) {
 
     /**
      * Returns how many revisions a forced member skips, because clients may have seen revisions that it lacks. As after
-     * a promotion, it continues at the time in microseconds plus its epochs, so that a member that is forced later starts
-     * above all that this one has written. If the revisions are ahead of the clock, the time still keeps the two apart.
+     * a promotion, a member that is forced later starts above all that this one has written.
      */
     public static long skippedByForce(long revision, long epoch, long nowMicros) {
-        long start = nowMicros + epoch * REVISIONS_PER_EPOCH;
-        return Math.max(MIN_SKIPPED + Math.floorMod(nowMicros, MIN_SKIPPED), start > MAX_MICROS ? 0 : start - revision);
+        return startAbove(revision, MIN_SKIPPED, epoch, nowMicros) - revision;
+    }
+
+    /**
+     * Returns the revision at which a recovery or a promotion continues: the time in microseconds plus its epochs. If
+     * that is less than the margin above the revision, or absurd, a clock is or was wrong. Then the margin is skipped,
+     * and the time only keeps two such jumps apart.
+     */
+    public static long startAbove(long revision, long margin, long epoch, long nowMicros) {
+        long byClock = nowMicros + epoch * REVISIONS_PER_EPOCH;
+        return byClock >= revision + margin && byClock <= MAX_MICROS
+                ? byClock
+                : revision + margin + Math.floorMod(nowMicros, margin);
     }
 
     /**

@@ -126,6 +126,9 @@ final class NodeSites implements Sites {
 
     @Override
     public CompletableFuture<SetSite> lead(LeadSiteRequest request, SourceLink link, long deadlineNanos) {
+        if (request.hasOvertaken()) {
+            return sourceCheck.promotion().overtake(request.getOvertaken(), request.getOvertakenRevision());
+        }
         return request.getPromote()
                 ? sourceCheck.promotion().prepare(request.getForce(), link.getNewestRevision(), deadlineNanos)
                 : sourceCheck.takeOver().prepare(deadlineNanos);

@@ -9,6 +9,7 @@ import io.lockstep.node.site.rules.SiteState;
 import io.lockstep.node.site.rules.SwitchRules;
 import io.lockstep.node.site.source.FollowedSite;
 import io.lockstep.proto.log.SetSite;
+import io.lockstep.proto.site.Site;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -58,6 +59,16 @@ public final class Promotion {
                     return self.propose(PromotionRules.stopConfirming(here))
                             .thenCompose(stopped -> lead(all, deadlineNanos));
                 }));
+    }
+
+    /** Returns the change that takes this leading site above a returned site's revision. Safe to repeat. */
+    public CompletableFuture<SetSite> overtake(Site returned, long itsRevision) {
+        SiteState here = self.state();
+        if (here.leads() && here.revision() > itsRevision) {
+            return CompletableFuture.completedFuture(SiteState.NO_CHANGE);
+        }
+        return self.propose(PromotionRules.pause(here, returned, itsRevision))
+                .thenApply(paused -> PromotionRules.overtake(self.state(), itsRevision, self.freshTimeline()));
     }
 
     private static boolean canTakeOver(SiteState here, @Nullable SiteState source) {

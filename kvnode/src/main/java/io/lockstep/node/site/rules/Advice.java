@@ -109,9 +109,9 @@ public record Advice(SiteState here, SiteAnswer look, List<SiteAnswer> others, l
         return ": if the source is right, " + giveUp + "; to keep this site's data and lead with it, run " + promote();
     }
 
-    /** Revisions never fall, so a site can't follow one whose revision is lower. */
+    /** Revisions never fall, and only a leader with this site's history is made to overtake it. */
     private boolean isAbove(SiteState leader) {
-        return here.revision() > leader.revision();
+        return here.revision() > leader.revision() && !here.sharesTimelineWith(leader);
     }
 
     private String rejoin(SiteState leader) {

@@ -45,6 +45,10 @@ public final class AdvisedCommands {
         return "\"kv recover --endpoints " + OtherSite.name(at) + "\"";
     }
 
+    static String recover(Site at, Site leader) {
+        return "\"kv recover --endpoints " + OtherSite.name(at) + " --other-endpoints " + OtherSite.name(leader) + "\"";
+    }
+
     static String finishUpgrade(Site at) {
         return "\"kv upgrade finish --endpoints " + OtherSite.name(at) + "\"";
     }

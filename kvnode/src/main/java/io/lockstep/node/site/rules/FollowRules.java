@@ -113,10 +113,18 @@ public final class FollowRules {
         }
         if (source.revision() < here.revision()) {
             throw OtherSite.refusal("revisions can't go back: this site is at " + here.revision() + ", the other one"
-                    + " only at " + source.revision()
-                    + "; wait until that one is ahead, or save this site's data with \"kv snapshot save\", and start it"
-                    + " again with empty data directories");
+                    + " only at " + source.revision() + "; " + wayAbove(here, source));
         }
+    }
+
+    /** A site that was replaced may be billions of revisions ahead, so waiting helps only after a drill. */
+    private static String wayAbove(SiteState here, SiteState source) {
+        boolean isReplaced =
+                here.record().getRole() == Role.SUPERSEDED || (here.leads() && source.epoch() > here.epoch());
+        return isReplaced && here.sharesTimelineWith(source)
+                ? AdvisedCommands.recover(here.site(), source.site()) + " makes that one skip revisions first"
+                : "wait until that one is ahead, or save this site's data with \"kv snapshot save\", and start it"
+                        + " again with empty data directories";
     }
 
     private static String afterWhich(Relation relation) {

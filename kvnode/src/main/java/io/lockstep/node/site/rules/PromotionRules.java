@@ -1,8 +1,10 @@
 package io.lockstep.node.site.rules;
 
 import io.lockstep.node.apply.RestoredSite;
+import io.lockstep.node.apply.SiteRecords;
 import io.lockstep.proto.log.Lead;
 import io.lockstep.proto.log.SetSite;
+import io.lockstep.proto.site.Site;
 import io.lockstep.proto.site.SiteRecord.Role;
 import io.lockstep.proto.site.Timeline;
 import io.lockstep.proto.timeline.Timelines;
@@ -21,7 +23,11 @@ import java.util.stream.Stream;
  * <p><b>Rule.</b> A promoted site's next revision is the number of microseconds since 1970, plus a billion for each
  * epoch. No site writes a million revisions a second, so a later promotion starts above every revision that an earlier
  * promoted site has written. This holds as long as the two sites' clocks differ by less than half the time between the
- * promotions. The number stays below 2^53 until the year 2255.
+ * promotions.
+ *
+ * <p><b>A replaced site may still be ahead:</b> it was recovered after the promotion, or a clock was wrong. Revisions
+ * never fall, so it can follow only once the leading site has overtaken it. That site pauses, and is promoted once more.
+ * These are two commands that every release with sites executes.
  */
 public final class PromotionRules {
     /**
@@ -31,7 +37,7 @@ public final class PromotionRules {
     private static final long MIN_SKIPPED = RestoredSite.REVISIONS_PER_EPOCH;
 
     /**
-     * The highest revision at which a promoted site may start. It leaves space for a trillion writes below 2^53, above
+     * The highest revision that a promotion overtakes. It leaves space for a trillion writes below 2^53, above
      * which JavaScript and Lua round a number.
      */
     private static final long MAX_START = (1L << 53) - 1_000_000_000_000L;
@@ -116,24 +122,61 @@ public final class PromotionRules {
         List<SiteState> others =
                 looks.stream().flatMap(look -> Stream.ofNullable(look.site())).toList();
         long epoch = 1 + others.stream().mapToLong(PromotionRules::highestEpoch).reduce(highestEpoch(here), Math::max);
-        long start = above(others, TimeUnit.MILLISECONDS.toMicros(fresh.getStartedMillis()) + epoch * MIN_SKIPPED);
-        // A clock that is centuries ahead must not use up the revision numbers.
-        long skipped = start > MAX_START ? MIN_SKIPPED : Math.max(MIN_SKIPPED, start - here.revision());
-        Lead.Builder lead = Lead.newBuilder().setEpoch(epoch).setSkippedRevisions(skipped);
-        lead.setAllLeases(true); // the source may have revoked leases without keys
-        if (here.software().knowsTimelines()) {
-            lead.setTimeline(fresh.toBuilder().setCause(Timeline.Cause.PROMOTION));
-        }
-        return here.change().setLead(lead).build();
+        long highest = others.stream()
+                .mapToLong(SiteState::revision)
+                .filter(revision -> revision <= MAX_START)
+                .reduce(0, Math::max);
+        // The source may have revoked leases without keys.
+        return here.change()
+                .setLead(lead(here, epoch, highest, fresh).setAllLeases(true))
+                .build();
+    }
+
+    private static Lead.Builder lead(SiteState here, long epoch, long above, Timeline fresh) {
+        long nowMicros = TimeUnit.MILLISECONDS.toMicros(fresh.getStartedMillis());
+        long start = RestoredSite.startAbove(Math.max(here.revision(), above), MIN_SKIPPED, epoch, nowMicros);
+        Lead.Builder lead = Lead.newBuilder().setEpoch(epoch).setSkippedRevisions(start - here.revision());
+        return here.software().knowsTimelines()
+                ? lead.setTimeline(fresh.toBuilder().setCause(Timeline.Cause.PROMOTION))
+                : lead;
     }
 
     /**
-     * A site may be ahead of the clock, as after a restore with a large bump. It can follow this one only from below. The
-     * clock's remainder still keeps two promotions apart.
+     * Returns the first of the two changes by which a leading site overtakes another one; none if it was made before.
+     *
+     * @throws KvException.Rejected SITE_REFUSED
      */
-    private static long above(List<SiteState> others, long byClock) {
-        long highest = others.stream().mapToLong(SiteState::revision).max().orElse(0);
-        return byClock > highest ? byClock : highest + MIN_SKIPPED + Math.floorMod(byClock, MIN_SKIPPED);
+    public static SetSite pause(SiteState here, Site returned, long itsRevision) {
+        if (itsRevision > MAX_START) {
+            throw OtherSite.refusal("revision " + itsRevision + " is too high to overtake: save that site's data with"
+                    + " \"kv snapshot save\", and start it again with empty data directories");
+        }
+        if (here.leads() && isCopy(here)) {
+            throw OtherSite.refusal("this site was restored from a backup, and would outrank the one that leads: name"
+                    + " that one, or start the returned site again with empty data directories");
+        }
+        if (here.leads()) {
+            return Rivals.giveWay(here, returned, here.epoch());
+        }
+        if (here.record().getRole() != Role.SUPERSEDED
+                || !here.record().getSource().equals(returned)) {
+            throw OtherSite.refusal("this site does not lead: " + OtherSite.whoLeads(here));
+        }
+        return SiteState.NO_CHANGE;
+    }
+
+    /** Unlike a recovered site, one that is restored from a backup knows no other site and no promotion. */
+    private static boolean isCopy(SiteState here) {
+        return Rivals.newest(here).getCause() == Timeline.Cause.RESTORE
+                && here.record().getPromotedEpoch() == 0
+                && SiteRecords.sitesKnownTo(here.record()).isEmpty();
+    }
+
+    /** Returns the change by which a paused site leads again, above this revision. It keeps all its leases. */
+    public static SetSite overtake(SiteState paused, long revision, Timeline fresh) {
+        return paused.change()
+                .setLead(lead(paused, highestEpoch(paused) + 1, revision, fresh))
+                .build();
     }
 
     private static long highestEpoch(SiteState site) {

@@ -134,7 +134,7 @@ public final class Rivals {
     }
 
     /** Returns a site's newest timeline. For a site without timelines, one is made up from its epoch and cluster id. */
-    private static Timeline newest(SiteState site) {
+    static Timeline newest(SiteState site) {
         List<Timeline> timelines = site.timelines();
         return timelines.isEmpty()
                 ? Timeline.newBuilder()

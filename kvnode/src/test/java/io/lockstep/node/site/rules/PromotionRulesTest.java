@@ -1,6 +1,8 @@
 package io.lockstep.node.site.rules;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.within;
 
 import io.lockstep.node.apply.RestoredSite;
 import io.lockstep.proto.site.Site;
@@ -25,6 +27,30 @@ final class PromotionRulesTest {
         Timeline fresh = Timeline.newBuilder().setStartedMillis(nowMillis).build();
         return revision
                 + PromotionRules.promote(standby, List.of(), fresh).getLead().getSkippedRevisions();
+    }
+
+    @Test
+    void promotions_whoseClocksAreBehindTheRevisionsOrAbsurd_stillStartApart() {
+        long yearMillis = 365 * 24 * 60 * MINUTE_MILLIS;
+        long shared = promoted(10, 0, START_MILLIS + yearMillis);
+        for (long nowMillis : List.of(0L, START_MILLIS, START_MILLIS + 200 * yearMillis)) {
+            long first = promoted(shared, 1, nowMillis);
+
+            assertThat(first - shared).isBetween(1_000_000_000L, 2_000_000_000L);
+            assertThat(promoted(shared, 1, nowMillis + MINUTE_MILLIS)).isNotCloseTo(first, within(1_000_000L));
+        }
+    }
+
+    @Test
+    void overtaking_byASpareCopy_isRefused() {
+        SiteRecord restored = SiteRecord.newBuilder()
+                .addTimelines(Timeline.newBuilder().setCause(Timeline.Cause.RESTORE))
+                .build();
+        Site none = Site.getDefaultInstance();
+        SiteState spare =
+                new SiteState(none, 5, restored, SiteFitness.getDefaultInstance(), SiteState.Software.CURRENT);
+
+        assertThatThrownBy(() -> PromotionRules.pause(spare, none, 10)).hasMessageContaining("restored from a backup");
     }
 
     @Test

@@ -6,6 +6,7 @@ import io.lockstep.node.site.rules.SiteState.Software;
 import io.lockstep.proto.log.SetSite;
 import io.lockstep.proto.site.FollowSiteRequest;
 import io.lockstep.proto.site.Site;
+import io.lockstep.proto.site.SiteRecord.Role;
 import io.lockstep.proto.timeline.Relation;
 import java.util.Optional;
 import java.util.regex.MatchResult;
@@ -31,6 +32,7 @@ final class SimulatedOperator {
 
     void follow(SimulatedStore store, SimulatedStore source, boolean force) {
         if (force) {
+            overtake(store, source);
             request(store, source, FollowSiteRequest.newBuilder().setKeepChanges(true));
             Relation relation = store.state().relationTo(source.state());
             long shared = relation.isProven() ? relation.sharedRevision() : 0;
@@ -40,6 +42,25 @@ final class SimulatedOperator {
         }
         request(store, source, FollowSiteRequest.newBuilder().setForce(force));
         store.followed = null;
+    }
+
+    /** As {@code Overtaking}. */
+    private void overtake(SimulatedStore store, SimulatedStore source) {
+        Relation relation = store.state().relationTo(source.state());
+        boolean isRelated = relation.isProven() && relation.sharedRevision() > 0;
+        boolean isReplaced = source.record.getEpoch() > store.record.getEpoch()
+                || (store.record.getRole() == Role.SUPERSEDED && source.record.getEpoch() == store.record.getEpoch());
+        if (source.runs
+                && source.leads()
+                && !store.leads()
+                && isRelated
+                && isReplaced
+                && store.revision > source.revision) {
+            SimulatedStore.Reign reign = source.reign;
+            apply(source, PromotionRules.pause(source.state(), store.state().site(), store.revision));
+            apply(source, PromotionRules.overtake(source.state(), store.revision, machines.fresh()));
+            source.reign.replaced = reign.replaced;
+        }
     }
 
     private void request(SimulatedStore store, SimulatedStore source, FollowSiteRequest.Builder request) {
