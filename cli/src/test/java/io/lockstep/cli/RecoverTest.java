@@ -9,6 +9,7 @@ import io.lockstep.api.KVGrpc;
 import io.lockstep.api.PutRequest;
 import io.lockstep.api.TxnRequest;
 import io.lockstep.cli.Machines.Machine;
+import io.lockstep.cli.command.ClusterFile;
 import io.lockstep.node.config.HostPort;
 import io.lockstep.node.directory.RestoreWarnings;
 import io.lockstep.node.restore.Restoration;
@@ -164,7 +165,7 @@ final class RecoverTest {
         String firstId = header(n1, "cluster_id");
         long firstRevision = Long.parseLong(header(n1, "revision"));
         n1.stop();
-        assertThat(recover(n1, "backup.db", "--yes").err()).contains("different clusters");
+        assertThat(recover(n1, "backup.db", "--yes").err()).contains("start it");
         done(recover(n1, "backup.db", "--lost", "n1", "--yes"));
         n1.start();
 
@@ -178,6 +179,127 @@ final class RecoverTest {
                     .hasSize(2)
                     .allSatisfy(folder -> done(n1.kv("snapshot", "save", "old.db", "--data-dir", folder.toString())));
         }
+    }
+
+    @Test
+    void backups_ofATrialAndOfTheInstallationAfterIt_areLeftToTheOperator() throws Exception {
+        Machine n1 = machines.cluster("10.0.0", 1).get(0);
+        n1.done("put", "k", "trial");
+        n1.stop();
+        n1.start();
+        n1.done("snapshot", "save", "trial.db");
+        n1.stop();
+        Files.move(data(n1), temp.resolve("trial"));
+        n1.start();
+        n1.done("put", "k", "paid");
+        n1.done("snapshot", "save", "paid.db");
+        n1.done("put", "k", "only in the log");
+        n1.powerOff();
+        done(recover(n1, "--report", "n1.report"));
+        assertThat(n1.file("/n1.report"))
+                .as("an applied write is known to be committed")
+                .content()
+                .contains("history {")
+                .doesNotContain("committed {");
+
+        assertThat(recover(n1, "trial.db", "--yes").err()).contains("different histories", "add --lost n1");
+        assertThat(recover(n1, "trial.db", "paid.db", "--lost", "n1", "--yes").err())
+                .contains("different histories", "leave out " + n1.file("/trial.db"));
+    }
+
+    @Test
+    void member_hasStoppedBecauseItsDiskWasSetBack_provesNothing() throws Exception {
+        List<Machine> cluster = machines.cluster("10.0.0", 2);
+        Machine n1 = cluster.get(0);
+        Machine n2 = cluster.get(1);
+        n1.done("put", "k", "v");
+        machines.close();
+        String[] alone = {"--lost", "n2", "--dry-run"};
+        assertThat(done(recover(n1, alone))).contains("No acknowledged write is lost");
+
+        Files.writeString(data(n1).resolve("raft/refused"), "it is an older copy. Keep it");
+
+        assertThat(done(recover(n1, alone)))
+                .contains("can't start with it: it is an older copy\n", "nobody can tell how many");
+        assertThat(done(recover(n1, data(n2).toString(), "--dry-run"))).contains("The best copy is");
+    }
+
+    @Test
+    void archiveAndKeyOfTheSettings_haveWhatTheDiskLacks_andATimeIsObeyedOrRefused() throws Exception {
+        Path archive = temp.resolve("archive");
+        Path key = Files.writeString(temp.resolve("key"), "ab".repeat(32));
+        Machine n1 = machines.cluster(
+                        "10.0.0", 1, "archive: " + archive, "archive-key-file: " + key, "archive-interval: 100ms")
+                .get(0);
+        n1.done("put", "k", "early");
+        awaitArchived(n1, 2, archive, key);
+        n1.stop();
+        try (Stream<Path> tree = Files.walk(data(n1))) {
+            for (Path file : tree.toList()) {
+                Files.copy(file, temp.resolve("lagging").resolve(data(n1).relativize(file)));
+            }
+        }
+        n1.start();
+        n1.done("put", "k", "paid");
+        awaitArchived(n1, 3, archive, key);
+        n1.stop();
+
+        assertThat(recover(n1, "--at", "2", "--yes").err())
+                .contains("n1 has later changes, up to revision 3. To go back and lose them, add --lost n1.");
+        assertThat(done(recover(n1, "--at", "2", "--lost", "n1", "--dry-run")))
+                .contains("up to its revision 2 are kept", "has them up to revision 3");
+
+        Files.move(data(n1), temp.resolve("lost"));
+        Files.move(temp.resolve("lagging"), data(n1));
+        Files.move(archive, temp.resolve("unmounted"));
+        assertThat(recover(n1, "--yes").err()).contains("the folder does not exist", "add --archive ''");
+        assertThat(recover(n1, "--archive", "", "--yes").err()).contains("start it");
+        Files.move(temp.resolve("unmounted"), archive);
+
+        String best = "The best copy is the archive";
+        Map<String, String> variables = Map.of("LOCKSTEP_CONFIG_FILE", n1.settingsFile());
+        assertThat(done(new KvRun(variables, temp).run("recover", data(n1).toString(), "--dry-run")))
+                .contains(best);
+        done(recover(n1, "--report", "n1.report"));
+        assertThat(done(n1.kv("recover", data(n1).toString(), "n1.report", "--dry-run")))
+                .contains(best);
+        assertThat(done(recover(n1, "--yes"))).contains(best);
+        n1.start();
+        assertThat(n1.done("get", "k")).isEqualTo("k\npaid\n");
+    }
+
+    @Test
+    void localCluster_whoseFolderIsGone_isMadeAgain_andItsArchiveCountsWithoutAnOption() throws Exception {
+        Path archive = temp.resolve("archive");
+        Path key = Files.writeString(temp.resolve("key"), "ab".repeat(32));
+        Machine node = machines.installed("10.0.0", 1, "archive: " + archive, "archive-interval: 100ms")
+                .get(0);
+        Path settings = node.file("/etc/lockstep/lockstep.yaml");
+        Files.writeString(settings, Files.readString(settings).replaceAll("\\bn1\\b", "node1"));
+        node.start();
+        node.done("put", "k", "v");
+        awaitArchived(node, 2, archive, key);
+        node.stop();
+        KvRun kv = new KvRun(Map.of(), temp);
+        Path local = temp.resolve(".lockstep");
+
+        done(kv.run("recover", "--archive", "archive", "--at", "latest", "--dry-run"));
+        assertThat(local).doesNotExist();
+        assertThat(done(kv.run("recover", "--archive", "archive", "--at", "latest", "--yes")))
+                .contains("Now start node1");
+        assertThat(ClusterFile.read(local).orElseThrow().initialCluster())
+                .isEqualTo(node.reachable("node1=http://10.0.0.1:2380"));
+
+        Files.writeString(local.resolve("archive.url"), archive.toString());
+        assertThat(done(kv.run("recover", "--dry-run"))).contains("The best copy is the archive");
+    }
+
+    private static void awaitArchived(Machine on, long revision, Path archive, Path key) {
+        await().atMost(Machines.PATIENCE)
+                .pollInSameThread()
+                .until(() -> on.kv("archive", "status", archive.toString(), "--archive-key-file", key.toString())
+                        .out()
+                        .contains("(revision " + revision + ")"));
     }
 
     @Test
@@ -196,8 +318,13 @@ final class RecoverTest {
         machines.close();
         String file = recoveryFile(done(recover(n1, report, "--lost", "n3,n4", "--yes")));
 
+        assertThat(recover(n2, file, "--lost", "n1").err()).contains("has made its choice: leave out --lost n1");
         assertThat(recover(n2, file, "--dry-run").err()).contains("has run since");
         assertThat(recover(n2, file).err()).contains("has run since");
+
+        done(recover(n2, "--report", report));
+        assertThat(recover(n1, report, "--lost", "n3,n4", "--yes").err())
+                .contains("run \"kv recover --report n1.report --config-file", report + " n1.report --lost n3,n4");
 
         done(recover(n1, "--report", report));
         String older = file;

@@ -68,4 +68,17 @@ public final class ArchiveOptions {
                 + (run.isEmpty() ? "" : " --run " + ShellWord.of(run))
                 + (keyFile == null ? "" : " --archive-key-file " + ShellWord.of(Bytes.text(keyFile)));
     }
+
+    /** Fills in missing options from a member's settings, in which an empty text means none. An empty URL declines them. */
+    public void inherit(String settingsUrl, String settingsKeyFile) {
+        String wanted = url == null ? Bytes.ofText(settingsUrl) : url;
+        url = wanted.isEmpty() ? null : wanted;
+        if (url != null && keyFile == null && !settingsKeyFile.isEmpty()) {
+            keyFile = Bytes.ofText(settingsKeyFile);
+        }
+    }
+
+    public boolean isLatest() {
+        return at.equals(Asked.LATEST);
+    }
 }

@@ -7,7 +7,9 @@ import io.lockstep.cli.command.Console;
 import io.lockstep.cli.command.LocalSite;
 import io.lockstep.cli.command.OtherSite;
 import io.lockstep.cli.command.Question;
+import io.lockstep.cli.command.TypedOptions;
 import io.lockstep.cli.local.LocalCluster;
+import io.lockstep.cli.output.Format;
 import io.lockstep.cli.output.Text;
 import io.lockstep.cli.usage.Bytes;
 import io.lockstep.cli.usage.CommandFailed;
@@ -17,12 +19,15 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
 
 @Command(
         name = "recover",
@@ -30,17 +35,21 @@ import picocli.CommandLine.Parameters;
         footer = {
             "",
             "Without a directory, it examines the running cluster. With the directories and reports of the stopped"
-                    + " members, it chooses the best copy, and makes them the members of a new cluster. It asks before"
+                    + " members, it chooses the best copy, and makes them the members of a new cluster. The archive in"
+                    + " their settings counts as a copy, unless you give --archive ''. It asks before"
                     + " anything is lost, deletes no old data, and can be repeated after an interruption.",
             "",
             "Examples:",
             "  kv recover --endpoints 10.0.0.1:2379",
             "  kv recover --config-file lockstep.yaml --report n2.report",
             "  kv recover --config-file lockstep.yaml n2.report --lost n3,n4,n5",
-            "  kv recover --config-file lockstep.yaml --archive s3://backups/prod --at latest --lost n2,n3",
+            "  kv recover --config-file lockstep.yaml --at 14:05 --lost n1,n2,n3",
+            "  kv recover --data-dir /var/lib/lockstep --archive s3://backups/prod --at latest",
             "  kv recover backup.db                   restores the stopped cluster of \"kv up\""
         })
 final class RecoverCommand extends ClientCommand {
+    private static final String[] CHOOSING = {"--lost", "--archive", "--at", "--run", "--archive-key-file"};
+
     @Parameters(
             paramLabel = "FILE",
             description = "Reports of other members, a backup, or the file that a recovery has written for this"
@@ -76,7 +85,8 @@ final class RecoverCommand extends ClientCommand {
     @Option(
             names = "--save",
             paramLabel = "DIR",
-            description = "The folder for the files that the command writes. Default: the current folder.")
+            description =
+                    "The folder for temporary files, and for those that the command names itself. Default: the current folder.")
     String save = "";
 
     @Option(names = "--dry-run", description = "Only say what would happen.")
@@ -95,6 +105,10 @@ final class RecoverCommand extends ClientCommand {
     @Mixin
     OtherSite other = new OtherSite();
 
+    @Spec
+    @Nullable
+    CommandSpec spec;
+
     RecoverCommand(Console console) {
         super(console);
     }
@@ -104,14 +118,50 @@ final class RecoverCommand extends ClientCommand {
         if (!Files.isDirectory(folder())) {
             throw CommandFailed.usage("--save needs a folder, and " + folder() + " is none");
         }
-        archive.choose("--at", at);
-        boolean isOffline =
-                archive.isGiven() || !sources.isEmpty() || !settings().isEmpty() || report != null || !lost.isEmpty();
+        if (output.hex || (output.given != null && output.given != Format.simple)) {
+            throw CommandFailed.usage(
+                    (output.hex ? "--hex" : "--write-out") + " has no effect: this command prints only text");
+        }
+        boolean isOffline = choosesData() || !sources.isEmpty() || !settings().isEmpty() || report != null;
         if (!isOffline && !isLocalAndDown()) {
             return super.call();
         }
+        checkOffline();
         new StoppedCluster(this).recover();
         return CommandFailed.DONE;
+    }
+
+    private void checkOffline() {
+        TypedOptions typed = typed();
+        typed.refuse(
+                "is for a site that runs and was replaced, and this command line recovers stopped members",
+                "--other-endpoints",
+                "--other-user",
+                "--other-cacert",
+                "--other-cert",
+                "--other-key");
+        if (report != null) {
+            typed.refuse(
+                    "does not go with --report, which only describes this member: give it in the next step", CHOOSING);
+        }
+        boolean hasDirectories = sources.stream().map(this::path).anyMatch(Files::isDirectory);
+        if (hasDirectories || !settings().isEmpty()) {
+            typed.refuse(
+                    "selects a cluster, and so do a member's directory or settings: give one of them",
+                    "--endpoints",
+                    "--site");
+        }
+        if (hasDirectories && settingsFile == null && dataDirectory == null) {
+            typed.refuse("is for one member: name its directory with --data-dir", "--initial-advertise-peer-urls");
+        }
+    }
+
+    TypedOptions typed() {
+        return new TypedOptions(Objects.requireNonNull(spec));
+    }
+
+    private boolean choosesData() {
+        return typed().anyOf(CHOOSING).isPresent();
     }
 
     @Override

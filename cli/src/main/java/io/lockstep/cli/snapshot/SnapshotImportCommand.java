@@ -3,6 +3,7 @@ package io.lockstep.cli.snapshot;
 import io.lockstep.cli.command.ClientCommand;
 import io.lockstep.cli.command.Console;
 import io.lockstep.cli.command.OutputFile;
+import io.lockstep.cli.output.Format;
 import io.lockstep.cli.output.Text;
 import io.lockstep.cli.usage.Bytes;
 import io.lockstep.cli.usage.CommandFailed;
@@ -32,6 +33,13 @@ final class SnapshotImportCommand extends ClientCommand {
 
     SnapshotImportCommand(Console console) {
         super(console);
+    }
+
+    @Override
+    public void check() {
+        if (output.given != null && output.given != Format.simple) {
+            throw CommandFailed.usage("--write-out has no effect: \"kv snapshot status\" describes a backup");
+        }
     }
 
     @Override

@@ -9,7 +9,9 @@ import io.lockstep.cli.command.Console;
 import io.lockstep.cli.command.Explain;
 import io.lockstep.cli.command.OutputFile;
 import io.lockstep.cli.command.Progress;
+import io.lockstep.cli.command.TypedOptions;
 import io.lockstep.cli.command.Waiting;
+import io.lockstep.cli.output.Format;
 import io.lockstep.cli.output.Text;
 import io.lockstep.cli.usage.Bytes;
 import io.lockstep.cli.usage.CommandFailed;
@@ -20,12 +22,15 @@ import io.lockstep.proto.failure.Reason;
 import io.lockstep.proto.text.ShellWord;
 import java.io.IOException;
 import java.util.List;
+import java.util.Objects;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
 
 @Command(
         name = "save",
@@ -66,6 +71,10 @@ final class SnapshotSaveCommand extends ClientCommand {
     @Nullable
     String at;
 
+    @Spec
+    @Nullable
+    CommandSpec spec;
+
     SnapshotSaveCommand(Console console) {
         super(console);
     }
@@ -79,12 +88,21 @@ final class SnapshotSaveCommand extends ClientCommand {
     @Override
     public Integer call() throws IOException {
         archive.choose("--at", at);
+        if (output.hex || (output.given != null && output.given != Format.simple)) {
+            // etcdctl accepts both, so a refusal would end the backups of existing scripts.
+            console().note("kv: --write-out and --hex have no effect here: \"kv snapshot status\" describes a backup");
+        }
         if (dataDirectory == null && !archive.isGiven()) {
             return super.call();
         }
         if (dataDirectory != null && archive.isGiven()) {
             throw CommandFailed.usage("--data-dir and --archive both name the data: choose one");
         }
+        new TypedOptions(Objects.requireNonNull(spec))
+                .refuse(
+                        "and " + (archive.isGiven() ? "--archive" : "--data-dir") + " both name the data: choose one",
+                        "--endpoints",
+                        "--site");
         OutputFile target = OutputFile.named(Bytes.text(file), console());
         try {
             if (dataDirectory == null) {

@@ -239,7 +239,7 @@ public final class Settings {
             "How often the leader compares the members' states to detect corruption. With 0, they are"
                     + " compared only when a member starts.");
 
-    static final Setting<String> ARCHIVE = addWithout(
+    public static final Setting<String> ARCHIVE = addWithout(
             "archive",
             ValueKind.text("URL"),
             null,
@@ -252,7 +252,7 @@ public final class Settings {
             "14d",
             "How far back the archive can be restored. Older objects are deleted.");
 
-    static final Setting<Path> ARCHIVE_KEY_FILE = addWithout(
+    public static final Setting<Path> ARCHIVE_KEY_FILE = addWithout(
             "archive-key-file",
             ValueKind.file("FILE"),
             null,

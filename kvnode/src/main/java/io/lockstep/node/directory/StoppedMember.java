@@ -18,8 +18,10 @@ import io.lockstep.node.storage.StorageException;
 import io.lockstep.proto.backup.BackupManifest;
 import io.lockstep.proto.failure.Reason;
 import io.lockstep.proto.log.MemberRecord;
+import io.lockstep.proto.site.History;
 import io.lockstep.proto.site.SiteRecord;
 import io.lockstep.proto.text.ShellWord;
+import io.lockstep.proto.timeline.Relation;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -28,6 +30,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The data of a stopped member: a copy of its state, to which its whole log has been applied. The directory itself is
@@ -41,6 +44,7 @@ public final class StoppedMember implements AutoCloseable {
     private boolean hasLog;
     private boolean refusesToStart;
     private StoppedLog.End logEnd = new StoppedLog.End(0, 0);
+    private @Nullable History committed;
 
     private StoppedMember(Path scratch, long clusterId, long memberId) {
         this.scratch = scratch;
@@ -128,8 +132,9 @@ public final class StoppedMember implements AutoCloseable {
     private boolean apply(Path directory) throws IOException {
         StoppedLog log = new StoppedLog(directory, new GroupState(state, () -> 0));
         long covered = log.installSnapshot(clusterId);
+        committed = history();
         if (log.exists()) {
-            log.replay(covered, state.appliedTerm(), scratch);
+            log.replay(covered, state.appliedTerm(), scratch, () -> committed = history());
         } else {
             log.salvage(covered, state.appliedTerm());
         }
@@ -166,6 +171,15 @@ public final class StoppedMember implements AutoCloseable {
 
     public SiteRecord site() {
         return state.site();
+    }
+
+    public History history() {
+        return Relation.history(site(), revision());
+    }
+
+    /** Returns the history without the entries at the log's end that a later leader may have replaced. */
+    public History committedHistory() {
+        return committed == null ? history() : committed;
     }
 
     /** See {@link RestoreWarnings}. */

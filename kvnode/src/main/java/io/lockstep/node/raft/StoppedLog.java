@@ -61,12 +61,12 @@ public final class StoppedLog {
         return Files.exists(raft.resolve("log.mark"));
     }
 
-    /** Returns the member's runs. A damaged file counts as none, because the data is still worth saving. */
-    public static RunRecord runsIn(Path directory) {
+    /** Returns the member's runs; empty if their file is damaged. The data is then still worth saving. */
+    public static Optional<RunRecord> runsIn(Path directory) {
         try {
-            return RunKeeper.read(directory.resolve("raft").resolve(RunKeeper.FILE));
+            return Optional.of(RunKeeper.read(directory.resolve("raft").resolve(RunKeeper.FILE)));
         } catch (RaftStartException damaged) {
-            return RunRecord.getDefaultInstance();
+            return Optional.empty();
         }
     }
 
@@ -102,16 +102,17 @@ public final class StoppedLog {
      *
      * @param appliedTerm the term of the state's last entry
      * @param scratch an empty directory. It gets a copy of the log, because opening a log writes to it
+     * @param atCommitted runs when the state has the last entry that the member had applied, if it lacked that before
      * @throws IOException if the log is damaged
      */
-    public void replay(long covered, long appliedTerm, Path scratch) throws IOException {
+    public void replay(long covered, long appliedTerm, Path scratch, Runnable atCommitted) throws IOException {
         try {
             SystemProperties.apply();
             GuardedLogStorage log = GuardedLogStorage.open(
                     copyTo(scratch), "stopped", new RaftOptions(), () -> 0, 0, RaftMetrics.NONE, broken -> {});
             try {
                 if (!isSuperseded(log, appliedTerm)) {
-                    apply(log, covered);
+                    apply(log, covered, atCommitted);
                 }
                 check(log, covered);
             } finally {
@@ -151,18 +152,23 @@ public final class StoppedLog {
         return entry != null && entry.getId().getTerm() != appliedTerm;
     }
 
-    private void apply(GuardedLogStorage log, long covered) throws IOException {
+    private void apply(GuardedLogStorage log, long covered, Runnable atCommitted) throws IOException {
         long last = StartChecks.expectedEnd(log);
         LogEntry newest = last < Math.max(covered, 1) ? null : log.getEntry(last);
         if (newest != null) {
             end = new End(newest.getId().getTerm(), last);
         }
+        long committed = log.notedApplied();
         for (long index = covered + 1; index <= last; index++) {
             LogEntry entry = log.getEntry(index);
             if (entry == null) {
                 throw damaged("entry " + index + " of " + last + " is missing or unreadable");
             }
             apply(entry);
+            if (index == committed) {
+                state.endOfBatch();
+                atCommitted.run();
+            }
         }
         state.endOfBatch();
     }

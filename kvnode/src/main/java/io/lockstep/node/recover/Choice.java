@@ -7,29 +7,31 @@ import io.lockstep.proto.backup.CopyReport.Kind;
 import io.lockstep.proto.backup.FormerMember;
 import io.lockstep.proto.peer.Progress;
 import io.lockstep.proto.text.ShellWord;
+import io.lockstep.proto.timeline.Kinship;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Chooses the copy from which a cluster is recovered, or refuses. It has no threads, clock or I/O.
  *
- * <p><b>Rule.</b> The best log is the one whose last entry has the highest term, and among those the longest. That is
- * how Raft elects a leader. The length alone says nothing: a partitioned leader keeps appending writes that nobody
- * acknowledges, while the others elect a new leader and acknowledge fewer.
+ * <p><b>Rule.</b> The best copy is the one that contains all others, according to {@link Copies}. If there is none, only
+ * the operator can choose.
  *
  * <p><b>Why every member must be accounted for.</b> A member that nobody has looked at may have the best log, or be
  * recovered a second time on its own machine. So the operator shows its directory, or declares it lost.
  */
 final class Choice {
-    private static final Comparator<CopyReport> NEWER = Comparator.comparingLong(CopyReport::getTerm)
-            .thenComparingLong(CopyReport::getIndex)
-            .thenComparingLong(CopyReport::getRevision);
+    static final String NO_ARCHIVE = "--archive ''";
+
+    /** @param report the state that the archive gives, as a backup; or why it can't be read */
+    record Archived(CopyReport report, ArchiveUse use) {}
 
     /** Says in one line why nothing is recovered, and what to do. */
     static final class Refused extends RuntimeException {
@@ -42,42 +44,83 @@ final class Choice {
 
     private final List<CopyReport> copies;
     private final Set<String> lost;
+    private final @Nullable Archived archive;
     private final List<CopyReport> usable;
     private final CopyReport best;
 
     /**
-     * @param copies of equally good ones, the first is chosen
+     * @param named the copies that the operator has named; of equally good ones, the first is chosen
      * @param lost the names of the members whose data is gone, or must not be used
      * @param answers whether something listens at a peer URL
      * @throws Refused if a recovery is not needed, or might lose more than it has to
      */
-    Choice(List<CopyReport> copies, Set<String> lost, Predicate<String> answers) {
-        this.copies = List.copyOf(copies);
+    Choice(List<CopyReport> named, @Nullable Archived archive, Set<String> lost, Predicate<String> answers) {
+        this.copies = Stream.concat(named.stream(), Stream.ofNullable(archive).map(Archived::report))
+                .toList();
         this.lost = Set.copyOf(lost);
+        this.archive = archive;
         places().forEach(place -> requireStopped(place.getName(), place.getPeerUrl(), answers));
         places().forEach(this::requireReadable);
-        this.usable = copies.stream()
-                .filter(copy -> copy.getKind() != Kind.EMPTY && !lost.contains(copy.getName()))
-                .toList();
-        this.best = usable.stream()
-                .reduce((first, next) -> NEWER.compare(next, first) > 0 ? next : first)
-                .orElseThrow(() -> new Refused("no data is left in these directories: add a backup, or the report of a"
-                        + " member that has data"));
-        usable.forEach(this::requireSameHistory);
+        this.usable = withArchive(named.stream()
+                .filter(copy -> copy.getKind() != Kind.EMPTY && !isLost(copy))
+                .toList());
+        this.best = bestOf(usable)
+                .orElseThrow(() -> new Refused("no data is left in these directories: add a backup, the report of a"
+                        + " member that has data, or --archive URL --at latest"));
         requireDistinct();
+        requireAskedState();
+        usable.forEach(this::requireContained);
         best.getMembersList().forEach(member -> requireStopped(member.getName(), member.getPeerUrl(), answers));
         usable.forEach(copy -> usable.forEach(witness -> requireNotSetBack(copy, witness)));
         requireNoMajority();
+        requireNotCorrupt();
         requireAccounted();
+    }
+
+    private static Optional<CopyReport> bestOf(List<CopyReport> copies) {
+        return copies.stream().reduce((first, next) -> Copies.compare(next, first) == Kinship.CONTAINS ? next : first);
+    }
+
+    private List<CopyReport> withArchive(List<CopyReport> named) {
+        Kind kind = bestOf(named).map(CopyReport::getKind).orElse(Kind.EMPTY);
+        // An etcd has never written to an archive, so the settings name a new one.
+        if (archive == null || (archive.use() == ArchiveUse.FOUND && (kind == Kind.BACKUP || kind == Kind.ETCD))) {
+            return named;
+        }
+        if (archive.report().getKind() == Kind.UNREADABLE) {
+            throw new Refused(archive.report().getProblem() + ". The settings name this archive, and it may be the best"
+                    + " copy, so correct that first. Only if you can't, add " + NO_ARCHIVE);
+        }
+        List<CopyReport> all = new ArrayList<>(named);
+        all.add(archive.use() == ArchiveUse.EARLIER ? 0 : all.size(), archive.report());
+        return all;
     }
 
     CopyReport best() {
         return best;
     }
 
+    List<CopyReport> copies() {
+        return copies;
+    }
+
+    boolean isUsable(CopyReport copy) {
+        return usable.contains(copy);
+    }
+
+    boolean isLost(CopyReport copy) {
+        return lost.contains(copy.getName());
+    }
+
+    boolean isArchive(CopyReport copy) {
+        return archive != null && archive.report().equals(copy);
+    }
+
     /** The members of the recovered cluster. */
     List<CopyReport> places() {
-        return copies.stream().filter(copy -> copy.getKind() != Kind.BACKUP).toList();
+        return copies.stream()
+                .filter(copy -> copy.getKind() != Kind.BACKUP && !isArchive(copy))
+                .toList();
     }
 
     static void requireStopped(String name, String peerUrl, Predicate<String> answers) {
@@ -88,8 +131,8 @@ final class Choice {
     }
 
     private void requireReadable(CopyReport place) {
-        if (place.getKind() == Kind.UNREADABLE && (place.getPeerUrl().isEmpty() || !lost.contains(place.getName()))) {
-            throw new Refused(describe(place)
+        if (place.getKind() == Kind.UNREADABLE && (place.getPeerUrl().isEmpty() || !isLost(place))) {
+            throw new Refused(Story.describe(place)
                     + ". This copy may be the best one, so correct that first. Only if you can't, "
                     + (place.getPeerUrl().isEmpty() ? "leave it out" : "add --lost " + ShellWord.of(place.getName())));
         }
@@ -98,49 +141,74 @@ final class Choice {
 
     static void requireAddress(CopyReport place) {
         if (place.getPeerUrl().isEmpty()) {
-            throw new Refused(describe(place) + ", and its peer address is unknown: name the directory with"
+            throw new Refused(Story.describe(place) + ", and its peer address is unknown: name the directory with"
                     + " --config-file, or with --data-dir and --initial-advertise-peer-urls");
         }
     }
 
-    private void requireSameHistory(CopyReport copy) {
-        boolean isOtherCluster = copy.getClusterId() != best.getClusterId();
-        if (isOtherCluster || hasOtherHistory(copy)) {
-            throw new Refused(copy.getName() + " and " + best.getName()
-                    + (isOtherCluster
-                            ? " are of different clusters (" + Long.toHexString(copy.getClusterId()) + " and "
-                                    + Long.toHexString(best.getClusterId()) + ")"
-                            : " have different histories, as after a forced start, a second restore or a removal")
-                    + ", so neither is the newer one: leave out the one that you don't want, or name its member with"
-                    + " --lost");
+    private void requireAskedState() {
+        if (archive != null && archive.use() == ArchiveUse.EARLIER && !isArchive(best)) {
+            throw new Refused("--at asks for revision " + archive.report().getRevision() + ", but " + best.getName()
+                    + " has later changes, up to revision " + best.getRevision() + ". To go back and lose them, "
+                    + toTake(archive.report()) + ". To keep them, give --at latest");
         }
     }
 
-    private boolean hasOtherHistory(CopyReport copy) {
-        boolean hasOtherDisks = copy.getFoundingNoncesMap().entrySet().stream()
-                .anyMatch(disk -> best.getFoundingNoncesOrDefault(disk.getKey(), disk.getValue()) != disk.getValue());
-        // Within one term, a log is a prefix of every longer one.
-        boolean isNoPrefix = copy.getTerm() == best.getTerm()
-                && copy.getTerm() > 0
-                && (copy.getRevision() > best.getRevision()
-                        || (copy.getIndex() == best.getIndex() && copy.getRevision() != best.getRevision()));
-        return !copy.equals(best) && (hasOtherDisks || isNoPrefix || !knows(best, copy) || !knows(copy, best));
+    private void requireContained(CopyReport copy) {
+        Kinship kinship = Copies.compare(best, copy);
+        if (kinship.hasAll()) {
+            return;
+        }
+        String why = copy.getClusterId() != best.getClusterId()
+                ? " are of different clusters (" + Long.toHexString(copy.getClusterId()) + " and "
+                        + Long.toHexString(best.getClusterId()) + "), so neither is the newer one"
+                : kinship == Kinship.UNKNOWN
+                        ? " may have different histories: data of etcd and of older releases does not show that"
+                        : " have different histories, as after a new installation, a disk that was set back, a forced"
+                                + " start or a removal, so neither is the newer one";
+        throw new Refused(copy.getName() + " and " + best.getName() + why + ". " + advice(best) + ". " + advice(copy));
     }
 
-    private static boolean knows(CopyReport one, CopyReport other) {
-        return other.getMemberId() == 0
-                || one.getMembersList().stream().anyMatch(member -> member.getId() == other.getMemberId());
+    private String advice(CopyReport copy) {
+        return "For " + copy.getName() + " (revision " + copy.getRevision() + "), " + toTake(copy);
+    }
+
+    /** Says how to put aside each copy that this one does not contain. */
+    private String toTake(CopyReport wanted) {
+        List<String> members = new ArrayList<>();
+        List<String> steps = new ArrayList<>();
+        for (CopyReport rival : usable) {
+            if (Copies.compare(wanted, rival).hasAll()) {
+                continue;
+            }
+            if (isArchive(rival)) {
+                boolean isFound = archive != null && archive.use() == ArchiveUse.FOUND;
+                steps.add(isFound ? "add " + NO_ARCHIVE : "give " + NO_ARCHIVE + " in place of the archive's options");
+            } else if (rival.getKind() == Kind.BACKUP) {
+                steps.add("leave out " + ShellWord.of(rival.getName()));
+            } else {
+                members.add(rival.getName());
+            }
+        }
+        if (!members.isEmpty()) {
+            steps.add(0, "add --lost " + ShellWord.of(String.join(",", members)));
+        }
+        return String.join(" and ", steps);
     }
 
     /** Such a copy has forgotten writes that it acknowledged, so it does not count towards a majority. */
     private static void requireNotSetBack(CopyReport copy, CopyReport witness) {
-        Progress remembered = witness.getRuns().getPeersOrDefault(copy.getMemberId(), Progress.getDefaultInstance());
-        String lacks = Runs.stoppedLacks(copy.getRuns(), copy.getIndex(), remembered);
+        String lacks = lacks(copy, witness);
         if (copy.getKind() == Kind.MEMBER && !lacks.isEmpty()) {
             throw new Refused(copy.getName() + " lacks " + lacks + ", which " + witness.getName() + " remembers. If its"
                     + " report is outdated, make a new one. If its disk was set back, add --lost "
                     + ShellWord.of(copy.getName()));
         }
+    }
+
+    private static String lacks(CopyReport copy, CopyReport witness) {
+        Progress remembered = witness.getRuns().getPeersOrDefault(copy.getMemberId(), Progress.getDefaultInstance());
+        return Runs.stoppedLacks(copy.getRuns(), copy.getIndex(), remembered);
     }
 
     private void requireDistinct() {
@@ -158,7 +226,8 @@ final class Choice {
         long able = voters(copy ->
                 copy.getKind() == Kind.MEMBER && !copy.getSetAside() && !copy.getRefusesToStart() && !hasMoved(copy));
         // A cluster that has had no term yet, as just after a restore, bootstraps only with all of its members.
-        if (best.getTerm() == 0 ? able > 0 && able == voters() : able > voters() / 2) {
+        boolean canStart = best.getTerm() == 0 ? able > 0 && able == voters() : able > voters() / 2;
+        if (canStart && !haveAllForgotten()) {
             throw new Refused(
                     voters() == 1
                             ? "the only member has its data: start it, and nothing is lost. To discard its data,"
@@ -169,14 +238,29 @@ final class Choice {
         }
     }
 
+    /** Whether something proves entries that none of the directories has. Then even a majority has lost writes. */
+    private boolean haveAllForgotten() {
+        return best.getKind() == Kind.BACKUP
+                || usable.stream()
+                        .flatMap(copy -> copy.getRuns().getPeersMap().values().stream())
+                        .anyMatch(peer -> peer.getIndex() > best.getIndex());
+    }
+
+    private void requireNotCorrupt() {
+        if (best.getCorrupt() && usable.stream().anyMatch(copy -> !copy.getCorrupt())) {
+            throw new Refused(best.getName() + " has the newest log, but the alarm CORRUPT says that its keys differ"
+                    + " from the majority's: add --lost " + ShellWord.of(best.getName()));
+        }
+    }
+
     private boolean hasMoved(CopyReport copy) {
         return best.getMembersList().stream()
                 .noneMatch(member -> member.getId() == copy.getMemberId() && isAt(member, copy));
     }
 
     private void requireAccounted() {
-        String unseen = best.getMembersList().stream()
-                .filter(member -> !isShown(member) && !lost.contains(member.getName()))
+        String unseen = unseen().stream()
+                .filter(member -> !lost.contains(member.getName()))
                 .map(FormerMember::getName)
                 .collect(Collectors.joining(","));
         if (!unseen.isEmpty()) {
@@ -192,6 +276,11 @@ final class Choice {
         if (!unknown.isEmpty()) {
             throw new Refused("--lost names " + String.join(",", unknown) + ", but the cluster has no such member");
         }
+    }
+
+    /** The members of which no directory or report is here. */
+    List<FormerMember> unseen() {
+        return best.getMembersList().stream().filter(member -> !isShown(member)).toList();
     }
 
     private boolean isShown(FormerMember member) {
@@ -221,36 +310,27 @@ final class Choice {
                 .count();
     }
 
-    /** Whether every majority has a member whose log is here, so that every acknowledged write is in the best one. */
+    /**
+     * Whether every acknowledged write is proven to be in the best copy: every majority has a member whose whole log is
+     * here, and no copy, be it used or not, shows otherwise.
+     */
     boolean losesNothing() {
-        long whole = voters(copy -> copy.getKind() == Kind.MEMBER || copy.getKind() == Kind.ETCD);
-        return whole > 0 && voters() - whole <= voters() / 2;
+        long whole = voters(this::isWhole);
+        return whole > 0
+                && voters() - whole <= voters() / 2
+                && !best.getCorrupt()
+                && !haveAllForgotten()
+                && copies.stream().noneMatch(copy -> Copies.lacksCommitted(best, copy));
     }
 
-    /** Says what is left, which copy is best, and what is lost. */
-    List<String> story() {
-        List<String> lines = new ArrayList<>();
-        copies.forEach(
-                copy -> lines.add(describe(copy) + (lost.contains(copy.getName()) ? "; it is not used (--lost)" : "")));
-        best.getMembersList().stream()
-                .filter(member -> !isShown(member))
-                .forEach(member -> lines.add(member.getName() + " is lost"));
-        foreignBackup().ifPresent(text -> lines.add("Warning: " + text + "."));
-        lines.add("The best copy is " + best.getName() + ".");
-        usable.stream()
-                .filter(copy -> copy.getIndex() > best.getIndex() || copy.getRevision() > best.getRevision())
-                .forEach(copy -> lines.add(copy.getName() + " has more entries, but of an older term: a later leader"
-                        + " has replaced them, so they are left out."));
-        lines.add(
-                losesNothing()
-                        ? "No acknowledged write is lost."
-                        : "All writes up to its revision " + best.getRevision() + " are kept. Any later ones are lost;"
-                                + lostCount());
-        return lines;
+    private boolean isWhole(CopyReport copy) {
+        return (copy.getKind() == Kind.MEMBER || copy.getKind() == Kind.ETCD)
+                && !copy.getRefusesToStart()
+                && copies.stream().allMatch(witness -> lacks(copy, witness).isEmpty());
     }
 
     /** A cluster gets a new id with each recovery, so its own older backup may have another id too. */
-    private Optional<String> foreignBackup() {
+    Optional<String> foreignBackup() {
         return places().stream()
                 .filter(place -> best.getKind() == Kind.BACKUP && place.getClusterId() != 0)
                 .filter(place -> place.getClusterId() != best.getClusterId())
@@ -258,29 +338,5 @@ final class Choice {
                 .map(place -> best.getName() + " is a backup of the cluster " + Long.toHexString(best.getClusterId())
                         + ", but " + place.getName() + " belongs to " + Long.toHexString(place.getClusterId())
                         + ": make sure that it is the right file");
-    }
-
-    private String lostCount() {
-        return copies.stream()
-                .filter(copy -> copy.getClusterId() == best.getClusterId() && NEWER.compare(copy, best) > 0)
-                .max(NEWER)
-                .filter(newer -> newer.getRevision() > best.getRevision())
-                .map(newer -> " " + newer.getName() + ", which is not used, has them up to revision "
-                        + newer.getRevision() + ".")
-                .orElse(" nobody can tell how many there were.");
-    }
-
-    static String describe(CopyReport copy) {
-        String end = "revision " + copy.getRevision() + " (term " + copy.getTerm() + ", index " + copy.getIndex() + ")";
-        return copy.getName()
-                + switch (copy.getKind()) {
-                    case EMPTY -> " has no data";
-                    case MEMBER ->
-                        " has a log up to " + end + (copy.getRefusesToStart() ? ", but can't start with it" : "");
-                    case WITHOUT_LOG -> " has lost its log, and has a state at " + end;
-                    case ETCD -> " has a log of etcd up to " + end;
-                    case BACKUP -> " is a backup at revision " + copy.getRevision();
-                    case UNREADABLE, UNRECOGNIZED -> " can't be read: " + copy.getProblem();
-                };
     }
 }

@@ -1,12 +1,14 @@
 package io.lockstep.node.recover;
 
 import com.google.protobuf.TextFormat;
+import io.lockstep.api.AlarmType;
 import io.lockstep.node.apply.ReplicatedState;
 import io.lockstep.node.apply.StateOpenException;
 import io.lockstep.node.backup.EtcdStore;
 import io.lockstep.node.backup.ReadListener;
 import io.lockstep.node.directory.NativeCode;
 import io.lockstep.node.directory.StoppedMember;
+import io.lockstep.node.raft.Identity;
 import io.lockstep.node.raft.StoppedLog;
 import io.lockstep.node.restore.BackupTables;
 import io.lockstep.node.restore.EtcdImport;
@@ -16,6 +18,7 @@ import io.lockstep.proto.backup.CopyReport.Kind;
 import io.lockstep.proto.backup.FormerMember;
 import io.lockstep.proto.failure.Reason;
 import io.lockstep.proto.peer.FoundingRecord;
+import io.lockstep.proto.peer.RunRecord;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
@@ -42,6 +45,8 @@ record DataCopy(CopyReport report, Optional<Place> place, Optional<StoppedMember
                 .addAllArguments(place.arguments())
                 .setFingerprint(DirectorySwap.fingerprint(folder))
                 .setSetAside(!folder.equals(place.directory()))
+                .setArchive(place.archive().url())
+                .setArchiveKeyFile(place.archive().keyFile())
                 .setComplete(true);
         Optional<StoppedMember> data = Optional.empty();
         try {
@@ -66,9 +71,15 @@ record DataCopy(CopyReport report, Optional<Place> place, Optional<StoppedMember
         Path founding = folder.resolve("raft/founding");
         FoundingRecord disks =
                 FoundingRecord.parseFrom(Files.exists(founding) ? Files.readAllBytes(founding) : new byte[0]);
+        Optional<String> refusal = Identity.refusal(folder);
+        Optional<RunRecord> runs = StoppedLog.runsIn(folder);
+        boolean hasLostRaft = Files.exists(folder.resolve("FORMAT")) && Files.notExists(founding);
         StoppedMember member = StoppedMember.read(folder, scratch);
         describe(member, report.setKind(member.hasLog() ? Kind.MEMBER : Kind.WITHOUT_LOG));
-        report.setRuns(StoppedLog.runsIn(folder)).setRefusesToStart(member.refusesToStart());
+        report.setRuns(runs.orElse(RunRecord.getDefaultInstance()))
+                .setRefusesToStart(member.refusesToStart() || refusal.isPresent() || runs.isEmpty() || hasLostRaft)
+                .setProblem(refusal.orElse("").split("\\. ", 2)[0].strip())
+                .setCorrupt(isCorrupt(member));
         if (disks.getFounded()) {
             report.putAllFoundingNonces(disks.getSeenNoncesMap())
                     .putFoundingNonces(member.memberId(), disks.getNonce());
@@ -76,12 +87,23 @@ record DataCopy(CopyReport report, Optional<Place> place, Optional<StoppedMember
         return member;
     }
 
+    private static boolean isCorrupt(StoppedMember member) {
+        return member.memberId() != 0
+                && member.state().alarms().stream()
+                        .anyMatch(alarm ->
+                                alarm.getAlarm() == AlarmType.CORRUPT && alarm.getMemberID() == member.memberId());
+    }
+
     private static void describe(StoppedMember member, CopyReport.Builder report) {
         report.setClusterId(member.clusterId())
                 .setMemberId(member.memberId())
                 .setTerm(member.end().term())
                 .setIndex(member.end().index())
-                .setRevision(member.revision());
+                .setRevision(member.revision())
+                .setHistory(member.history());
+        if (!member.committedHistory().equals(member.history())) {
+            report.setCommitted(member.committedHistory());
+        }
         member.members().forEach(m -> add(report, m.getMemberId(), m.getName(), m.getPeerUrlsList(), m.getLearner()));
     }
 
@@ -142,13 +164,25 @@ record DataCopy(CopyReport report, Optional<Place> place, Optional<StoppedMember
         return member;
     }
 
+    static DataCopy unreadable(String problem) {
+        CopyReport report = CopyReport.newBuilder()
+                .setKind(Kind.UNREADABLE)
+                .setProblem(problem)
+                .build();
+        return new DataCopy(report, Optional.empty(), Optional.empty());
+    }
+
+    DataCopy named(String name) {
+        return new DataCopy(report.toBuilder().setName(name).build(), place, data);
+    }
+
     static boolean isReport(Path file) throws IOException {
         try (InputStream in = Files.newInputStream(file)) {
             return new String(in.readNBytes(HEADING.length()), StandardCharsets.UTF_8).equals(HEADING);
         }
     }
 
-    private static CopyReport parse(Path file) throws IOException {
+    static CopyReport parse(Path file) throws IOException {
         CopyReport.Builder report = CopyReport.newBuilder();
         try (InputStream in = Files.newInputStream(file)) {
             TextFormat.merge(new String(in.readNBytes(MAX_REPORT_BYTES), StandardCharsets.UTF_8), report);

@@ -17,28 +17,24 @@ import picocli.CommandLine;
  * @param arguments the arguments of {@code kv recover} that name this place
  * @param quotaBytes the member's quota; 0 if it has none, or it is unknown
  */
-public record Place(Path directory, String name, String peerUrl, List<String> arguments, long quotaBytes) {
+public record Place(
+        Path directory, String name, String peerUrl, List<String> arguments, long quotaBytes, ArchiveSetting archive) {
     public Place {
         arguments = List.copyOf(arguments);
     }
 
-    public static Place of(Path directory) {
-        return new Place(directory, "", "", List.of(directory.toString()), 0);
+    public static Place of(Path directory, ArchiveSetting archive) {
+        return new Place(directory, "", "", List.of(directory.toString()), 0, archive);
+    }
+
+    /** Whether the variables name a data directory, themselves or by a settings file. */
+    public static boolean isNamedBy(Map<String, String> environment) {
+        return read(List.of(), environment).given(Settings.DATA_DIR).isPresent();
     }
 
     /** Finds the place as a node does, from flags, variables and the settings file. */
     public static Place ofSettings(List<String> arguments, Map<String, String> environment, Path folder) {
-        SettingFlags flags = new SettingFlags(List.of(
-                Settings.NAME,
-                Settings.DATA_DIR,
-                Settings.INITIAL_ADVERTISE_PEER_URLS,
-                Settings.LISTEN_PEER_URLS,
-                Settings.QUOTA_BACKEND_BYTES,
-                Settings.CONFIG_FILE));
-        new CommandLine(flags)
-                .setExpandAtFiles(false)
-                .setDefaultValueProvider(SettingSources.of(arguments, environment, Settings.names()))
-                .parseArgs(arguments.toArray(String[]::new));
+        SettingFlags flags = read(arguments, environment);
         Path directory = flags.given(Settings.DATA_DIR)
                 .orElseGet(() -> Settings.standardDataDirectory(flags.value(Settings.NAME)));
         String peerUrl = flags.given(Settings.INITIAL_ADVERTISE_PEER_URLS)
@@ -51,6 +47,28 @@ public record Place(Path directory, String name, String peerUrl, List<String> ar
                 flags.given(Settings.NAME).orElse(""),
                 peerUrl,
                 arguments,
-                flags.value(Settings.QUOTA_BACKEND_BYTES));
+                flags.value(Settings.QUOTA_BACKEND_BYTES),
+                new ArchiveSetting(
+                        flags.given(Settings.ARCHIVE).orElse(""),
+                        flags.given(Settings.ARCHIVE_KEY_FILE)
+                                .map(file -> folder.resolve(file).toString())
+                                .orElse("")));
+    }
+
+    private static SettingFlags read(List<String> arguments, Map<String, String> environment) {
+        SettingFlags flags = new SettingFlags(List.of(
+                Settings.NAME,
+                Settings.DATA_DIR,
+                Settings.INITIAL_ADVERTISE_PEER_URLS,
+                Settings.LISTEN_PEER_URLS,
+                Settings.QUOTA_BACKEND_BYTES,
+                Settings.ARCHIVE,
+                Settings.ARCHIVE_KEY_FILE,
+                Settings.CONFIG_FILE));
+        new CommandLine(flags)
+                .setExpandAtFiles(false)
+                .setDefaultValueProvider(SettingSources.of(arguments, environment, Settings.names()))
+                .parseArgs(arguments.toArray(String[]::new));
+        return flags;
     }
 }

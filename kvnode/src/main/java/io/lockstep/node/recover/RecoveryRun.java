@@ -4,7 +4,6 @@ import io.lockstep.node.apply.RestoredSite;
 import io.lockstep.node.apply.RestoredState;
 import io.lockstep.node.apply.StateOpenException;
 import io.lockstep.node.backup.BackupReader;
-import io.lockstep.node.backup.EtcdStore;
 import io.lockstep.node.backup.ReadListener;
 import io.lockstep.node.config.ConfigException;
 import io.lockstep.node.config.Founding;
@@ -16,6 +15,7 @@ import io.lockstep.node.raft.DurableFiles;
 import io.lockstep.node.storage.StorageException;
 import io.lockstep.proto.backup.BackupManifest;
 import io.lockstep.proto.backup.CopyReport;
+import io.lockstep.proto.backup.FormerMember;
 import io.lockstep.proto.backup.RecoveryPlan;
 import io.lockstep.proto.failure.Reason;
 import io.lockstep.proto.site.SiteRecord;
@@ -32,15 +32,15 @@ import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -50,6 +50,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class RecoveryRun implements AutoCloseable {
     private static final String SCRATCH = "kv-recover";
+    private static final String ARCHIVE = "the archive";
     private static final int CONNECT_TIMEOUT_MILLIS = 3_000;
     private static final DateTimeFormatter TIME =
             DateTimeFormatter.ofPattern("uuuuMMdd'T'HHmmss'Z'-SSS", Locale.ROOT).withZone(ZoneOffset.UTC);
@@ -59,7 +60,7 @@ public final class RecoveryRun implements AutoCloseable {
         void say(String line);
 
         /** Returns false to end the run without a change. */
-        boolean agrees(String question);
+        boolean agrees(String question) throws IOException;
 
         boolean isDryRun();
 
@@ -76,8 +77,8 @@ public final class RecoveryRun implements AutoCloseable {
     private final Path scratch;
     private final Operator operator;
     private final List<DataCopy> copies = new ArrayList<>();
-    private @Nullable DataCopy archive;
-    private String archiveOptions = "";
+    private @Nullable Archive archive;
+    private @Nullable DataCopy archived;
 
     /** @param folder has space for a copy of the data; {@link #close} deletes what is written there */
     public RecoveryRun(Path folder, Operator operator) throws IOException {
@@ -100,7 +101,7 @@ public final class RecoveryRun implements AutoCloseable {
             DataCopy copy = examine(place);
             Choice.requireStopped(copy.report().getName(), copy.report().getPeerUrl(), RecoveryRun::answers);
             Choice.requireAddress(copy.report());
-            operator.say(Choice.describe(copy.report()));
+            operator.say(Story.describe(copy.report()));
             return copy.asText();
         } catch (Choice.Refused | ConfigException | StateOpenException | StorageException e) {
             throw new IOException(Reason.of(e), e);
@@ -118,29 +119,46 @@ public final class RecoveryRun implements AutoCloseable {
         void saveAs(Path file) throws IOException;
     }
 
-    /**
-     * Makes a state from an archive one of the copies that {@link #run} chooses from.
-     *
-     * @param options name it on a command line
-     */
-    public void addArchive(String options, Backup backup) throws IOException {
-        Path file = scratch.resolve("archive.db");
-        backup.saveAs(file);
-        DataCopy copy = DataCopy.of(file, scratch);
-        Files.delete(file);
-        archive = new DataCopy(copy.report().toBuilder().setName("the archive").build(), copy.place(), copy.data());
-        archiveOptions = " " + options;
+    /** An archive, which is only read if a choice has to be made. */
+    public record Archive(ArchiveUse use, Backup state) {}
+
+    /** Makes a state from an archive one of the copies that {@link #run} chooses from. */
+    public void add(Archive more) {
+        archive = more;
+    }
+
+    /** Reads the archive, and returns the members of its state. */
+    public List<FormerMember> archivedMembers() throws IOException {
+        return read(Objects.requireNonNull(archive)).report().getMembersList();
+    }
+
+    private DataCopy read(Archive source) throws IOException {
+        if (archived == null) {
+            Path file = scratch.resolve("archive.db");
+            try {
+                source.state().saveAs(file);
+                archived = DataCopy.of(file, scratch).named(ARCHIVE);
+                Files.delete(file);
+            } catch (IOException e) {
+                if (source.use() != ArchiveUse.FOUND) {
+                    throw e;
+                }
+                archived = DataCopy.unreadable(Reason.of(e)).named(ARCHIVE);
+            }
+        }
+        return archived;
     }
 
     /**
      * Recovers the members in these places, of which there is at least one.
      *
      * @param files reports, backups, or the file of a recovery that has begun on another machine
+     * @param options those of the command line that choose among the copies, each after a space; empty for none
      * @throws IOException with a one-line message for a person
      */
-    public void run(List<Place> places, List<Path> files, Set<String> lost) throws IOException {
+    public void run(List<Place> places, List<Path> files, Set<String> lost, String options) throws IOException {
         try {
-            if (places.size() == 1 && join(places.get(0), files)) {
+            if (places.size() == 1 && join(places.get(0), files, options)) {
                 return;
             }
             for (Place place : places) {
@@ -149,15 +167,23 @@ public final class RecoveryRun implements AutoCloseable {
             for (Path file : files) {
                 add(DataCopy.of(file, scratch));
             }
-            if (archive != null) {
-                add(archive);
-            }
-            Choice choice = new Choice(copies.stream().map(DataCopy::report).toList(), lost, RecoveryRun::answers);
-            choice.story().forEach(operator::say);
-            carryOut(choice, bestData(choice, files, lost));
+            Choice choice = choose(lost);
+            new Story(choice).lines().forEach(operator::say);
+            carryOut(choice, bestData(choice, files, options));
         } catch (Choice.Refused | ConfigException | StateOpenException | StorageException | UncheckedIOException e) {
             throw new IOException(Reason.of(e), e);
         }
+    }
+
+    private Choice choose(Set<String> lost) throws IOException {
+        List<CopyReport> reports = copies.stream().map(DataCopy::report).toList();
+        if (archive == null) {
+            return new Choice(reports, null, lost, RecoveryRun::answers);
+        }
+        // Reading the archive may take long.
+        reports.forEach(copy -> Choice.requireStopped(copy.getName(), copy.getPeerUrl(), RecoveryRun::answers));
+        return new Choice(
+                reports, new Choice.Archived(read(archive).report(), archive.use()), lost, RecoveryRun::answers);
     }
 
     /** A report of a directory on this machine adds nothing, unless it is outdated. */
@@ -170,7 +196,12 @@ public final class RecoveryRun implements AutoCloseable {
     }
 
     private static CopyReport content(DataCopy copy) {
-        return copy.report().toBuilder().clearArguments().clearSetAside().build();
+        return copy.report().toBuilder()
+                .clearArguments()
+                .clearSetAside()
+                .clearArchive()
+                .clearArchiveKeyFile()
+                .build();
     }
 
     private DataCopy examine(Place place) throws IOException {
@@ -181,18 +212,38 @@ public final class RecoveryRun implements AutoCloseable {
         return add(DataCopy.of(place, scratch));
     }
 
-    private StoppedMember bestData(Choice choice, List<Path> files, Set<String> lost) {
-        String same = files.stream().map(ShellWord::of).collect(Collectors.joining(" "))
-                + archiveOptions
-                + (lost.isEmpty() ? "" : " --lost " + ShellWord.of(String.join(",", new TreeSet<>(lost))));
-        return copies.stream()
-                .filter(copy -> copy.report().equals(choice.best()))
-                .flatMap(copy -> copy.data().stream())
-                .findFirst()
-                .orElseThrow(() -> new Choice.Refused("nothing was changed, since the best copy is on another machine:"
-                        + " copy the reports of all other members to "
-                        + choice.best().getName() + ", and run there \""
-                        + command(choice.best(), same) + "\""));
+    private List<DataCopy> all() {
+        return Stream.concat(copies.stream(), Stream.ofNullable(archived)).toList();
+    }
+
+    private StoppedMember bestData(Choice choice, List<Path> files, String options) throws IOException {
+        for (DataCopy copy : all()) {
+            if (copy.report().equals(choice.best()) && copy.data().isPresent()) {
+                return copy.data().get();
+            }
+        }
+        List<String> names = new ArrayList<>(files.stream().map(ShellWord::of).toList());
+        StringBuilder steps = new StringBuilder();
+        for (CopyReport own : unreported(files)) {
+            names.add(ShellWord.of(own.getName() + ".report"));
+            steps.append("run \"" + command(own, "--report " + names.get(names.size() - 1)) + "\" here, ");
+        }
+        throw new Choice.Refused("nothing was changed, since the best copy is on another machine: " + steps
+                + "copy the reports of all other members to " + choice.best().getName() + ", and run there \""
+                + command(choice.best(), String.join(" ", names) + options) + "\"");
+    }
+
+    /** Returns the members on this machine whose reports are not among the files. */
+    private List<CopyReport> unreported(List<Path> files) throws IOException {
+        List<DataCopy> own = new ArrayList<>(copies);
+        own.removeIf(copy -> copy.place().isEmpty());
+        for (Path file : files) {
+            if (DataCopy.isReport(file)) {
+                String url = DataCopy.parse(file).getPeerUrl();
+                own.removeIf(copy -> copy.report().getPeerUrl().equals(url));
+            }
+        }
+        return own.stream().map(DataCopy::report).toList();
     }
 
     private void carryOut(Choice choice, StoppedMember data) throws IOException {
@@ -231,39 +282,26 @@ public final class RecoveryRun implements AutoCloseable {
         choice.places().forEach(place -> plan.addPeerUrls(place.getPeerUrl()));
         copies.stream()
                 .filter(copy -> copy.place().isEmpty() && copy.data().isEmpty())
-                .forEach(copy -> plan.addWaiting(copy.report()));
+                .forEach(copy ->
+                        plan.addWaiting(copy.report().toBuilder().clearHistory().clearCommitted()));
         // An etcd that loses nothing is only converted, so its clients can resume their watches.
         boolean isConversion = choice.best().getKind() == CopyReport.Kind.ETCD && choice.losesNothing();
         if (RestoredSite.maySkip(site) && !isConversion) {
-            plan.setSkippedRevisions(RestoredSite.skippedByForce(
-                    choice.best().getRevision(), site.getEpoch(), TimeUnit.MILLISECONDS.toMicros(now.toEpochMilli())));
+            // Clients have seen the revisions of the unused copies too, which may be ahead of this machine's clock.
+            long seen = choice.copies().stream()
+                    .mapToLong(CopyReport::getRevision)
+                    .max()
+                    .orElseThrow();
+            long nowMicros = TimeUnit.MILLISECONDS.toMicros(now.toEpochMilli());
+            plan.setSkippedRevisions(
+                    seen - choice.best().getRevision() + RestoredSite.skippedByForce(seen, site.getEpoch(), nowMicros));
         }
         return plan.build();
     }
 
-    /** A file that a recovery has written for the other machines. */
-    private record Result(Path file, RecoveryPlan plan) {}
-
-    /** A recovery that is repeated replaces the earlier ones, whose files a wildcard finds too. */
-    private static Optional<Result> newestResult(List<Path> files) throws IOException {
-        List<Result> results = new ArrayList<>();
-        for (Path file : files) {
-            if (!DataCopy.isReport(file) && !EtcdStore.isAt(file)) {
-                results.add(new Result(
-                        file, BackupReader.check(file, false).manifest().getRecovery()));
-            }
-        }
-        results.removeIf(result -> result.plan().getWaitingCount() == 0);
-        if (!results.isEmpty() && results.size() < files.size()) {
-            throw new Choice.Refused(results.get(0).file() + " is the result of a recovery, and goes with no report or"
-                    + " backup: name only the file that \"kv recover\" has printed last");
-        }
-        return results.stream().max(Comparator.comparing(result -> result.plan().getToken()));
-    }
-
     /** Carries out the plan of another machine. Returns false if the files hold no plan that includes this place. */
-    private boolean join(Place place, List<Path> files) throws IOException {
-        Optional<Result> newest = newestResult(files);
+    private boolean join(Place place, List<Path> files, String options) throws IOException {
+        Optional<RecoveryFile> newest = RecoveryFile.newest(files);
         if (newest.isEmpty()) {
             return false;
         }
@@ -283,9 +321,13 @@ public final class RecoveryRun implements AutoCloseable {
                         ? fingerprint != 0 && report.getFingerprint() == fingerprint
                         : report.getPeerUrl().equals(place.peerUrl()))
                 .findAny();
+        if (own.isPresent() && !options.isEmpty()) {
+            throw new Choice.Refused(
+                    file + " is the result of a recovery, which has made its choice: leave out" + options);
+        }
         if (own.isPresent()) {
             Choice.requireStopped(own.get().getName(), own.get().getPeerUrl(), RecoveryRun::answers);
-            operator.say("According to its report, " + Choice.describe(own.get()) + ".");
+            operator.say("According to its report, " + Story.describe(own.get()) + ".");
             if (operator.isDryRun()) {
                 directory.requireUnchanged(directory.data(), own.get().getFingerprint());
                 operator.say("This was a dry run, so nothing was changed.");
@@ -337,10 +379,7 @@ public final class RecoveryRun implements AutoCloseable {
 
     @Override
     public void close() throws IOException {
-        if (archive != null && !copies.contains(archive)) {
-            copies.add(archive);
-        }
-        for (DataCopy copy : copies) {
+        for (DataCopy copy : all()) {
             if (copy.data().isPresent()) {
                 copy.data().get().close();
             }

@@ -2,6 +2,7 @@ package io.lockstep.node.restore;
 
 import io.lockstep.node.backup.ReadListener;
 import io.lockstep.node.config.ConfigException;
+import io.lockstep.node.config.Founding;
 import io.lockstep.node.config.HostPort;
 import io.lockstep.node.config.SettingFlags;
 import io.lockstep.node.config.SettingSources;
@@ -224,6 +225,7 @@ public class BackupCommands {
             String name = flags.value(Settings.NAME);
             Map<String, HostPort> members =
                     flags.given(Settings.INITIAL_CLUSTER).orElseGet(() -> Map.of(name, ownAddress()));
+            flags.given(Settings.INITIAL_ADVERTISE_PEER_URLS).ifPresent(url -> Founding.check(name, url, members));
             Path target = flags.given(Settings.DATA_DIR).orElseGet(() -> Settings.standardDataDirectory(name));
             Restoration restore = new Restoration(
                     name,

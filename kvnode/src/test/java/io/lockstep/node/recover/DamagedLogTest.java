@@ -68,7 +68,7 @@ class DamagedLogTest {
     }
 
     private CopyReport report() throws IOException {
-        DataCopy copy = DataCopy.of(Place.of(data), temp);
+        DataCopy copy = DataCopy.of(Place.of(data, ArchiveSetting.NONE), temp);
         if (copy.data().isPresent()) {
             copy.data().get().close();
         }
@@ -76,7 +76,7 @@ class DamagedLogTest {
     }
 
     private Choice choose() throws IOException {
-        return new Choice(List.of(report()), Set.of(), url -> false);
+        return new Choice(List.of(report()), null, Set.of(), url -> false);
     }
 
     private void assertRefusedForGood(String reason) {

@@ -9,7 +9,7 @@ import io.lockstep.node.position.TimeToPosition;
 import io.lockstep.proto.site.History;
 import io.lockstep.proto.site.Timeline;
 import io.lockstep.proto.time.Times;
-import io.lockstep.proto.timeline.Relation;
+import io.lockstep.proto.timeline.Kinship;
 import io.lockstep.proto.timeline.Timelines;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -70,18 +70,16 @@ record LatestEnd(Branches branches, Contents contents, long nowMillis) {
             return (later.bases().isEmpty() || earlier.bases().isEmpty())
                     && followsByName(later.first(), earlier.end());
         }
-        int shared = Timelines.lastShared(history.getTimelinesList(), rivals.getTimelinesList());
-        if (shared < 0) {
-            return (wasEmptyBefore(rivals, earlier, later) && history.getRevision() > Timelines.EMPTY)
-                    || history.getTimelinesList().stream().anyMatch(next -> hasLeft(next, later, earlier));
-        }
-        if (Relation.of(rivals, history).kind() == Relation.Kind.BEHIND) {
-            return history.getRevision() > rivals.getRevision() || isFurther(later, earlier);
-        }
-        return history.getTimelinesList().stream()
-                .skip(shared + 1L)
-                .limit(1)
-                .anyMatch(next -> hasLeft(next, later, earlier));
+        return switch (Kinship.of(history, rivals)) {
+            case CONTAINS -> true;
+            case EQUAL -> isFurther(later, earlier);
+            case IS_CONTAINED -> false;
+            case FORKED, UNKNOWN ->
+                Timelines.lastShared(history.getTimelinesList(), rivals.getTimelinesList()) < 0
+                        ? (wasEmptyBefore(rivals, earlier, later) && history.getRevision() > Timelines.EMPTY)
+                                || history.getTimelinesList().stream().anyMatch(next -> hasLeft(next, later, earlier))
+                        : Kinship.departure(history, rivals).stream().anyMatch(next -> hasLeft(next, later, earlier));
+        };
     }
 
     /** A cluster that never had a key is no rival of the next one. A standby is such a cluster until it follows. */

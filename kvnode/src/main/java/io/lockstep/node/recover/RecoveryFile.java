@@ -1,0 +1,31 @@
+package io.lockstep.node.recover;
+
+import io.lockstep.node.backup.BackupReader;
+import io.lockstep.node.backup.EtcdStore;
+import io.lockstep.proto.backup.RecoveryPlan;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+
+/** A file that a recovery has written for the other machines. */
+record RecoveryFile(Path file, RecoveryPlan plan) {
+    /** A recovery that is repeated replaces the earlier ones, whose files a wildcard finds too. */
+    static Optional<RecoveryFile> newest(List<Path> files) throws IOException {
+        List<RecoveryFile> results = new ArrayList<>();
+        for (Path file : files) {
+            if (!DataCopy.isReport(file) && !EtcdStore.isAt(file)) {
+                results.add(new RecoveryFile(
+                        file, BackupReader.check(file, false).manifest().getRecovery()));
+            }
+        }
+        results.removeIf(result -> result.plan().getWaitingCount() == 0);
+        if (!results.isEmpty() && results.size() < files.size()) {
+            throw new Choice.Refused(results.get(0).file() + " is the result of a recovery, and goes with no report or"
+                    + " backup: name only the file that \"kv recover\" has printed last");
+        }
+        return results.stream().max(Comparator.comparing(result -> result.plan().getToken()));
+    }
+}

@@ -1,0 +1,53 @@
+package io.lockstep.proto.timeline;
+
+import io.lockstep.proto.site.History;
+import io.lockstep.proto.site.Timeline;
+import java.util.Optional;
+
+/**
+ * What one copy of a store has of another one's changes. Whoever chooses among data directories, backups or the branches
+ * of an archive asks this first: terms, revisions and times rank only copies of one history.
+ */
+public enum Kinship {
+    EQUAL,
+    /** The first copy has every change of the second, and more. */
+    CONTAINS,
+    /** The second copy has every change of the first, and more. */
+    IS_CONTAINED,
+    /** They have parted, or are of two installations. Neither is the newer one. */
+    FORKED,
+    /** One has no timelines: it is from etcd, from a release before 0.3.0, or from a cluster's first moments. */
+    UNKNOWN;
+
+    /** Unlike {@link Relation}, this counts an empty store of another installation as a fork, since it may have users. */
+    public static Kinship of(History one, History other) {
+        if (Timelines.lastShared(one.getTimelinesList(), other.getTimelinesList()) < 0) {
+            return one.getTimelinesCount() > 0 && other.getTimelinesCount() > 0 ? FORKED : UNKNOWN;
+        }
+        if (one.getRevision() < other.getRevision()) {
+            return of(/* one= */ other, /* other= */ one).reversed();
+        }
+        if (Relation.of(other, one).kind() != Relation.Kind.BEHIND) {
+            return FORKED;
+        }
+        return one.getRevision() == other.getRevision() ? EQUAL : CONTAINS;
+    }
+
+    /** Returns the timeline with which the first copy has left the newest one that both have. */
+    public static Optional<Timeline> departure(History one, History other) {
+        int shared = Timelines.lastShared(one.getTimelinesList(), other.getTimelinesList());
+        return shared < 0
+                ? Optional.empty()
+                : one.getTimelinesList().stream().skip(shared + 1L).findFirst();
+    }
+
+    /** Whether the first copy is known to have every change of the second. */
+    public boolean hasAll() {
+        return this == EQUAL || this == CONTAINS;
+    }
+
+    /** Returns how the second copy relates to the first. */
+    public Kinship reversed() {
+        return this == CONTAINS ? IS_CONTAINED : this == IS_CONTAINED ? CONTAINS : this;
+    }
+}
