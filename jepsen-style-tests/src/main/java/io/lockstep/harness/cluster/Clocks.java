@@ -25,11 +25,11 @@ public final class Clocks {
 
     private final Preload library;
 
-    Clocks(Path folder) throws IOException {
+    public Clocks(Path folder) throws IOException {
         this.library = new Preload("clock", folder);
     }
 
-    Preload library() {
+    public Preload library() {
         return library;
     }
 
