@@ -371,7 +371,8 @@ public final class ReplicatedState implements AutoCloseable {
         LiveState state = views.live();
         // Read first: the old total without the old dead space would raise a false alarm when a rewrite ends.
         long removed = state.compactor().removedBytes();
-        return new StateSizes(state.database().totalBytes(), state.database().inUseBytes(), removed);
+        long doubtful = state.compactor().inheritedBytes() + state.database().memtableBytes();
+        return new StateSizes(state.database().totalBytes(), state.database().inUseBytes(), removed, doubtful);
     }
 
     /** See {@link HistorySize}. Any thread that may wait for the disk. */

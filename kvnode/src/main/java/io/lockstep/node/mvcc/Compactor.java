@@ -39,6 +39,8 @@ public final class Compactor {
 
     /** See {@link #removedBytes()}. The compacting thread adds to it, and a thread that has rewritten the files subtracts. */
     private final AtomicLong removedBytes = new AtomicLong();
+    /** See {@link #inheritedBytes()}. A thread that has rewritten the files clears it, and the upkeep thread reads it. */
+    private volatile long inheritedBytes;
     /** What the running step has removed. Compacting thread only. */
     private long stepBytes;
 
@@ -48,15 +50,20 @@ public final class Compactor {
         this.deadValues = new DeadValues(database);
         byte[] row = database.get(Family.META, PROGRESS_ROW);
         this.doneTo = row == null ? 0 : ByteBuffer.wrap(row).getLong();
-        removedBytes.set(doneTo == 0 ? 0 : database.totalBytes());
+        this.inheritedBytes = doneTo == 0 ? 0 : database.totalBytes();
     }
 
     /**
-     * Returns how much of the files may be compacted history at most. Other merges than {@link #rewriteAll} may have freed
-     * any part of it, and nothing is known about what a former process has left. Any thread.
+     * Returns how much of the files may be history that this process has compacted. Other merges than
+     * {@link #rewriteAll} may have freed any part of it. Any thread.
      */
     public long removedBytes() {
         return removedBytes.get();
+    }
+
+    /** Returns the size of the files that a former process has left, if any part of them may be compacted history. */
+    public long inheritedBytes() {
+        return inheritedBytes;
     }
 
     /** See {@link Database#compact}. Any thread; calls take turns. */
@@ -68,6 +75,7 @@ public final class Compactor {
             return database.compact();
         } finally {
             removedBytes.addAndGet(-removed); // what can't be freed must count against the quota
+            inheritedBytes = 0;
         }
     }
 

@@ -388,7 +388,11 @@ public final class Database implements Reader, AutoCloseable {
 
     /** Returns the size of all live tables and unflushed memtables. A flushed one that a reader pins would count twice. */
     public long totalBytes() {
-        return property("rocksdb.live-sst-files-size") + property("rocksdb.cur-size-all-mem-tables");
+        return property("rocksdb.live-sst-files-size") + memtableBytes();
+    }
+
+    public long memtableBytes() {
+        return property("rocksdb.cur-size-all-mem-tables");
     }
 
     /** Estimates the size that would remain after a full compaction. */

@@ -12,7 +12,7 @@ import java.util.function.Supplier;
  * free about as much as they rewrite. A state with half of the quota in live data could be refused writes.
  *
  * <p><b>Rule.</b> All files are rewritten at 85 % of the quota, and again whenever the state has used half of the space
- * that this left. A rewrite takes time, so what may be compacted history does not count against the quota until it ends.
+ * that this left. A rewrite takes time, so what it may free does not count against the quota until it ends.
  *
  * <p><b>Bounds.</b> Between two rewrites, the state grows or history is compacted by a 32nd of the quota. The files
  * exceed the quota by less than that, or by a quarter during a rewrite.
@@ -49,14 +49,14 @@ public final class DeadSpace {
             smallestBytes = sizes.totalBytes();
             rewriting = rewrite.get();
         }
-        return Math.max(0, sizes.totalBytes() - Math.min(sizes.removedBytes(), quotaBytes / MOST_UNCOUNTED_PART));
+        return Math.max(0, sizes.totalBytes() - Math.min(sizes.freeableBytes(), quotaBytes / MOST_UNCOUNTED_PART));
     }
 
     private boolean isDue(StateSizes sizes, long spareBytes) {
         long total = sizes.totalBytes();
         long step = Math.max(1, quotaBytes / STEPS_PER_QUOTA);
         if (total >= quotaBytes) {
-            return sizes.removedBytes() >= step;
+            return sizes.freeableBytes() >= step;
         }
         // Writes still work, so a rewrite must not risk the alarm for a full disk.
         return total >= FIRST_SHARE * quotaBytes

@@ -16,7 +16,7 @@ class DeadSpaceTest {
     });
 
     private long counted(long total, long removed, long spare) {
-        return space.counted(() -> new StateSizes(total, total, removed), spare);
+        return space.counted(() -> new StateSizes(total, total, removed, 0), spare);
     }
 
     @Test

@@ -198,6 +198,37 @@ class QuotaTest {
         }
     }
 
+    @Test
+    void burst_thatIsSmallOnceFlushed_isNotRefused() {
+        try (EmbeddedCluster cluster = oneWithQuota(8_000_000)) {
+            Channel channel = cluster.channel(0);
+            putMany(channel, "kept", 6_000_000, 30_000);
+            maintenance(channel).defragment(DefragmentRequest.getDefaultInstance());
+            var zeros = PutRequest.newBuilder().setValue(ByteString.copyFrom(new byte[30_000]));
+
+            for (int key = 0; key < 90; key++) {
+                kv(channel).put(zeros.setKey(ByteString.copyFromUtf8("z" + key)).build());
+            }
+
+            assertThat(status(channel).getErrorsList()).isEmpty();
+        }
+    }
+
+    @Test
+    void warning_afterARestartWithoutDeadData_advisesNoDefragmentation() {
+        try (EmbeddedCluster cluster = oneWithQuota(8_000_000)) {
+            putMany(cluster.channel(0), "kept", 6_500_000, 30_000);
+            compactAll(cluster.channel(0));
+            maintenance(cluster.channel(0)).defragment(DefragmentRequest.getDefaultInstance());
+            cluster.stop(0);
+            cluster.restart(0);
+
+            await().atMost(PATIENCE)
+                    .untilAsserted(() -> assertThat(status(cluster.channel(0)).getSpaceWarning())
+                            .contains("is history: raise --quota-backend-bytes"));
+        }
+    }
+
     private static void putMany(Channel channel, String prefix, int allBytes, int valueBytes) {
         for (int key = 0; key < allBytes / valueBytes; key++) {
             put(channel, prefix + key, valueBytes);
