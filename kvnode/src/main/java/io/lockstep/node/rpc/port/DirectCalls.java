@@ -22,6 +22,7 @@ import io.netty.util.collection.IntObjectHashMap;
 import io.netty.util.collection.IntObjectMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -32,13 +33,16 @@ import org.jspecify.annotations.Nullable;
  *
  * <p><b>Rule.</b> The headers of a call to one of the given methods are held back. If its whole request follows in one
  * frame, and nothing about it is unusual, the call is served here. In every other case gRPC gets the headers and all
- * later frames: the request is large, compressed or unreadable, or it has not arrived by the end of the same read from
- * the socket. So gRPC still handles every error of its protocol, and netty every error of HTTP/2.
+ * later frames: the request is large, compressed or unreadable, or it has not arrived within
+ * {@link #HOLD_MILLIS}. So gRPC still handles every error of its protocol, and netty every error of HTTP/2.
  *
  * <p>Direct calls and gRPC's calls both lead to {@link UnaryCall}, so limits, permissions and metrics are the same.
  * Runs on the event loop.
  */
 final class DirectCalls extends Http2FrameListenerDecorator {
+    /** Some clients and proxies send headers and request apart. Held calls are bounded, but not yet counted. */
+    private static final long HOLD_MILLIS = 50;
+
     private final Map<AsciiString, UnaryMethod<?, ?>> methods;
     private final GrpcConnection connection;
     private final Http2ConnectionHandler handler;
@@ -103,7 +107,7 @@ final class DirectCalls extends Http2FrameListenerDecorator {
         held.put(stream, new Held(method, headers));
         if (!handOverScheduled) {
             handOverScheduled = true;
-            ctx.executor().execute(() -> handOverAll(ctx));
+            ctx.executor().execute(() -> afterRead(ctx));
         }
     }
 
@@ -194,10 +198,15 @@ final class DirectCalls extends Http2FrameListenerDecorator {
         }
     }
 
-    /**
-     * Passes all held calls to gRPC after a read from the socket. Their requests have not arrived, and gRPC must count
-     * them and enforce their deadlines.
-     */
+    /** Most requests come in the same read as their headers, and so need no timer. */
+    private void afterRead(ChannelHandlerContext ctx) {
+        handOverScheduled = !held.isEmpty();
+        if (handOverScheduled) {
+            var unused = ctx.executor().schedule(() -> handOverAll(ctx), HOLD_MILLIS, TimeUnit.MILLISECONDS);
+        }
+    }
+
+    /** Passes all held calls to gRPC. Their requests have not arrived, and gRPC must count them and enforce their deadlines. */
     private void handOverAll(ChannelHandlerContext ctx) {
         handOverScheduled = false;
         if (held.isEmpty()) {

@@ -143,14 +143,27 @@ class DirectCallsTest {
                         .isEqualTo(response(stream).toByteString());
                 assertThat(client.soFar(stream).isDirect()).isTrue();
             }
-            assertThat(port.metric("lockstep_open_calls"))
-                    .as("the call without a request counts")
-                    .isPositive();
+            await("the call without a request counts").until(() -> port.metric("lockstep_open_calls") > 0);
 
             Answer late = client.data(3, RawHttp2.framed(put(3)), true).answer(3);
             assertThat(late.message()).isEqualTo(response(3).toByteString());
             assertThat(late.isDirect()).isFalse();
         }
+    }
+
+    /** The answer to the ping proves that the headers were read alone. A slow machine may need several attempts. */
+    @Test
+    void request_thatArrivesAfterItsHeaders_isStillDirect() {
+        await().untilAsserted(() -> {
+            try (RawHttp2 client = connect()) {
+                client.headers(1, RawHttp2.headersOf(PUT)).ping().await(Http2FrameTypes.PING);
+                client.ping().await(Http2FrameTypes.PING);
+
+                Answer answer = client.data(1, RawHttp2.framed(put(2)), true).answer(1);
+
+                assertThat(answer.isDirect()).isTrue();
+            }
+        });
     }
 
     static Stream<Arguments> unusualRequests() {
