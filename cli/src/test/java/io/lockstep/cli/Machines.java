@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.lockstep.node.FatalHandler;
 import io.lockstep.node.KvNode;
+import io.lockstep.node.ShiftedClock;
 import io.lockstep.node.config.NodeConfig;
 import io.lockstep.node.config.NodeFlags;
 import io.lockstep.node.config.SettingSources;
@@ -147,8 +148,12 @@ public final class Machines implements AutoCloseable {
         }
 
         /** Starts a node that stays open if it can't continue. The caller then powers the machine off. */
-        public void start(FatalHandler fatal) throws IOException {
-            node = KvNode.start(config(), fatal);
+        void start(FatalHandler fatal) throws IOException {
+            start(fatal, new ShiftedClock());
+        }
+
+        public void start(FatalHandler fatal, ShiftedClock clock) throws IOException {
+            node = clock.start(config(), fatal);
         }
 
         private NodeConfig config() throws IOException {

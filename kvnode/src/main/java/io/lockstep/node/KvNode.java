@@ -14,7 +14,7 @@ public final class KvNode implements AutoCloseable {
     private final Node node;
     private final NodeFaults faults;
 
-    private KvNode(Node node) {
+    KvNode(Node node) {
         this.node = node;
         this.faults = new NodeFaults(node);
     }

@@ -1,5 +1,7 @@
 package io.lockstep.cli.walk;
 
+import java.time.Duration;
+
 /** What can happen to a machine, or be typed at it. The operator may do each at any machine, also at the wrong one. */
 enum Action {
     CRASH(Where.ANY, Needs.RUNNING, (w, at) -> w.disks().crash(at)),
@@ -22,6 +24,14 @@ enum Action {
     UNDO_FROM_ARCHIVE(Where.ARCHIVE, Needs.LEADING, (w, at) -> w.past().undo(at, true)),
     /** recovery.md, "All disks are lost". */
     RECOVER_FROM_ARCHIVE(Where.ARCHIVE, Needs.RUNNING, (w, at) -> w.past().recover(at)),
+    /** The clock is a year ahead for some writes. The operator then asks for the times before, during and after that. */
+    CLOCK_AHEAD(Where.ANY, Needs.LEADING, (w, at) -> w.moments().passWithClock(at, Duration.ofDays(365))),
+    /** The same with a clock that is an hour behind. */
+    CLOCK_BEHIND(Where.ANY, Needs.LEADING, (w, at) -> w.moments().passWithClock(at, Duration.ofHours(-1))),
+    /** The site's disk is set back, and it continues its archive. The operator then asks for either side of the fork. */
+    FORK_ARCHIVE(Where.ARCHIVE, Needs.LEADING, (w, at) -> w.moments().fork(at, w.disks()::setBack)),
+    /** The same after a new installation with the old settings. */
+    REINSTALL(Where.ARCHIVE, Needs.LEADING, (w, at) -> w.moments().fork(at, w.disks()::wipe)),
 
     ISOLATE(Where.CLUSTER, Needs.RUNNING, (w, at) -> w.members().isolate(at)),
     /** recovery.md, "A disk is lost". */

@@ -6,12 +6,15 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /** Types {@code kv} commands, follows the advice that they print, and reads in the manual what each one may lose. */
 final class Operator {
     private static final Pattern ADVICE = Pattern.compile("\"kv ([^\"]+)\"");
+
+    private static final Pattern CHOICE = Pattern.compile("--(at|rev) (\\d+|latest)\\b(?!-)( --run \\w+)?");
 
     /** Commands that only show something. */
     private static final Pattern LOOKS = Pattern.compile("(site (status|lost|verify)|alarm list|conflicts|get).*");
@@ -28,6 +31,15 @@ final class Operator {
                     .results()
                     .map(found -> found.group(1))
                     .filter(command -> !LOOKS.matcher(command).matches())
+                    .toList();
+        }
+
+        /** The options that a refusal offers in place of a time or "latest". */
+        List<String> choices() {
+            return CHOICE.matcher(text)
+                    .results()
+                    .map(MatchResult::group)
+                    .distinct()
                     .toList();
         }
     }

@@ -11,7 +11,7 @@ record PastActions(World world, Operator operator, DiskActions disks) {
     private static final String KEYS = "config/ --prefix";
 
     /** Returns a time that is later than all earlier writes, and earlier than all later ones. */
-    private static String now() {
+    static String now() {
         long millis = System.currentTimeMillis() + 1;
         Oracles.within(World.PATIENCE, () -> System.currentTimeMillis() > millis);
         return Times.of(millis);

@@ -11,6 +11,7 @@ import io.lockstep.client.KvClient;
 import io.lockstep.node.KvNode;
 import io.lockstep.node.MemberStages;
 import io.lockstep.node.NodeStartException;
+import io.lockstep.node.ShiftedClock;
 import io.lockstep.node.config.ConfigException;
 import io.lockstep.node.embedded.Cable;
 import java.io.IOException;
@@ -43,6 +44,7 @@ final class Place implements AutoCloseable {
 
     final String name;
     final Machine machine;
+    final ShiftedClock clock = new ShiftedClock();
 
     /** Equal for sites that have followed each other, and of which only one may therefore accept writes. */
     Object history = new Object();
@@ -116,7 +118,7 @@ final class Place implements AutoCloseable {
         CompletableFuture<String> ended = new CompletableFuture<>();
         fatal = ended;
         try {
-            machine.start((what, cause) -> ended.complete(what));
+            machine.start((what, cause) -> ended.complete(what), clock);
         } catch (NodeStartException | ConfigException refused) {
             return Optional.of(refused);
         } catch (IOException e) {

@@ -28,6 +28,8 @@ final class WalkStoriesTest {
             both: switch c, copy c;
             both+users+archive: undo a, switch c, undo-from-archive c, recover-from-archive c, heal c;
             both+users+archive: recover-from-archive c, set-back a, undo-from-archive a, recover-from-archive b;
+            standby+archive: clock-ahead a, undo a, clock-behind a, undo-from-archive a, recover-from-archive a;
+            shared+archive: fork-archive a, reinstall b, clock-behind b, recover-from-archive b;
             cluster: force b, crash a;
             cluster: compact a, isolate b, crash b, start b;
             cluster: isolate a, restore a, wipe c;

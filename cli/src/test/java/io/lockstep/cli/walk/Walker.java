@@ -51,6 +51,10 @@ final class Walker implements AutoCloseable {
         return new PastActions(world, operator, disks());
     }
 
+    MomentActions moments() {
+        return new MomentActions(world, operator, oracles);
+    }
+
     MemberActions members() {
         return new MemberActions(world, operator, oracles);
     }

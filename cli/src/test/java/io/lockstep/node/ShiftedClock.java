@@ -1,0 +1,39 @@
+package io.lockstep.node;
+
+import io.lockstep.node.clock.UpkeepClock;
+import io.lockstep.node.config.NodeConfig;
+import io.lockstep.node.wiring.Node;
+import io.lockstep.node.wiring.PeerCut;
+import java.time.Duration;
+
+/** The wall clock of one machine, which a test can set wrong while its node runs. */
+public final class ShiftedClock implements UpkeepClock {
+    /** The test's thread writes it, and the node's threads read it. */
+    private volatile long shiftMillis;
+
+    public void shiftTo(Duration error) {
+        shiftMillis = error.toMillis();
+    }
+
+    /** Like {@link KvNode#start(NodeConfig, FatalHandler)}, with this clock. */
+    public KvNode start(NodeConfig config, FatalHandler fatal) {
+        try {
+            return new KvNode(Node.start(config, fatal::onFatal, level -> {}, new PeerCut(), this));
+        } catch (Node.NotStarted e) {
+            throw new NodeStartException(e.getMessage(), e.getCause());
+        }
+    }
+
+    @Override
+    public long nanoTime() {
+        return System.nanoTime();
+    }
+
+    @Override
+    public long wallMillis() {
+        return System.currentTimeMillis() + shiftMillis;
+    }
+
+    @Override
+    public void onAdvance(Runnable catchUp) {}
+}
