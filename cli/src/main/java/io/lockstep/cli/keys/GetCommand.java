@@ -163,21 +163,15 @@ final class GetCommand extends ClientCommand {
 
     private void checkCount() {
         if (keysOnly || valueOnly) {
-            throw CommandFailed.usage("--count-only and " + (keysOnly ? "--keys-only" : "--print-value-only")
-                    + " both say what to print: choose one");
+            noteNoEffect("--count-only prints only the number: leave out --keys-only and --print-value-only");
         }
-        boolean isSimple = output.format == Format.simple;
-        if (limit > 0 || sortBy != null || order != null || (isSimple && output.isHexGiven())) {
-            String why =
-                    "--count-only counts all keys and prints none: leave out --limit, --sort-by, --order and --hex";
-            if (isSimple) {
-                throw CommandFailed.usage(why);
-            }
-            noteNoEffect(why);
+        if (limit > 0 || sortBy != null || order != null || (output.format == Format.simple && output.isHexGiven())) {
+            noteNoEffect(
+                    "--count-only counts all keys and prints none: leave out --limit, --sort-by, --order and --hex");
         }
     }
 
-    /** etcdctl accepts such a pair, so scripts that were written for it must not fail. */
+    /** The answer is still right, so scripts for etcdctl or for an earlier release must not fail. */
     private void noteNoEffect(String why) {
         console().note("kv: " + why);
     }

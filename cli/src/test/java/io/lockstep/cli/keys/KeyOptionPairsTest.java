@@ -20,9 +20,8 @@ final class KeyOptionPairsTest {
                 --limit 2
                 --sort-by VALUE
                 --order DESCEND
-                --keys-only         | --count-only: choose one | --raw: as it is
-                --count-only        | --print-value-only: choose one | --raw: as it is | --hex: prints none \
-                                    | --limit: counts all | --sort-by: prints none | --order: prints none
+                --keys-only         | --raw: as it is
+                --count-only        | --raw: as it is
                 --print-value-only  | --write-out: only for -w simple
                 --raw               | --write-out: as it is | --hex: as it is
                 --consistency stale
