@@ -1,7 +1,10 @@
 package io.lockstep.bench;
 
 import io.lockstep.bench.compare.Comparison;
+import io.lockstep.bench.compare.LightComparison;
+import io.lockstep.bench.compare.PairedRatio;
 import io.lockstep.bench.compare.ServerSystem;
+import io.lockstep.bench.compare.StolenTime;
 import io.lockstep.bench.load.LoadSpec;
 import io.lockstep.bench.load.Mix;
 import java.io.IOException;
@@ -9,6 +12,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -22,6 +26,15 @@ import picocli.CommandLine.Option;
         description = "Start three nodes each of Lockstep and etcd, load them in turn, and print the ratios.")
 final class CompareCommand extends Measurement {
     private static final int MAX_PAIRS = 100;
+    private static final int LIGHT_PAIRS = 40;
+    private static final List<String> NOT_WITH_LIGHT =
+            List.of("--seconds", "--warmup", "--clients", "--rate", "--mix", "--followers", "--html");
+
+    @Option(
+            names = "--light",
+            description = "Measure one put at a time and 100 puts a second, in " + LIGHT_PAIRS
+                    + " pairs of short turns, at the leader and at a follower. Each ratio gets an interval.")
+    boolean light;
 
     @Option(names = "--pairs", paramLabel = "N", description = "Number of runs of each load on each system.")
     int pairs = 3;
@@ -119,6 +132,9 @@ final class CompareCommand extends Measurement {
             List<Comparison.Pair> pairs,
             Comparison.@Nullable Run ceiling) {}
 
+    /** The same with {@code --light}. */
+    record LightReport(Machine machine, LoadSpec.KeySpec keys, List<PairedRatio> ratios) {}
+
     @Override
     boolean measure() throws IOException, InterruptedException {
         within("--pairs", pairs, 1, MAX_PAIRS);
@@ -127,7 +143,9 @@ final class CompareCommand extends Measurement {
             if (manyKeys) {
                 options.useManyKeys();
             }
-            return options.loads(mixes, clients, ratePerSecond, warmupSeconds, seconds);
+            return light
+                    ? options.loads(List.of(Mix.PUT.label()), List.of(1), 0, 0, 1)
+                    : options.loads(mixes, clients, ratePerSecond, warmupSeconds, seconds);
         });
         ServerSystem subjectSystem = checked(() -> servers.named(subject));
         ServerSystem peerSystem = checked(() -> servers.named(peer));
@@ -136,9 +154,39 @@ final class CompareCommand extends Measurement {
             if (followers && !system.hasFollowers()) {
                 throw usage("--followers: " + system.label() + " has none that could be told apart");
             }
+            if (light && !system.hasFollowers()) {
+                throw usage("--light: " + system.label() + " does not name its leader; use --clients 1");
+            }
         }
         requireWritable("--json", json);
         requireWritable("--html", html);
+        StolenTime start = StolenTime.now();
+        if (light) {
+            compareLight(loads.get(0), subjectSystem, peerSystem);
+        } else {
+            compare(loads, subjectSystem, peerSystem);
+        }
+        say("%s", StolenTime.now().since(start));
+        return true;
+    }
+
+    private void compareLight(LoadSpec lone, ServerSystem subjectSystem, ServerSystem peerSystem)
+            throws IOException, InterruptedException {
+        Predicate<String> isGiven = command.commandLine().getParseResult()::hasMatchedOption;
+        NOT_WITH_LIGHT.stream().filter(isGiven).findFirst().ifPresent(option -> {
+            throw usage("--light has its own loads and its own table: leave out " + option);
+        });
+        int count = isGiven.test("--pairs") ? pairs : LIGHT_PAIRS;
+        List<PairedRatio> ratios = new LightComparison(lone, count, firstWarmupSeconds, servers.folder(), this::note)
+                .run(subjectSystem, peerSystem);
+        say(PairedRatio.table(subjectSystem.label(), peerSystem.label(), ratios));
+        if (json != null) {
+            writeJson(json, new LightReport(Machine.now(), lone.keys(), ratios));
+        }
+    }
+
+    private void compare(List<LoadSpec> loads, ServerSystem subjectSystem, ServerSystem peerSystem)
+            throws IOException, InterruptedException {
         int systems = noCeiling ? 2 : 3;
         int runs = 2 * pairs + systems - 2;
         say(
@@ -162,7 +210,6 @@ final class CompareCommand extends Measurement {
         if (html != null) {
             Files.writeString(html, ComparePage.of(machine, ratios, measured, ceiling));
         }
-        return true;
     }
 
     private void requireServed(List<LoadSpec> loads, ServerSystem system) {

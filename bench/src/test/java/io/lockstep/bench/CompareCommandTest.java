@@ -55,6 +55,25 @@ class CompareCommandTest {
     }
 
     @Test
+    @Tag("full")
+    void compare_light_tellsTheRolesApartAndGivesIntervals() {
+        String[] args = {"compare", "--light", "--subject=etcd", "--pairs=3", "--first-warmup=1", "--dir=" + folder};
+
+        assertThat(execute(args)).as(err.toString()).isZero();
+        assertThat(out.toString())
+                .containsPattern("lone puts/s, leader( +[0-9.]+){4} to [0-9.]+\nlone puts/s, follower ")
+                .containsPattern("the host stole \\d+ %");
+        assertThat(err.toString()).contains("of 8000 puts: raise --first-warmup");
+    }
+
+    @Test
+    void compare_lightWithAnotherLoad_isAUsageError() {
+        assertThat(execute("compare", "--light", "--peer=lockstep", "--clients=8"))
+                .isEqualTo(CommandLine.ExitCode.USAGE);
+        assertThat(err.toString()).startsWith("--light has its own loads and its own table: leave out --clients");
+    }
+
+    @Test
     void compare_ofFollowersThatAreNone_isAUsageError() {
         assertThat(execute("compare", "--subject", "null", "--peer", "null", "--followers"))
                 .isEqualTo(CommandLine.ExitCode.USAGE);

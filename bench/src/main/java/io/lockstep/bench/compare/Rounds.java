@@ -44,6 +44,11 @@ public record Rounds<R>(List<R> results) {
         return inTurn(rounds, List.of(side), trial).get(0);
     }
 
+    /** Returns the results at these indexes, which may repeat. */
+    Rounds<R> only(int[] indexes) {
+        return new Rounds<>(IntStream.of(indexes).mapToObj(results::get).toList());
+    }
+
     public Spread spread(ToDoubleFunction<R> value) {
         return Spread.of(results.stream().map(value::applyAsDouble).toList());
     }

@@ -4,6 +4,7 @@ import com.sun.management.OperatingSystemMXBean;
 import io.lockstep.node.error.KvError;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
+import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -94,6 +95,26 @@ public final class LoadGenerator {
 
     /** Like {@link #run}, but measures for as long as {@code work} takes. */
     public LoadResult runBeside(LoadSpec spec, Work work) throws IOException, InterruptedException {
+        Timed timed = measure(spec, work);
+        return result(spec, timed.window(), timed.seconds(), timed.cpuSeconds());
+    }
+
+    /**
+     * Runs a load for a time that may be below a second.
+     *
+     * @throws LoadFailedException if a call fails, because the other calls would look better than the system is
+     */
+    public Turn turn(LoadSpec spec, Duration length) throws IOException, InterruptedException {
+        Timed timed = measure(spec, () -> TimeUnit.NANOSECONDS.sleep(length.toNanos()));
+        if (timed.window().firstError() != null) {
+            throw new LoadFailedException("a call has failed: " + timed.window().firstError());
+        }
+        return Turn.of(timed.seconds(), timed.window().latencies());
+    }
+
+    private record Timed(Window window, double seconds, double cpuSeconds) {}
+
+    private Timed measure(LoadSpec spec, Work work) throws IOException, InterruptedException {
         Loop loop = spec.ratePerSecond() == 0
                 ? new ClosedLoop(caller, OperationSource.of(spec, spec.clients()))
                 : new OpenLoop(caller, OperationSource.of(spec, 1).get(0), spec.ratePerSecond());
@@ -113,7 +134,7 @@ public final class LoadGenerator {
         } finally {
             loop.stop();
         }
-        return result(spec, measured, seconds, cpuSeconds);
+        return new Timed(measured, seconds, cpuSeconds);
     }
 
     private LoadResult result(LoadSpec spec, Window window, double seconds, double cpuSeconds) {

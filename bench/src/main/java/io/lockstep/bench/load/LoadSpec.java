@@ -47,7 +47,12 @@ public record LoadSpec(
 
     /** Returns this load with other random keys and values. */
     public LoadSpec reseeded() {
-        return new LoadSpec(mix, clients, ratePerSecond, warmupSeconds, seconds, keys, seed + 1);
+        return reseeded(1);
+    }
+
+    /** Each distance gives other ones. */
+    public LoadSpec reseeded(long distance) {
+        return new LoadSpec(mix, clients, ratePerSecond, warmupSeconds, seconds, keys, seed + distance);
     }
 
     /** Returns the maximum number of calls in flight. */

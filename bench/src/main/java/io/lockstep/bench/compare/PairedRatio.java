@@ -1,0 +1,70 @@
+package io.lockstep.bench.compare;
+
+import io.lockstep.text.TextTable;
+import java.util.List;
+import java.util.SplittableRandom;
+import java.util.function.ToDoubleFunction;
+import java.util.stream.DoubleStream;
+import java.util.stream.IntStream;
+
+/**
+ * One figure of two systems, their ratio, and its 95 % interval. The interval comes from drawing the pairs again and
+ * again (a bootstrap). So it covers the noise within this run, but not the difference between two starts of a system.
+ */
+public record PairedRatio(String what, double subject, double peer, double ratio, double from, double to) {
+    private static final int DRAWS = 1_000;
+    private static final int OUTSIDE = 25;
+
+    /** The median of the pairs' ratios, which a few disturbed turns don't move. */
+    static <R> PairedRatio ofEach(String what, List<Rounds<R>> subjectAndPeer, ToDoubleFunction<R> figure) {
+        Rounds<R> subject = subjectAndPeer.get(0);
+        Rounds<R> peer = subjectAndPeer.get(1);
+        double[] interval = interval(
+                subject,
+                drawn -> subject.only(drawn).ratioTo(peer.only(drawn), figure).median());
+        double ratio = subject.ratioTo(peer, figure).median();
+        return new PairedRatio(what, subject.median(figure), peer.median(figure), ratio, interval[0], interval[1]);
+    }
+
+    /** For a figure that needs more calls than one turn has, such as a p99. */
+    static <R> PairedRatio ofAll(String what, List<Rounds<R>> subjectAndPeer, ToDoubleFunction<List<R>> figure) {
+        Rounds<R> subject = subjectAndPeer.get(0);
+        Rounds<R> peer = subjectAndPeer.get(1);
+        double[] interval = interval(
+                subject,
+                drawn -> figure.applyAsDouble(subject.only(drawn).results())
+                        / figure.applyAsDouble(peer.only(drawn).results()));
+        double ours = figure.applyAsDouble(subject.results());
+        double theirs = figure.applyAsDouble(peer.results());
+        return new PairedRatio(what, ours, theirs, ours / theirs, interval[0], interval[1]);
+    }
+
+    /** For a figure that a run yields only once, and that therefore has no interval. */
+    static PairedRatio once(String what, double subject, double peer) {
+        return new PairedRatio(what, subject, peer, subject / peer, subject / peer, subject / peer);
+    }
+
+    public static TextTable table(String subject, String peer, List<PairedRatio> ratios) {
+        TextTable table = new TextTable("", subject, peer, "ratio", "95 % interval");
+        ratios.forEach(row -> table.row(
+                row.what,
+                Figures.figure("%.2f", row.subject),
+                Figures.figure("%.2f", row.peer),
+                Figures.figure("%.2f", row.ratio),
+                row.from == row.to ? "" : Figures.figure("%.2f to %.2f", row.from, row.to)));
+        return table;
+    }
+
+    private static double[] interval(Rounds<?> pairs, ToDoubleFunction<int[]> ratioOf) {
+        SplittableRandom random = new SplittableRandom(1);
+        int count = pairs.results().size();
+        double[] ratios = DoubleStream.generate(
+                        () -> ratioOf.applyAsDouble(IntStream.generate(() -> random.nextInt(count))
+                                .limit(count)
+                                .toArray()))
+                .limit(DRAWS)
+                .sorted()
+                .toArray();
+        return new double[] {ratios[OUTSIDE], ratios[DRAWS - 1 - OUTSIDE]};
+    }
+}
