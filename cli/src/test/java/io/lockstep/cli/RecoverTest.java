@@ -249,6 +249,9 @@ final class RecoverTest {
         assertThat(done(recover(n1, "--at", "2", "--lost", "n1", "--dry-run")))
                 .contains("up to its revision 2 are kept", "has them up to revision 3");
 
+        assertThat(done(recover(n1, "--at", "2", "--lost", "n1", "--dry-run")))
+                .contains("The archive has other states, up to revision 3");
+
         Files.move(data(n1), temp.resolve("lost"));
         Files.move(temp.resolve("lagging"), data(n1));
         Files.move(archive, temp.resolve("unmounted"));

@@ -45,11 +45,11 @@ public final class ArchivedState implements Closeable {
                     throw new IOException(Reason.of(refused).replace(" --at ", " " + options.atOption + " "));
                 }
                 String when = switch (moment.kind()) {
-                    case TIME -> "at " + moment;
-                    case LATEST -> "at " + Times.of(replay.millis());
-                    case REVISION -> "at about " + Times.of(replay.millis());
+                    case TIME -> "at " + moment + " ";
+                    case LATEST -> "at " + Times.of(replay.millis()) + " ";
+                    case REVISION -> "";
                 };
-                console.note(when + " the cluster " + Long.toHexString(replay.clusterId()) + " had revision "
+                console.note(when + "the cluster " + Long.toHexString(replay.clusterId()) + " had revision "
                         + replay.revision());
                 return new ArchivedState(scratch, replay);
             });
@@ -59,12 +59,13 @@ public final class ArchivedState implements Closeable {
         }
     }
 
-    /** Writes the state as a backup. */
-    public static void save(ArchiveOptions options, OutputFile target, Console console) throws IOException {
+    /** Writes the state as a backup, and returns the highest revision of the whole archive. */
+    public static long save(ArchiveOptions options, OutputFile target, Console console) throws IOException {
         try (ArchivedState state = of(options, target.workFolder(), console);
                 Progress progress = Progress.of(console, "saving the backup")) {
             target.write(out -> state.replay.writeTo(progress.counting(out)));
             state.replay.warnings().forEach(console::note);
+            return state.replay.newestRevision();
         }
     }
 

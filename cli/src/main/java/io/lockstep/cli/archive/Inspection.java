@@ -50,8 +50,13 @@ record Inspection(String url, @Nullable String keyFile, Console console) {
                 print(out -> new ArchiveLines(json).stretch(out, stretch, bytes));
                 endMillis = Math.max(endMillis, stretch.endMillis());
             }
-            archive.tryKey(stretches.get(stretches.size() - 1).last());
-            if (!json) {
+            for (Stretch stretch : stretches) {
+                archive.tryKey(stretch.bases().get(0));
+                archive.tryKey(stretch.last());
+            }
+            if (!json && stretches.stream().allMatch(Inspection::endsInTheFuture)) {
+                say("the newest time is in the future");
+            } else if (!json) {
                 say("the newest time is " + SitePrinter.number(ageMillis(stretches) / 1000) + " s ago");
             }
             planner.warnings().forEach(console::note);
@@ -65,11 +70,15 @@ record Inspection(String url, @Nullable String keyFile, Console console) {
         });
     }
 
+    private static boolean endsInTheFuture(Stretch stretch) {
+        return TimeToPosition.isFuture(stretch.endMillis(), System.currentTimeMillis());
+    }
+
     /** A time in the future would hide that the others are old, so it counts only if there is no other. */
     private static long ageMillis(List<Stretch> stretches) {
         long now = System.currentTimeMillis();
         return stretches.stream()
-                .filter(stretch -> !TimeToPosition.isFuture(stretch.endMillis(), now))
+                .filter(stretch -> !endsInTheFuture(stretch))
                 .mapToLong(stretch -> Math.max(0, now - stretch.endMillis()))
                 .min()
                 .orElse(0);

@@ -103,9 +103,9 @@ final class StoppedCluster implements RecoveryRun.Operator {
         return command.archive.isGiven() ? " " + command.archive.words() : " --archive ''";
     }
 
-    private void saveArchived(Path file) throws IOException {
+    private long saveArchived(Path file) throws IOException {
         try {
-            ArchivedState.save(command.archive, OutputFile.named(file.toString(), console), console);
+            return ArchivedState.save(command.archive, OutputFile.named(file.toString(), console), console);
         } catch (CommandFailed failed) {
             if (failed.exitCode() == CommandFailed.INTERRUPTED
                     || command.typed().anyOf("--at", "--run").isPresent()) {

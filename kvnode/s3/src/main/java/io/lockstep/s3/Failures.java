@@ -80,6 +80,8 @@ record Failures(S3Url url, Optional<URI> endpoint, Proxies proxies, Optional<CaB
                                         .sdkHttpResponse()
                                         .firstMatchingHeader("x-amz-bucket-region")
                                         .orElse("NAME"));
+            case "InvalidBucketName" ->
+                "the store refuses the name of " + bucket + ": use 3 to 63 small letters, digits, dots and hyphens";
             case "RequestTimeTooSkewed" ->
                 "this machine's clock, " + now() + ", differs too much from the store's: set it";
             default ->

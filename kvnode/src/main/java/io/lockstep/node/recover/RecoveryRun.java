@@ -79,6 +79,7 @@ public final class RecoveryRun implements AutoCloseable {
     private final List<DataCopy> copies = new ArrayList<>();
     private @Nullable Archive archive;
     private @Nullable DataCopy archived;
+    private long archiveEndRevision;
 
     /** @param folder has space for a copy of the data; {@link #close} deletes what is written there */
     public RecoveryRun(Path folder, Operator operator) throws IOException {
@@ -113,10 +114,10 @@ public final class RecoveryRun implements AutoCloseable {
         return DataCopy.isReport(file);
     }
 
-    /** Writes a backup into a file. */
+    /** Writes a state of an archive into a file, and returns the highest revision of the whole archive. */
     @FunctionalInterface
     public interface Backup {
-        void saveAs(Path file) throws IOException;
+        long saveAs(Path file) throws IOException;
     }
 
     /** An archive, which is only read if a choice has to be made. */
@@ -136,7 +137,7 @@ public final class RecoveryRun implements AutoCloseable {
         if (archived == null) {
             Path file = scratch.resolve("archive.db");
             try {
-                source.state().saveAs(file);
+                archiveEndRevision = source.state().saveAs(file);
                 archived = DataCopy.of(file, scratch).named(ARCHIVE);
                 Files.delete(file);
             } catch (IOException e) {
@@ -169,6 +170,10 @@ public final class RecoveryRun implements AutoCloseable {
             }
             Choice choice = choose(lost);
             new Story(choice).lines().forEach(operator::say);
+            if (choice.isArchive(choice.best())
+                    && archiveEndRevision > choice.best().getRevision()) {
+                operator.say("The archive has other states, up to revision " + archiveEndRevision + ".");
+            }
             carryOut(choice, bestData(choice, files, options));
         } catch (Choice.Refused | ConfigException | StateOpenException | StorageException | UncheckedIOException e) {
             throw new IOException(Reason.of(e), e);
@@ -252,6 +257,13 @@ public final class RecoveryRun implements AutoCloseable {
         operator.say("The recovered cluster has a new id, and the members " + names + ".");
         Consequences.of(data, plan, copies.get(0).place().orElseThrow().quotaBytes())
                 .forEach(operator::say);
+        if (archive != null
+                && archive.use() == ArchiveUse.EARLIER
+                && data.site().getRole() == SiteRecord.Role.FOLLOWS) {
+            operator.say(
+                    "Warning: it gets the later changes again as soon as it reaches that source. For a cluster that"
+                            + " keeps this state, use \"kv snapshot save FILE --archive URL --at TIME\" and \"kv snapshot restore\".");
+        }
         if (!operator.agrees("Recover the cluster from " + choice.best().getName() + "?")) {
             return;
         }
@@ -288,10 +300,8 @@ public final class RecoveryRun implements AutoCloseable {
         boolean isConversion = choice.best().getKind() == CopyReport.Kind.ETCD && choice.losesNothing();
         if (RestoredSite.maySkip(site) && !isConversion) {
             // Clients have seen the revisions of the unused copies too, which may be ahead of this machine's clock.
-            long seen = choice.copies().stream()
-                    .mapToLong(CopyReport::getRevision)
-                    .max()
-                    .orElseThrow();
+            long seen =
+                    choice.copies().stream().mapToLong(CopyReport::getRevision).reduce(archiveEndRevision, Math::max);
             long nowMicros = TimeUnit.MILLISECONDS.toMicros(now.toEpochMilli());
             plan.setSkippedRevisions(
                     seen - choice.best().getRevision() + RestoredSite.skippedByForce(seen, site.getEpoch(), nowMicros));
@@ -312,6 +322,7 @@ public final class RecoveryRun implements AutoCloseable {
         }
         DirectorySwap directory = new DirectorySwap(place.directory());
         if (directory.isRecoveredBy(plan.getToken())) {
+            requireNoChoice(file, options);
             operator.say(place.directory() + " was already recovered from this file, so nothing was changed.");
             return true;
         }
@@ -321,11 +332,8 @@ public final class RecoveryRun implements AutoCloseable {
                         ? fingerprint != 0 && report.getFingerprint() == fingerprint
                         : report.getPeerUrl().equals(place.peerUrl()))
                 .findAny();
-        if (own.isPresent() && !options.isEmpty()) {
-            throw new Choice.Refused(
-                    file + " is the result of a recovery, which has made its choice: leave out" + options);
-        }
         if (own.isPresent()) {
+            requireNoChoice(file, options);
             Choice.requireStopped(own.get().getName(), own.get().getPeerUrl(), RecoveryRun::answers);
             operator.say("According to its report, " + Story.describe(own.get()) + ".");
             if (operator.isDryRun()) {
@@ -338,6 +346,13 @@ public final class RecoveryRun implements AutoCloseable {
             }
         }
         return own.isPresent();
+    }
+
+    private static void requireNoChoice(Path file, String options) {
+        if (!options.isEmpty()) {
+            throw new Choice.Refused(
+                    file + " is the result of a recovery, which has made its choice: leave out" + options);
+        }
     }
 
     private void install(Place place, CopyReport report, RecoveryPlan plan, RestoredState.Unpacking state)

@@ -37,7 +37,7 @@ record Story(Choice choice) {
             return "; it is not used (--lost)";
         }
         return choice.isArchive(copy) && !choice.isUsable(copy) && copy.getKind() == Kind.BACKUP
-                ? "; it is not used, since you have named a backup. To use it, add --at latest"
+                ? "; it is not used, since you have named a backup. To use it, give --at latest in place of the backup"
                 : "";
     }
 

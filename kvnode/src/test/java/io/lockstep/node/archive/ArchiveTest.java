@@ -660,6 +660,28 @@ final class ArchiveTest {
         assertThat(store.objects).containsOnlyKeys(encrypted);
     }
 
+    @Test
+    void latest_withOnlyTheOlderOfTwoKeys_namesTheMissingKey() throws IOException {
+        Path older = Files.writeString(temp.resolve("older"), "01".repeat(32));
+        settings = settings.withKeyFile(older);
+        try (KvNode node = startAndAwaitBase("a")) {
+            put(node, "k", "early");
+            archivedNow();
+        }
+        settings = settings.withKeyFile(Files.writeString(temp.resolve("newer"), "02".repeat(32)));
+        try (KvNode node = start("a")) {
+            put(node, "k", "late");
+            await().atMost(PATIENCE).until(() -> store.stretches().size() == 2);
+            archivedNow();
+        }
+        settings = settings.withKeyFile(older);
+
+        try (Archive archive = open()) {
+            assertThatThrownBy(() -> keysAt(archive, Moment.LATEST, ""))
+                    .hasMessageContaining("may be the only one, but it is encrypted");
+        }
+    }
+
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
     void segment_missingOrDamaged_failsTheRestore_whichNamesTheLastGoodTime(boolean isMissing) throws IOException {

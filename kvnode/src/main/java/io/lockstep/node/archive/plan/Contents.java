@@ -32,6 +32,11 @@ public interface Contents {
     /** Returns the history at a branch's end; empty if it can't be read. */
     Optional<History> history(Branch branch) throws IOException;
 
+    /** Says why a branch's history can't be read, if the operator can mend that, as with a missing key. */
+    default Optional<String> obstacle(Branch branch) {
+        return Optional.empty();
+    }
+
     /** Replays a plan, which may take long. Returns empty if all its bases are beyond its position. */
     Optional<Reached> reach(Plan plan) throws IOException;
 }

@@ -14,6 +14,7 @@ import io.lockstep.proto.timeline.Timelines;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.LongStream;
 
@@ -155,6 +156,10 @@ record LatestEnd(Branches branches, Contents contents, long nowMillis) {
 
     private String advice(Branch rival) {
         Name end = rival.end();
+        Optional<String> obstacle = contents.obstacle(rival);
+        if (obstacle.isPresent()) {
+            return "the one that ends at " + end.inWords() + " may be the only one, but " + obstacle.get();
+        }
         return rival.bases().isEmpty()
                 ? stranded(rival)
                 : "--at latest --run " + end.run().idText() + " ends at " + end.inWords() + " in "

@@ -173,6 +173,11 @@ public final class Replay implements Closeable {
         return millis;
     }
 
+    /** The highest revision of the whole archive, which clients may have seen. */
+    public long newestRevision() {
+        return newestRevision;
+    }
+
     public History history() {
         return Relation.history(member.site(), revision());
     }

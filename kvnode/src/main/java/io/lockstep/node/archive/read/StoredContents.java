@@ -35,6 +35,7 @@ final class StoredContents implements Contents {
     private final @Nullable Rebuilder rebuilder;
     private final Map<Name, LogSegment> recent = new LinkedHashMap<>();
     private final Map<Branch, Optional<History>> histories = new HashMap<>();
+    private final Map<Branch, String> obstacles = new HashMap<>();
 
     /** @param rebuilder null if nothing may be replayed */
     StoredContents(Vault vault, @Nullable Rebuilder rebuilder) {
@@ -103,12 +104,20 @@ final class StoredContents implements Contents {
                 histories.put(branch, written.isPresent() ? written : replayed(branch));
             } catch (DamagedObjectException | UnreadableObjectException unknown) {
                 histories.put(branch, Optional.empty());
+                if (unknown instanceof UnreadableObjectException) {
+                    obstacles.put(branch, Reason.of(unknown));
+                }
                 if (rebuilder != null) {
                     rebuilder.listener().warning(Reason.of(unknown));
                 }
             }
         }
         return histories.getOrDefault(branch, Optional.empty());
+    }
+
+    @Override
+    public Optional<String> obstacle(Branch branch) {
+        return Optional.ofNullable(obstacles.get(branch));
     }
 
     private Optional<History> written(Branch branch) throws IOException {
