@@ -9,6 +9,7 @@ import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.services.s3.S3Client;
 import software.amazon.awssdk.services.s3.model.CommonPrefix;
 import software.amazon.awssdk.services.s3.model.S3Object;
+import software.amazon.awssdk.services.s3.model.S3Response;
 
 /**
  * One listing of a folder, page by page. Only the server's word ends it, since a cut listing looks like an older archive.
@@ -55,8 +56,7 @@ final class FolderPages {
         if (last != null && last.token().isEmpty()) {
             var page = s3.listObjects(
                     list -> list.bucket(bucket).prefix(folder).delimiter("/").marker(lastKey));
-            return new Page(
-                    page.contents(), page.commonPrefixes(), isTruncated(page.isTruncated(), page.name(), ""), "");
+            return new Page(page.contents(), page.commonPrefixes(), isTruncated(page, page.isTruncated(), ""), "");
         }
         var page = s3.listObjectsV2(list -> list.bucket(bucket)
                 .prefix(folder)
@@ -65,13 +65,13 @@ final class FolderPages {
                 .startAfter(last != null || after.isEmpty() ? null : lastKey)
                 .continuationToken(last == null ? null : last.token()));
         String token = Objects.requireNonNullElse(page.nextContinuationToken(), "");
-        return new Page(
-                page.contents(), page.commonPrefixes(), isTruncated(page.isTruncated(), page.name(), token), token);
+        return new Page(page.contents(), page.commonPrefixes(), isTruncated(page, page.isTruncated(), token), token);
     }
 
     /** The SDK takes any web page for an empty listing. */
-    private static boolean isTruncated(@Nullable Boolean said, @Nullable String bucket, String token) {
-        if (said == null && bucket == null && token.isEmpty()) {
+    private static boolean isTruncated(S3Response page, @Nullable Boolean said, String token) {
+        String type = page.sdkHttpResponse().firstMatchingHeader("Content-Type").orElse("xml");
+        if (said == null && token.isEmpty() && type.contains("html")) {
             throw new SetupException(
                     "the answer is no listing of a bucket: check that the endpoint is the address of S3's API");
         }

@@ -100,9 +100,14 @@ final class FakeServerTest {
 
     @Test
     void listing_thatIsAWebPage_isNotTakenForAnEmptyOne() {
-        answers = call -> new Answer(200, "<html><body>Welcome</body></html>");
-
+        answers = call -> {
+            call.getResponseHeaders().set("Content-Type", "text/html");
+            return new Answer(200, "<html><body>Welcome</body></html>");
+        };
         assertThatThrownBy(() -> list(KEYS, 10)).hasMessageContaining("no listing of a bucket");
+
+        answers = call -> new Answer(200, "<ListBucketResult></ListBucketResult>");
+        assertThat(list(KEYS, 10)).isEmpty();
     }
 
     @Test
