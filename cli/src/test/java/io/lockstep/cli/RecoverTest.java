@@ -152,9 +152,9 @@ final class RecoverTest {
         assertThat(recover(n1, "--report", "backup.db").err()).contains("which is no report");
         done(recover(n1, "--report", "dry.report", "--dry-run"));
         assertThat(n1.file("/dry.report")).doesNotExist();
-        Files.createDirectory(n1.file("/kv-recover7"));
-        assertThat(done(recover(n1, "backup.db", "--lost", "n1", "--dry-run")))
-                .contains("kv-recover7 holds temporary files", "nothing was changed");
+        Files.createFile(Files.createDirectory(n1.file("/kv-archive7")).resolve("lock"));
+        assertThat(done(recover(n1, "backup.db", "--lost", "n1", "--dry-run"))).contains("nothing was changed");
+        assertThat(n1.file("/kv-archive7")).as("what a killed run has left").doesNotExist();
 
         done(recover(n1, "backup.db", "--lost", "n1", "--yes"));
         n1.start();

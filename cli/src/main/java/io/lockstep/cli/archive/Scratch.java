@@ -19,21 +19,21 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A folder for a replay. It holds all keys, unencrypted, so it is deleted after Ctrl-C too, and after a kill by the next
+ * A folder for a replay or a recovery. It holds all keys, unencrypted, so it is deleted after Ctrl-C too, and after a kill by the next
  * command. A file lock tells that it is in use, since machines may share its parent.
  */
-final class Scratch implements AutoCloseable {
+public final class Scratch implements AutoCloseable {
     private static final String NAME = "kv-archive";
     private static final String LOCK = "lock";
 
     /** A process must not try its own locks: closing any channel of a file releases them. */
     private static final String OWN = NAME + Long.toUnsignedString(DurableFiles.newNonce()) + "-";
 
-    final Path path;
+    public final Path path;
     private final @Nullable FileChannel lock;
     private final Thread atExit = new Thread(this::delete);
 
-    Scratch(Path parent, Console console) {
+    public Scratch(Path parent, Console console) {
         try {
             path = Files.createTempDirectory(parent, OWN);
         } catch (IOException failed) {

@@ -1,6 +1,7 @@
 package io.lockstep.cli.recover;
 
 import io.lockstep.cli.archive.ArchivedState;
+import io.lockstep.cli.archive.Scratch;
 import io.lockstep.cli.command.ClusterFile;
 import io.lockstep.cli.command.Console;
 import io.lockstep.cli.command.LocalSite;
@@ -71,7 +72,8 @@ final class StoppedCluster implements RecoveryRun.Operator {
         if (places.isEmpty() && use.filter(each -> each != ArchiveUse.FOUND).isEmpty()) {
             throw noMember();
         }
-        try (RecoveryRun recovery = new RecoveryRun(command.folder(), this)) {
+        try (Scratch scratch = new Scratch(command.folder(), console);
+                RecoveryRun recovery = new RecoveryRun(scratch.path, this)) {
             use.ifPresent(each -> recovery.add(new RecoveryRun.Archive(each, this::saveArchived)));
             recovery.run(places.isEmpty() ? newLocalPlaces(recovery) : places, files, lost, options);
         }
@@ -142,8 +144,8 @@ final class StoppedCluster implements RecoveryRun.Operator {
             throw CommandFailed.usage("--report would overwrite " + command.path(name)
                     + ", which is no report: name a new file, or leave out --report to recover from this one");
         }
-        try (RecoveryRun recovery =
-                new RecoveryRun(command.save.isEmpty() ? file.workFolder() : command.folder(), this)) {
+        try (Scratch scratch = new Scratch(command.save.isEmpty() ? file.workFolder() : command.folder(), console);
+                RecoveryRun recovery = new RecoveryRun(scratch.path, this)) {
             byte[] text = recovery.report(place).getBytes(StandardCharsets.UTF_8);
             if (command.dryRun) {
                 say("This was a dry run, so the report was not written.");

@@ -25,7 +25,6 @@ import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
-import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -83,11 +82,6 @@ public final class RecoveryRun implements AutoCloseable {
 
     /** @param folder has space for a copy of the data; {@link #close} deletes what is written there */
     public RecoveryRun(Path folder, Operator operator) throws IOException {
-        try (DirectoryStream<Path> left = Files.newDirectoryStream(folder, SCRATCH + "[0-9]*")) {
-            // Machines may share the folder, so this one can't tell whether that run is over.
-            left.forEach(old -> operator.say("Note: " + old + " holds temporary files of another run. If that was"
-                    + " interrupted, delete it."));
-        }
         this.scratch = Files.createTempDirectory(folder, SCRATCH);
         this.operator = operator;
     }

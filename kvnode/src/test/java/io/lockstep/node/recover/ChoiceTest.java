@@ -227,7 +227,7 @@ final class ChoiceTest {
         CopyReport.Builder archive = backup("", 1, history(1, 20));
 
         assertThat(String.join("\n", story(choose(ArchiveUse.FOUND, archive, FOUR, empty(), file))))
-                .contains("add --at latest", "The best copy is b.db", "has them up to revision 20");
+                .contains("give --at latest", "The best copy is b.db", "has them up to revision 20");
         assertThat(story(choose(ArchiveUse.LATEST, archive, FOUR, empty(), file)))
                 .contains("The best copy is the archive.");
     }
