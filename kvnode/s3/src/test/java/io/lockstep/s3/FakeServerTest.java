@@ -99,7 +99,7 @@ final class FakeServerTest {
     }
 
     @Test
-    void listing_thatIsAWebPage_isNotTakenForAnEmptyOne() {
+    void listing_thatIsAWebPage_isNotTakenForAnEmptyOne() throws IOException {
         answers = call -> {
             call.getResponseHeaders().set("Content-Type", "text/html");
             return new Answer(200, "<html><body>Welcome</body></html>");
