@@ -206,7 +206,8 @@ class QuotaTest {
             maintenance(channel).defragment(DefragmentRequest.getDefaultInstance());
             var zeros = PutRequest.newBuilder().setValue(ByteString.copyFrom(new byte[30_000]));
 
-            for (int key = 0; key < 90; key++) {
+            // In memory they take 3 MB: above the quota, but by less than a rewrite may exceed it, however slow it is.
+            for (int key = 0; key < 50; key++) {
                 kv(channel).put(zeros.setKey(ByteString.copyFromUtf8("z" + key)).build());
             }
 

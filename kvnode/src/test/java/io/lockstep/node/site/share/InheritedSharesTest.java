@@ -59,6 +59,8 @@ class InheritedSharesTest {
     void switch_whileThePeerIsCutOff_keepsConflictsAndUnsentWrites() {
         a.setCut(true);
         a.put("both", "of a");
+        long writtenMillis = System.currentTimeMillis();
+        soon().until(() -> System.currentTimeMillis() > writtenMillis); // within a millisecond, either may win
         b.put("both", "of b");
         a.setCut(false);
         soon().until(() -> a.conflicts().size() == 1 && b.conflicts().size() == 1);
