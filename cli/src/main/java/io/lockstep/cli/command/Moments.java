@@ -14,6 +14,9 @@ import io.lockstep.proto.time.Times;
  * --consistency} says: a member that lags would name a revision that is too old.
  */
 public record Moments(KvClient client, Console console) {
+    /** Clocks that differ by less count as equal. It includes the time for the call. */
+    private static final long CLOCK_ERROR_MILLIS = 60_000;
+
     /** @param otherwise what to do if the history does not have the time */
     public long revisionAt(Past past, String otherwise) {
         if (past.time() == null) {
@@ -57,10 +60,29 @@ public record Moments(KvClient client, Console console) {
         if (answer.getCandidatesCount() > 0) {
             throw candidates.refusal(answer.getCandidatesList(), console);
         }
+        compareClocks(millis, answer, candidates);
         if (answer.getEarliest()) {
             console.note("two leaders' clocks differed a little at that time, so the earliest state of it is taken");
         }
         return answer.getRevision();
+    }
+
+    /** Nobody here knows which clock is right. But a time that the member has not reached yet can't select a state. */
+    private void compareClocks(long millis, RevisionAtResponse answer, Candidates candidates) {
+        long memberMillis = answer.getMemberMillis();
+        long ownMillis = System.currentTimeMillis();
+        if (memberMillis == 0 || Math.abs(ownMillis - memberMillis) <= CLOCK_ERROR_MILLIS) {
+            return;
+        }
+        String clocks =
+                "this machine's clock says " + Times.of(ownMillis) + ", but the member's " + Times.of(memberMillis);
+        if (answer.getNextMillis() == 0 && millis - memberMillis > CLOCK_ERROR_MILLIS) {
+            throw new CommandFailed(clocks + ", where " + candidates.past().inWords()
+                    + " is in the future: set the wrong clock, or give "
+                    + candidates.past().option() + " a time by the member's clock or a revision; the newest is "
+                    + answer.getRevision());
+        }
+        console.note(clocks + ": changes have the cluster's times");
     }
 
     /** A member answers ABORTED while it reads the times of a long history. Each call takes that further. */

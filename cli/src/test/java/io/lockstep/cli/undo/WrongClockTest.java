@@ -152,6 +152,22 @@ final class WrongClockTest {
     }
 
     @Test
+    void clientAheadOfTheCluster_aTimeThatOnlyItHasReached_isRefused() throws Exception {
+        start(1);
+        putAt(1, "k", "good");
+        putAt(20, "k", "mistake");
+
+        for (String command : List.of("get k --at 10m", "undo k --yes --to 10m", "history k --since 10m")) {
+            KvRun.Result refused = kv(command);
+            assertThat(refused.exitCode()).isOne();
+            assertThat(refused.err()).contains("is in the future: set the wrong clock", "the newest is 3");
+        }
+        KvRun.Result advised = kv("get k --at " + minute(10));
+        assertThat(advised.out()).isEqualTo("k\ngood\n");
+        assertThat(advised.err()).contains("this machine's clock says");
+    }
+
+    @Test
     void oneWrongClockOfThree_isNamedByStatus() throws Exception {
         minutes.get(1).set(-180);
         start(3);

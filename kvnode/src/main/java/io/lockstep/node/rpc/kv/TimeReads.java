@@ -18,12 +18,16 @@ record TimeReads(Reads reads, LongSupplier wallMillis) {
     private static final Duration MAX_SCAN = Duration.ofSeconds(3);
 
     CompletableFuture<RevisionAtResponse> revisionAt(RevisionAtRequest request, RpcCall call) {
+        long nowMillis = wallMillis.getAsLong();
         RevisionAtRequest dated = request.getNowMillis() != 0
                 ? request
-                : request.toBuilder().setNowMillis(wallMillis.getAsLong()).build();
+                : request.toBuilder().setNowMillis(nowMillis).build();
         return reads.ofKeys(
                 call,
-                (view, header) -> find(view, dated, call).setHeader(header).build());
+                (view, header) -> find(view, dated, call)
+                        .setHeader(header)
+                        .setMemberMillis(nowMillis)
+                        .build());
     }
 
     private static RevisionAtResponse.Builder find(ReadView view, RevisionAtRequest request, RpcCall call) {
