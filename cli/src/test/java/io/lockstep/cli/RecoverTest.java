@@ -247,9 +247,7 @@ final class RecoverTest {
         assertThat(recover(n1, "--at", "2", "--yes").err())
                 .contains("n1 has later changes, up to revision 3. To go back and lose them, add --lost n1.");
         assertThat(done(recover(n1, "--at", "2", "--lost", "n1", "--dry-run")))
-                .contains("up to its revision 2 are kept", "has them up to revision 3");
-
-        assertThat(done(recover(n1, "--at", "2", "--lost", "n1", "--dry-run")))
+                .contains("up to its revision 2 are kept", "has them up to revision 3")
                 .contains("The archive has other states, up to revision 3");
 
         Files.move(data(n1), temp.resolve("lost"));
@@ -269,6 +267,58 @@ final class RecoverTest {
         assertThat(done(recover(n1, "--yes"))).contains(best);
         n1.start();
         assertThat(n1.done("get", "k")).isEqualTo("k\npaid\n");
+    }
+
+    @Test
+    void earlierState_ofAnArchiveThatEndsAtAFarRevision_startsAboveThatRevision() throws Exception {
+        Path archive = temp.resolve("archive");
+        Path key = Files.writeString(temp.resolve("key"), "ab".repeat(32));
+        Machine n1 = machines.cluster("10.0.0", 1, "archive: " + archive, "archive-interval: 100ms")
+                .get(0);
+        n1.done("put", "k", "early");
+        awaitArchived(n1, 2, archive, key);
+        n1.done("snapshot", "save", "backup.db");
+        n1.stop();
+        Files.move(data(n1), temp.resolve("first"));
+        long bump = 2_000 * System.currentTimeMillis(); // beyond the jump that the clock gives
+        n1.done(
+                "snapshot",
+                "restore",
+                n1.file("/backup.db").toString(),
+                "--config-file",
+                n1.settingsFile(),
+                "--bump-revision=" + bump,
+                "--mark-compacted");
+        n1.start();
+        n1.done("put", "k", "late");
+        long seen = Long.parseLong(header(n1, "revision"));
+        awaitArchived(n1, seen, archive, key);
+        n1.stop();
+        Files.move(data(n1), temp.resolve("second"));
+
+        done(recover(n1, "--at", "2", "--yes"));
+
+        n1.start();
+        assertThat(n1.done("get", "k")).isEqualTo("k\nearly\n");
+        assertThat(Long.parseLong(header(n1, "revision"))).isGreaterThan(seen);
+    }
+
+    @Test
+    @Tag("full")
+    void earlierState_ofAStandby_warnsThatItsSourceBringsTheRestBack() throws Exception {
+        Path archive = temp.resolve("archive");
+        Path key = Files.writeString(temp.resolve("key"), "ab".repeat(32));
+        Machine a = machines.cluster("10.0.0", 1).get(0);
+        Machine b = machines.cluster("10.1.0", 1, "archive: " + archive, "archive-interval: 100ms")
+                .get(0);
+        b.done("site", "follow", "10.0.0.1:2379");
+        a.done("put", "k", "early");
+        a.done("put", "k", "late");
+        awaitArchived(b, 3, archive, key);
+        b.stop();
+
+        assertThat(done(recover(b, "--at", "2", "--lost", "n1", "--dry-run")))
+                .contains("it gets the later changes again");
     }
 
     @Test
@@ -334,6 +384,7 @@ final class RecoverTest {
         file = recoveryFile(done(recover(n2, report, "--lost", "n3,n4", "--yes")));
         assertThat(done(recover(n1, file, older))).contains("The newest of these files is " + file);
         assertThat(done(recover(n1, file))).contains("already recovered");
+        assertThat(recover(n1, file, "--lost", "n2").err()).contains("has made its choice: leave out --lost n2");
         assertThat(done(recover(n2, file))).contains("already recovered");
         n1.start();
         n2.start();

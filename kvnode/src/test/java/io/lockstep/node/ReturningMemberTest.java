@@ -142,6 +142,27 @@ class ReturningMemberTest {
         assertThat(nodes.fatals).isEmpty();
     }
 
+    @Test
+    void member_setBackToWhenItWasAlone_stopsAndSaysHowToSaveItsWrites() throws IOException {
+        nodes.found(Recovery.NONE, "x");
+        nodes.crash("x");
+        nodes.copy("x", "alone");
+        nodes.start(nodes.settings("x", "x"));
+        nodes.add("x", "y", false);
+        nodes.start(nodes.settings("y", "x", "y").joining());
+        nodes.awaitMembers("y", "x", "y");
+        nodes.crash("y");
+        nodes.setBack("x", "alone");
+        nodes.start(nodes.settings("x", "x"));
+        nodes.put("x", "apart");
+
+        nodes.start(nodes.settings("y", "x", "y"));
+
+        assertThat(nodes.awaitFatal())
+                .contains(
+                        "set back to when it was alone", "may hold writes that the cluster lacks", "kv snapshot save");
+    }
+
     /** Starts a copy of a member that is down, at an address that no member knows. */
     private KvNode startClone(String name) throws IOException {
         nodes.copy(name, "clone");

@@ -111,6 +111,13 @@ final class FakeServerTest {
     }
 
     @Test
+    void bucket_whoseNameTheStoreRefuses_getsTheRulesForNames() {
+        answers = call -> new Answer(400, "<Error><Code>InvalidBucketName</Code></Error>");
+
+        assertThatThrownBy(() -> list(KEYS, 10)).hasMessageContaining("use 3 to 63 small letters");
+    }
+
+    @Test
     void listing_outOfOrder_isReadWhole() throws IOException {
         answers =
                 call -> call.getRequestURI().getQuery().contains("token") ? page(false, "", 1) : page(true, "t", 3, 2);
