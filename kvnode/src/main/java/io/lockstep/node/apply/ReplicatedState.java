@@ -403,6 +403,7 @@ public final class ReplicatedState implements AutoCloseable {
             closed = true;
             applier.dropResults();
         }
+        setup.readAhead().close();
         housekeeping.close();
         try {
             last.accept(housekeeping);

@@ -59,9 +59,7 @@ public final class ApplyBatch implements Reader {
         if (changed != null) {
             return changed == DELETED ? null : changed;
         }
-        return family == Family.CURRENT
-                ? recent.get(key, recent.writes(), wanted -> database.get(family, wanted))
-                : database.get(family, key);
+        return family == Family.CURRENT ? database.current(key) : database.get(family, key);
     }
 
     @Override

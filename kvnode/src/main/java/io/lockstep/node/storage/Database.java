@@ -62,6 +62,8 @@ public final class Database implements Reader, AutoCloseable {
     /** Caches rows of {@link Family#CURRENT}. Only the apply thread changes that family, and it updates the cache. */
     private final RecentRows recent;
 
+    private final DiskWaits diskWaits = new DiskWaits();
+
     /** The ranges of {@link Family#CURRENT} that contain only tombstones. */
     private final DeletedStretches deleted;
 
@@ -164,6 +166,21 @@ public final class Database implements Reader, AutoCloseable {
         return family == Family.CURRENT
                 ? recent.get(key, asOfWrite, wanted -> read(family, wanted, snapshot))
                 : read(family, key, snapshot);
+    }
+
+    /** Reads a row of {@link Family#CURRENT} through the row cache. No write may run meanwhile. */
+    byte @Nullable [] current(byte[] key) {
+        return recent.get(key, recent.writes(), wanted -> {
+            long beginNanos = System.nanoTime();
+            byte[] row = get(Family.CURRENT, wanted);
+            diskWaits.note(System.nanoTime() - beginNanos);
+            return row;
+        });
+    }
+
+    /** Returns whether many of the rows that writes have read lately came from the disk. */
+    public boolean waitsForDisk() {
+        return diskWaits.areUsual();
     }
 
     /** Returns the row cache, which the apply thread must update after each write. */
