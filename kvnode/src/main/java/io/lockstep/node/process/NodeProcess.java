@@ -157,6 +157,7 @@ public class NodeProcess implements Callable<Integer> {
         Thread stop = new Thread(node::close, "lockstep-stop");
         Runtime.getRuntime().addShutdownHook(stop);
         ServiceManager.reportWhenServing(node, System.getenv());
+        CompilerPriority.lower();
         FreedMemory.keepReturning();
         awaitQuietly(end);
         // This is reached only after a fatal error. The node is not closed, because that may hang on the broken part.
