@@ -5,8 +5,10 @@ import com.alipay.sofa.jraft.util.CRC64;
 import com.alipay.sofa.jraft.util.CrcUtil;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
+import java.lang.ref.WeakReference;
 import java.lang.reflect.Field;
 import java.nio.ByteOrder;
+import org.jspecify.annotations.Nullable;
 
 /**
  * JRaft's options, with a faster way to compute the same checksums of log entries.
@@ -14,6 +16,9 @@ import java.nio.ByteOrder;
  * <p>JRaft computes a CRC-64 byte by byte, once on the leader and twice on each follower. With large values that took
  * a quarter of all CPU time. It has no setting for another implementation, but keeps one for each thread, and asks
  * {@link #isEnableLogEntryChecksum} on that thread before each use. So that is where ours is put in.
+ *
+ * <p>A follower verifies each entry that arrives, and then computes the same checksum again to append it. So the
+ * checksums of the last large arrays are remembered. That is safe because nothing changes the data of an entry.
  */
 final class FastChecksums extends RaftOptions {
     private static final ThreadLocal<CRC64> OF_JRAFT = ofJRaft();
@@ -56,6 +61,13 @@ final class FastChecksums extends RaftOptions {
             }
         }
 
+        private static final int REMEMBERED_FROM_BYTES = 4 << 10;
+
+        /** The array is held weakly, because an idle thread must not keep it in memory. */
+        private record Known(WeakReference<byte[]> bytes, int offset, int length, long sum) {}
+
+        private final @Nullable Known[] known = new Known[16];
+        private int oldest;
         private long value;
 
         @Override
@@ -65,6 +77,22 @@ final class FastChecksums extends RaftOptions {
 
         @Override
         public void update(byte[] bytes, int offset, int length) {
+            if (value != 0 || length < REMEMBERED_FROM_BYTES) {
+                compute(bytes, offset, length);
+                return;
+            }
+            for (Known one : known) {
+                if (one != null && one.bytes.refersTo(bytes) && one.offset == offset && one.length == length) {
+                    value = one.sum;
+                    return;
+                }
+            }
+            compute(bytes, offset, length);
+            known[oldest] = new Known(new WeakReference<>(bytes), offset, length, value);
+            oldest = (oldest + 1) % known.length;
+        }
+
+        private void compute(byte[] bytes, int offset, int length) {
             int at = offset;
             long sum = value;
             for (; at <= offset + length - STEP; at += STEP) {

@@ -6,6 +6,7 @@ import com.alipay.sofa.jraft.util.CRC64;
 import com.alipay.sofa.jraft.util.CrcUtil;
 import java.lang.reflect.Field;
 import java.util.SplittableRandom;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class FastChecksumsTest {
@@ -22,6 +23,23 @@ class FastChecksumsTest {
             CRC64 slow = new CRC64();
             slow.update(bytes, length % 23, length);
             assertThat(CrcUtil.crc64(bytes, length % 23, length)).isEqualTo(slow.getValue());
+        }
+    }
+
+    @Test
+    void checksums_ofLargeArraysAskedAgain_belongToTheirOwnBytes() {
+        var unused = new FastChecksums().isEnableLogEntryChecksum();
+        SplittableRandom random = new SplittableRandom(1);
+        byte[][] arrays = new byte[6][10_000];
+        Stream.of(arrays).forEach(random::nextBytes);
+
+        for (int call = 0; call < 500; call++) {
+            byte[] bytes = arrays[random.nextInt(arrays.length)];
+            int offset = random.nextInt(2);
+            int length = 9_000 + random.nextInt(2);
+            CRC64 slow = new CRC64();
+            slow.update(bytes, offset, length);
+            assertThat(CrcUtil.crc64(bytes, offset, length)).isEqualTo(slow.getValue());
         }
     }
 }
