@@ -170,10 +170,11 @@ public final class Database implements Reader, AutoCloseable {
 
     /** Reads a row of {@link Family#CURRENT} through the row cache. No write may run meanwhile. */
     byte @Nullable [] current(byte[] key) {
+        diskWaits.looked();
         return recent.get(key, recent.writes(), wanted -> {
             long beginNanos = System.nanoTime();
             byte[] row = get(Family.CURRENT, wanted);
-            diskWaits.note(System.nanoTime() - beginNanos);
+            diskWaits.read(System.nanoTime() - beginNanos);
             return row;
         });
     }

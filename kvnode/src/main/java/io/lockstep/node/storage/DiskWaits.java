@@ -3,8 +3,9 @@ package io.lockstep.node.storage;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * Tells from the times of recent reads whether they wait for the disk. A read from memory takes a tenth of
- * {@link #SLOW_NANOS}. It may be preempted, so single slow reads don't count: more than one in nine must be slow.
+ * Tells whether look-ups of rows often wait for the disk. A read from the file cache takes a tenth of
+ * {@link #SLOW_NANOS}, but it may be preempted. So more than one look-up in eight must be slow, and those that the row
+ * cache answers count too.
  */
 final class DiskWaits {
     static final long SLOW_NANOS = 100_000;
@@ -16,9 +17,17 @@ final class DiskWaits {
     /** The apply thread and the threads of {@link ReadAhead} change it, and the apply thread reads it. */
     private final AtomicInteger score = new AtomicInteger();
 
-    void note(long readNanos) {
-        int change = readNanos < SLOW_NANOS ? -1 : SLOW_WEIGHT;
-        score.accumulateAndGet(change, (now, more) -> Math.max(0, Math.min(MOST, now + more)));
+    void looked() {
+        if (score.get() > 0) {
+            score.decrementAndGet();
+        }
+    }
+
+    /** Notes how long the database took for a look-up that the row cache could not answer. */
+    void read(long nanos) {
+        if (nanos >= SLOW_NANOS && score.get() < MOST) {
+            score.addAndGet(SLOW_WEIGHT);
+        }
     }
 
     boolean areUsual() {

@@ -46,12 +46,14 @@ final class ReadAheadTest {
         assertThat(waits.areUsual()).isFalse();
         read(waits, 3);
         assertThat(waits.areUsual()).isTrue();
-        read(waits, 1_000);
+        IntStream.range(0, 1_000).forEach(cached -> waits.looked());
         assertThat(waits.areUsual()).isFalse();
     }
 
     private static void read(DiskWaits waits, int readsForEachSlowOne) {
-        IntStream.range(0, 1_000)
-                .forEach(read -> waits.note(read % readsForEachSlowOne == 0 ? DiskWaits.SLOW_NANOS : 5_000));
+        for (int read = 0; read < 1_000; read++) {
+            waits.looked();
+            waits.read(read % readsForEachSlowOne == 0 ? DiskWaits.SLOW_NANOS : 5_000);
+        }
     }
 }
