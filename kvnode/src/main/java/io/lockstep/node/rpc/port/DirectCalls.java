@@ -34,7 +34,7 @@ import org.jspecify.annotations.Nullable;
  * <p><b>Rule.</b> The headers of a call to one of the given methods are held back. If its whole request follows in one
  * frame, and nothing about it is unusual, the call is served here. In every other case gRPC gets the headers and all
  * later frames: the request is large, compressed or unreadable, or it has not arrived within
- * {@link #HOLD_MILLIS}. So gRPC still handles every error of its protocol, and netty every error of HTTP/2.
+ * one to two times {@link #HOLD_MILLIS}. So gRPC still handles every error of its protocol, and netty every error of HTTP/2.
  *
  * <p>Direct calls and gRPC's calls both lead to {@link UnaryCall}, so limits, permissions and metrics are the same.
  * Runs on the event loop.
@@ -202,17 +202,14 @@ final class DirectCalls extends Http2FrameListenerDecorator {
     private void afterRead(ChannelHandlerContext ctx) {
         handOverScheduled = !held.isEmpty();
         if (handOverScheduled) {
-            var unused = ctx.executor().schedule(() -> handOverAll(ctx), HOLD_MILLIS, TimeUnit.MILLISECONDS);
+            List<Integer> waiting = List.copyOf(held.keySet());
+            var unused = ctx.executor().schedule(() -> handOverLate(ctx, waiting), HOLD_MILLIS, TimeUnit.MILLISECONDS);
         }
     }
 
-    /** Passes all held calls to gRPC. Their requests have not arrived, and gRPC must count them and enforce their deadlines. */
-    private void handOverAll(ChannelHandlerContext ctx) {
-        handOverScheduled = false;
-        if (held.isEmpty()) {
-            return;
-        }
-        for (int stream : List.copyOf(held.keySet())) {
+    /** Passes calls that still lack their requests to gRPC, which counts them and enforces their deadlines. Newer ones stay. */
+    private void handOverLate(ChannelHandlerContext ctx, List<Integer> streams) {
+        for (int stream : streams) {
             try {
                 handOver(ctx, stream);
             } catch (Http2Exception e) {
@@ -220,6 +217,7 @@ final class DirectCalls extends Http2FrameListenerDecorator {
             }
         }
         connection.flush();
+        afterRead(ctx);
     }
 
     /** A request body that reports its length, which lets gRPC parse it from a single array. */

@@ -156,12 +156,16 @@ class DirectCallsTest {
     void request_thatArrivesAfterItsHeaders_isStillDirect() {
         await().untilAsserted(() -> {
             try (RawHttp2 client = connect()) {
+                long endNanos = System.nanoTime() + 300_000_000; // several timers of earlier calls expire meanwhile
                 client.headers(1, RawHttp2.headersOf(PUT)).ping().await(Http2FrameTypes.PING);
-                client.ping().await(Http2FrameTypes.PING);
+                for (int stream = 1; stream == 1 || System.nanoTime() < endNanos; stream += 2) {
+                    client.headers(stream + 2, RawHttp2.headersOf(PUT)); // so that some call is always held
 
-                Answer answer = client.data(1, RawHttp2.framed(put(2)), true).answer(1);
+                    Answer answer =
+                            client.data(stream, RawHttp2.framed(put(2)), true).answer(stream);
 
-                assertThat(answer.isDirect()).isTrue();
+                    assertThat(answer.isDirect()).isTrue();
+                }
             }
         });
     }
