@@ -179,7 +179,7 @@ class ImportRulesTest {
     void errorsAndReplicatedCode_knowNoTransport() {
         noClasses()
                 .that()
-                .resideInAnyPackage(packages("error", "storage", "mvcc", "lease", "auth", "share", "apply"))
+                .resideInAnyPackage(packages("error", "storage", "mvcc", "lease", "auth", "share", "writer", "apply"))
                 .should()
                 .dependOnClassesThat()
                 .resideInAnyPackage("io.grpc..", "io.netty..")
@@ -190,7 +190,7 @@ class ImportRulesTest {
     void replicatedCode_readsNoClockNoRandomNumbersAndNoHashOrder() {
         noClasses()
                 .that()
-                .resideInAnyPackage(packages("mvcc", "lease", "auth", "share", "apply"))
+                .resideInAnyPackage(packages("mvcc", "lease", "auth", "share", "writer", "apply"))
                 .should()
                 .callMethod(System.class, "currentTimeMillis")
                 .orShould()
