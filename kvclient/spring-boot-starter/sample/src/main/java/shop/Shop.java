@@ -19,7 +19,7 @@ import org.springframework.web.bind.annotation.RestController;
 record Shop(Keyspace keys, LeaderLatch reporter, Environment flags) {
     @PutMapping("/stock/{item}")
     void setStock(@PathVariable String item, @RequestBody int count) {
-        keys.commitOnce(Txn.of(Op.put("stock/" + item, String.valueOf(count))));
+        keys.commit(Txn.of(Op.put("stock/" + item, String.valueOf(count))));
     }
 
     @PostMapping("/orders/{item}")
@@ -40,7 +40,7 @@ record Shop(Keyspace keys, LeaderLatch reporter, Environment flags) {
                     .then(
                             Op.put(key, String.valueOf(left)),
                             keys.queue("orders").adding(order));
-            if (keys.commitOnce(sale).succeeded()) {
+            if (keys.commit(sale).succeeded()) {
                 return ResponseEntity.ok(order);
             }
         }
@@ -51,7 +51,7 @@ record Shop(Keyspace keys, LeaderLatch reporter, Environment flags) {
         if (reporter.isLeader()) {
             String report = "orders shipped: " + keys.list("shipped/").count();
             // The condition rejects the write if another instance has taken over since the check.
-            keys.commitOnce(Txn.when(reporter.leads()).then(Op.put("report", report)));
+            keys.commit(Txn.when(reporter.leads()).then(Op.put("report", report)));
         }
     }
 }
