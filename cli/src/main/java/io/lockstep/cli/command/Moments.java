@@ -8,14 +8,15 @@ import io.lockstep.client.KvClient;
 import io.lockstep.proto.history.RevisionAtRequest;
 import io.lockstep.proto.history.RevisionAtResponse;
 import io.lockstep.proto.time.Times;
+import java.util.Objects;
 
 /**
  * Turns a time into a revision, and tells the user which one it is. The look-up is linearizable, whatever {@code
  * --consistency} says: a member that lags would name a revision that is too old.
  */
 public record Moments(KvClient client, Console console) {
-    /** Clocks that differ by less count as equal. It includes the time for the call. */
-    private static final long CLOCK_ERROR_MILLIS = 60_000;
+    /** Clocks that differ by less count as equal. */
+    private static final long CLOCK_ERROR_MILLIS = 5_000;
 
     /** @param otherwise what to do if the history does not have the time */
     public long revisionAt(Past past, String otherwise) {
@@ -52,7 +53,9 @@ public record Moments(KvClient client, Console console) {
     }
 
     private long lookUp(long millis, Candidates candidates) {
+        long sentMillis = System.currentTimeMillis();
         RevisionAtResponse answer = ask(millis);
+        compareClocks(sentMillis, answer, candidates.past());
         if (answer.getPassedOverMillis() != 0) {
             console.note("a leader's clock was ahead, so times in the future, such as "
                     + Times.of(answer.getPassedOverMillis()) + ", were passed over");
@@ -60,27 +63,26 @@ public record Moments(KvClient client, Console console) {
         if (answer.getCandidatesCount() > 0) {
             throw candidates.refusal(answer.getCandidatesList(), console);
         }
-        compareClocks(millis, answer, candidates);
         if (answer.getEarliest()) {
             console.note("two leaders' clocks differed a little at that time, so the earliest state of it is taken");
         }
         return answer.getRevision();
     }
 
-    /** Nobody here knows which clock is right. But a time that the member has not reached yet can't select a state. */
-    private void compareClocks(long millis, RevisionAtResponse answer, Candidates candidates) {
-        long memberMillis = answer.getMemberMillis();
-        long ownMillis = System.currentTimeMillis();
-        if (memberMillis == 0 || Math.abs(ownMillis - memberMillis) <= CLOCK_ERROR_MILLIS) {
+    /** Nobody here knows which clock is right. But a past time that the cluster has not reached can't select a state. */
+    private void compareClocks(long sentMillis, RevisionAtResponse answer, Past past) {
+        long theirs = answer.getClusterMillis();
+        long ours = System.currentTimeMillis();
+        if (theirs == 0 || (theirs >= sentMillis - CLOCK_ERROR_MILLIS && theirs <= ours + CLOCK_ERROR_MILLIS)) {
             return;
         }
-        String clocks =
-                "this machine's clock says " + Times.of(ownMillis) + ", but the member's " + Times.of(memberMillis);
-        if (answer.getNextMillis() == 0 && millis - memberMillis > CLOCK_ERROR_MILLIS) {
-            throw new CommandFailed(clocks + ", where " + candidates.past().inWords()
-                    + " is in the future: set the wrong clock, or give "
-                    + candidates.past().option() + " a time by the member's clock or a revision; the newest is "
-                    + answer.getRevision());
+        String clocks = "this machine's clock says " + Times.of(ours) + ", but the cluster's " + Times.of(theirs);
+        long millis = Objects.requireNonNull(past.time()).toEpochMilli();
+        boolean isNewest = answer.getRevision() != 0 && answer.getNextMillis() == 0;
+        if (isNewest && millis > theirs && millis < sentMillis - CLOCK_ERROR_MILLIS) {
+            throw new CommandFailed(
+                    clocks + ", where " + past.inWords() + " is in the future: set the wrong clock, or give "
+                            + past.option() + " a revision; the newest is " + answer.getRevision());
         }
         console.note(clocks + ": changes have the cluster's times");
     }

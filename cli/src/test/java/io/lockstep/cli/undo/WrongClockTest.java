@@ -11,6 +11,7 @@ import io.lockstep.node.config.NodeFlags;
 import io.lockstep.node.ports.SparePorts;
 import io.lockstep.node.wiring.Node;
 import io.lockstep.node.wiring.PeerCut;
+import io.lockstep.proto.history.RevisionAtRequest;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -162,6 +163,7 @@ final class WrongClockTest {
             assertThat(refused.exitCode()).isOne();
             assertThat(refused.err()).contains("is in the future: set the wrong clock", "the newest is 3");
         }
+        assertThat(kv("get k --at now").out()).isEqualTo("k\nmistake\n");
         KvRun.Result advised = kv("get k --at " + minute(10));
         assertThat(advised.out()).isEqualTo("k\ngood\n");
         assertThat(advised.err()).contains("this machine's clock says");
@@ -179,5 +181,14 @@ final class WrongClockTest {
                         .singleElement()
                         .asString()
                         .startsWith(endpoints.get(1)));
+        assertThat(kv("put k v").exitCode()).isZero();
+        try (KvClient client = KvClient.builder().endpoints(endpoints.get(1)).build()) {
+            var now = RevisionAtRequest.newBuilder()
+                    .setTimeMillis(begin.toEpochMilli())
+                    .build();
+            assertThat(client.raw().revisionAt(now).join().getClusterMillis())
+                    .as("the member with the wrong clock answers with the time of the others")
+                    .isEqualTo(begin.toEpochMilli());
+        }
     }
 }

@@ -77,8 +77,8 @@ public final class ClockWatch {
                 : Finding.NONE;
     }
 
-    /** Of two medians, the farther one counts. */
-    private static long aheadOfMedian(List<Long> others) {
+    /** Returns how far this clock is ahead of the median of all. Of two medians, the farther one counts. */
+    public static long aheadOfMedian(List<Long> others) {
         List<Long> all = Stream.concat(Stream.of(0L), others.stream()).sorted().toList();
         long lower = all.get((all.size() - 1) / 2);
         long upper = all.get(all.size() / 2);

@@ -26,7 +26,7 @@ public interface MemberCare {
      */
     void setLogLevel(String level);
 
-    /** Returns this member's time in milliseconds since 1970. */
+    /** Returns the time in milliseconds since 1970: that of most members, or else this member's own. */
     long wallMillis();
 
     /** Returns a text to follow the member's name if a clock seems wrong, and otherwise an empty one. */

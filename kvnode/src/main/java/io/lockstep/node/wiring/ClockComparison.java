@@ -36,6 +36,9 @@ final class ClockComparison {
     /** Written by the thread that ends a round; read by Status and by scrapes of the metrics. */
     private volatile Finding finding = Finding.NONE;
 
+    /** How far this clock is ahead of most; 0 with fewer than three. Shared like the finding, and with look-ups of times. */
+    private volatile long aheadOfMostMillis;
+
     ClockComparison(NodeStorage storage, NodeReplication replication) {
         this.storage = storage;
         this.replication = replication;
@@ -50,7 +53,12 @@ final class ClockComparison {
                                 ByteString.copyFrom(Longs.toByteArray(wallMillis()))));
     }
 
-    long wallMillis() {
+    /** Returns the time of most members, as far as it is known. */
+    long commonMillis() {
+        return wallMillis() - aheadOfMostMillis;
+    }
+
+    private long wallMillis() {
         return clock.wallMillis();
     }
 
@@ -79,8 +87,10 @@ final class ClockComparison {
         round = CompletableFuture.allOf(answers.toArray(CompletableFuture[]::new))
                 .thenApply(all ->
                         answers.stream().flatMap(each -> each.join().stream()).toList())
-                .thenAccept(ahead ->
-                        publish(watch.judge(new ClockWatch.Reading(nanos, wallMillis, stampMillis, ahead)), nanos));
+                .thenAccept(ahead -> {
+                    aheadOfMostMillis = ahead.size() < 2 ? 0 : ClockWatch.aheadOfMedian(ahead);
+                    publish(watch.judge(new ClockWatch.Reading(nanos, wallMillis, stampMillis, ahead)), nanos);
+                });
     }
 
     private long newestStampMillis() {

@@ -48,7 +48,7 @@ record NodeMaintenance(
 
     @Override
     public long wallMillis() {
-        return clocks.wallMillis();
+        return clocks.commonMillis();
     }
 
     @Override

@@ -26,7 +26,7 @@ record TimeReads(Reads reads, LongSupplier wallMillis) {
                 call,
                 (view, header) -> find(view, dated, call)
                         .setHeader(header)
-                        .setMemberMillis(nowMillis)
+                        .setClusterMillis(nowMillis)
                         .build());
     }
 
