@@ -78,7 +78,11 @@ final class Lifecycle implements FatalListener {
             return;
         }
         LOG.error("{} stops: {}", name, what, cause);
-        DaemonThreads.newThread(this::stopNode, "raft-fatal-stop").start();
+        try {
+            DaemonThreads.newThread(this::stopNode, "raft-fatal-stop").start();
+        } catch (OutOfMemoryError noThread) {
+            LOG.error("{} has no thread left to stop with", name); // the owner must hear of the error all the same
+        }
         try {
             owner.onFatal(what, cause);
         } catch (RuntimeException e) {

@@ -2,13 +2,15 @@ package io.lockstep.node.storage;
 
 import com.google.protobuf.ByteString;
 import io.lockstep.node.loops.DaemonThreads;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.stream.Stream;
 import org.slf4j.LoggerFactory;
 
 /**
@@ -24,16 +26,16 @@ public final class ReadAhead implements AutoCloseable {
     private static final int THREADS = 8;
     private static final int IDLE_SECONDS = 10;
 
-    private final ThreadPoolExecutor threads = new ThreadPoolExecutor(
-            THREADS,
-            THREADS,
-            IDLE_SECONDS,
-            TimeUnit.SECONDS,
-            new LinkedBlockingQueue<>(THREADS),
-            new DaemonThreads("lockstep-read-ahead-"));
+    private final ThreadPoolExecutor threads;
 
     /** Starts no thread before it is needed. */
     public ReadAhead() {
+        this(new DaemonThreads("lockstep-read-ahead-"));
+    }
+
+    ReadAhead(ThreadFactory factory) {
+        threads = new ThreadPoolExecutor(
+                THREADS, THREADS, IDLE_SECONDS, TimeUnit.SECONDS, new LinkedBlockingQueue<>(THREADS), factory);
         threads.allowCoreThreadTimeOut(true);
     }
 
@@ -49,14 +51,24 @@ public final class ReadAhead implements AutoCloseable {
                 // The command that needs this row fails in the same way.
             }
         };
-        List<CompletableFuture<Void>> others = Stream.generate(() -> CompletableFuture.runAsync(reader, threads))
-                .limit(Math.max(0, Math.min(THREADS, keys.size() - 1)))
-                .toList();
+        List<CompletableFuture<Void>> others = start(reader, Math.min(THREADS, keys.size() - 1));
         try {
             reader.run();
         } finally {
             CompletableFuture.allOf(others.toArray(CompletableFuture<?>[]::new)).join();
         }
+    }
+
+    private List<CompletableFuture<Void>> start(Runnable reader, int count) {
+        List<CompletableFuture<Void>> started = new ArrayList<>();
+        try {
+            while (started.size() < count) {
+                started.add(CompletableFuture.runAsync(reader, threads));
+            }
+        } catch (OutOfMemoryError | RejectedExecutionException noThread) {
+            // The process may be at its limit of threads. Fewer readers only take longer.
+        }
+        return started;
     }
 
     @Override

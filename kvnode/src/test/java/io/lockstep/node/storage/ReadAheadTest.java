@@ -5,22 +5,31 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.protobuf.ByteString;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.concurrent.ThreadFactory;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.CsvSource;
 
 final class ReadAheadTest {
     @ParameterizedTest
-    @ValueSource(ints = {1, 2, 50})
-    void read_ofStoredAndAbsentKeys_leavesAllInTheRowCache(int count, @TempDir Path temp) {
+    @CsvSource({"1, 99", "2, 99", "50, 99", "50, 2", "50, 0"})
+    void read_ofStoredAndAbsentKeys_leavesAllInTheRowCache(int count, int threadLimit, @TempDir Path temp) {
+        AtomicInteger threads = new AtomicInteger();
+        ThreadFactory limited = task -> {
+            if (threads.incrementAndGet() > threadLimit) {
+                throw new OutOfMemoryError("unable to create native thread");
+            }
+            return new Thread(task);
+        };
         List<ByteString> keys = IntStream.range(0, count)
                 .mapToObj(key -> ByteString.copyFromUtf8("k" + key))
                 .toList();
         byte[] stored = keys.get(0).toByteArray();
         try (OpenDatabase opened = OpenDatabase.in(temp);
-                ReadAhead readAhead = new ReadAhead()) {
+                ReadAhead readAhead = new ReadAhead(limited)) {
             Database database = opened.database();
             try (Mutations rows = database.newMutations()) {
                 rows.put(Family.CURRENT, stored, stored);
