@@ -42,13 +42,20 @@ final class CompilerPriority {
             List<String> arguments = arguments(THREADS);
             if (!arguments.isEmpty()) {
                 arguments.add(0, "renice");
-                var unused = new ProcessBuilder(arguments)
+                int exitCode = new ProcessBuilder(arguments)
                         .redirectOutput(Redirect.DISCARD)
                         .redirectError(Redirect.DISCARD)
-                        .start();
+                        .start()
+                        .waitFor();
+                if (exitCode != 0) {
+                    throw new IOException("renice exited with " + exitCode);
+                }
             }
         } catch (IOException e) {
-            LoggerFactory.getLogger(CompilerPriority.class).debug("the compiler keeps its priority: {}", Reason.of(e));
+            LoggerFactory.getLogger(CompilerPriority.class)
+                    .info("Java's compiler keeps its priority, so the first calls may be slower: {}", Reason.of(e));
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
         }
     }
 
