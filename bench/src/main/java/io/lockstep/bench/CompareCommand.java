@@ -27,6 +27,7 @@ import picocli.CommandLine.Option;
 final class CompareCommand extends Measurement {
     private static final int MAX_PAIRS = 100;
     private static final int LIGHT_PAIRS = 40;
+    private static final int PAIRS_FOR_AN_INTERVAL = 10;
     private static final List<String> NOT_WITH_LIGHT =
             List.of("--seconds", "--warmup", "--clients", "--rate", "--mix", "--followers", "--html");
 
@@ -179,6 +180,9 @@ final class CompareCommand extends Measurement {
         int count = isGiven.test("--pairs") ? pairs : LIGHT_PAIRS;
         List<PairedRatio> ratios = new LightComparison(lone, count, firstWarmupSeconds, servers.folder(), this::note)
                 .run(subjectSystem, peerSystem);
+        if (count < PAIRS_FOR_AN_INTERVAL) {
+            note("with fewer than " + PAIRS_FOR_AN_INTERVAL + " pairs the intervals are too narrow: raise --pairs");
+        }
         say(PairedRatio.table(subjectSystem.label(), peerSystem.label(), ratios));
         if (json != null) {
             writeJson(json, new LightReport(Machine.now(), lone.keys(), ratios));

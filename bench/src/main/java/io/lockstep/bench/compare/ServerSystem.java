@@ -85,6 +85,10 @@ public sealed interface ServerSystem extends LoopbackCluster.Servers {
                         .redirectErrorStream(true)
                         .start();
                 String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+                if (output.contains("Lockstep Version")) {
+                    throw new IllegalArgumentException(
+                            binary + " is Lockstep in etcd's place: set ETCD_BIN to a real etcd");
+                }
                 Matcher matcher = ETCD_VERSION.matcher(output);
                 if (!matcher.find()) {
                     throw new IllegalArgumentException(binary + "  is not etcd: --version prints no etcd version");
