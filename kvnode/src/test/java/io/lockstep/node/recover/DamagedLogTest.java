@@ -50,9 +50,10 @@ class DamagedLogTest {
     }
 
     private void stopOnceThereIs(String segment) {
+        int bytes = segment.equals("1.segment") ? 1 : 1 << 20; // large puts could fill the first before the log moves
         PutRequest put = PutRequest.newBuilder()
                 .setKey(ByteString.copyFromUtf8("key"))
-                .setValue(ByteString.copyFrom(new byte[1 << 20]))
+                .setValue(ByteString.copyFrom(new byte[bytes]))
                 .build();
         await().atMost(Duration.ofMinutes(2))
                 .pollInterval(Duration.ofMillis(1))
