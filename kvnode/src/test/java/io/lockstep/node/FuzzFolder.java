@@ -1,6 +1,6 @@
 package io.lockstep.node;
 
-import io.lockstep.node.raft.DurableFiles;
+import io.lockstep.proto.file.DurableFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,7 +1,7 @@
 package io.lockstep.bench.micro;
 
 import io.lockstep.bench.load.LoadSpec.KeySpec;
-import io.lockstep.harness.process.RunFolder;
+import io.lockstep.proto.file.DurableFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -106,7 +106,7 @@ public class LookupBenchmark {
         @TearDown
         public void close() throws IOException {
             rocks.close();
-            RunFolder.deleteTree(folder);
+            DurableFiles.delete(folder);
         }
     }
 

@@ -1,11 +1,11 @@
 package io.lockstep.bench.micro;
 
-import io.lockstep.harness.process.RunFolder;
 import io.lockstep.node.apply.ApplyListener;
 import io.lockstep.node.apply.ReplicatedState;
 import io.lockstep.node.apply.StateConfig;
 import io.lockstep.node.apply.StateLimits;
 import io.lockstep.node.mvcc.ReadView;
+import io.lockstep.proto.file.DurableFiles;
 import io.lockstep.proto.log.Command;
 import io.lockstep.proto.log.MemberRecord;
 import java.io.IOException;
@@ -75,6 +75,6 @@ final class StateOnDisk implements AutoCloseable {
     @Override
     public void close() throws IOException {
         state.close();
-        RunFolder.deleteTree(folder);
+        DurableFiles.delete(folder);
     }
 }

@@ -3,8 +3,9 @@ package io.lockstep.cli.archive;
 import io.lockstep.cli.command.Console;
 import io.lockstep.cli.command.Waiting;
 import io.lockstep.cli.usage.CommandFailed;
-import io.lockstep.node.raft.DurableFiles;
+import io.lockstep.node.raft.Identity;
 import io.lockstep.proto.failure.Reason;
+import io.lockstep.proto.file.DurableFiles;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.channels.FileChannel;
@@ -27,7 +28,7 @@ public final class Scratch implements AutoCloseable {
     private static final String LOCK = "lock";
 
     /** A process must not try its own locks: closing any channel of a file releases them. */
-    private static final String OWN = NAME + Long.toUnsignedString(DurableFiles.newNonce()) + "-";
+    private static final String OWN = NAME + Long.toUnsignedString(Identity.newNonce()) + "-";
 
     public final Path path;
     private final @Nullable FileChannel lock;

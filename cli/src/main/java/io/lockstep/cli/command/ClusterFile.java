@@ -1,6 +1,6 @@
 package io.lockstep.cli.command;
 
-import io.lockstep.proto.file.Posix;
+import io.lockstep.proto.file.DurableFiles;
 import java.io.IOException;
 import java.io.Reader;
 import java.nio.charset.StandardCharsets;
@@ -66,7 +66,7 @@ public record ClusterFile(String token, List<Integer> clientPorts) {
                 + "token=" + token + "\n"
                 + "client-ports="
                 + String.join(",", clientPorts.stream().map(String::valueOf).toList()) + "\n";
-        Posix.writeDurably(directory.resolve(FILE), text.getBytes(StandardCharsets.UTF_8));
+        DurableFiles.write(directory.resolve(FILE), text.getBytes(StandardCharsets.UTF_8));
     }
 
     public List<String> endpoints() {

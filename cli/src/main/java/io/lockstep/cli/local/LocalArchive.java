@@ -4,7 +4,7 @@ import io.lockstep.cli.command.Console;
 import io.lockstep.cli.command.LocalSite;
 import io.lockstep.cli.usage.Bytes;
 import io.lockstep.cli.usage.CommandFailed;
-import io.lockstep.proto.file.Posix;
+import io.lockstep.proto.file.DurableFiles;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -75,8 +75,8 @@ public record LocalArchive(String url, String keyFile) {
 
     /** The key comes first, so that a crash in between leaves no archive without it. */
     void write(Path directory) throws IOException {
-        Posix.writeDurably(directory.resolve(KEY_PATH_FILE), keyFile.getBytes(StandardCharsets.UTF_8));
-        Posix.writeDurably(directory.resolve(URL_FILE), url.getBytes(StandardCharsets.UTF_8));
+        DurableFiles.write(directory.resolve(KEY_PATH_FILE), keyFile.getBytes(StandardCharsets.UTF_8));
+        DurableFiles.write(directory.resolve(URL_FILE), url.getBytes(StandardCharsets.UTF_8));
     }
 
     /** Returns the flags that the nodes get. */

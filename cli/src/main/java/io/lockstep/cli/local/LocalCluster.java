@@ -8,13 +8,13 @@ import io.lockstep.cli.usage.CommandFailed;
 import io.lockstep.proto.failure.Reason;
 import io.lockstep.proto.fault.FaultFiles;
 import io.lockstep.proto.fault.LinkFaults;
+import io.lockstep.proto.file.DurableFiles;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
 import java.nio.channels.OverlappingFileLockException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
-import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.security.SecureRandom;
@@ -275,7 +275,7 @@ public final class LocalCluster implements AutoCloseable {
             }
         }
         for (LocalNode node : nodes()) {
-            deleteTree(node.directory());
+            DurableFiles.delete(node.directory());
         }
         for (String own : List.of(
                 "cluster.properties",
@@ -302,17 +302,6 @@ public final class LocalCluster implements AutoCloseable {
         }
         Files.delete(folder);
         return true;
-    }
-
-    private static void deleteTree(Path root) throws IOException {
-        if (Files.isDirectory(root, LinkOption.NOFOLLOW_LINKS)) {
-            try (DirectoryStream<Path> files = Files.newDirectoryStream(root)) {
-                for (Path file : files) {
-                    deleteTree(file);
-                }
-            }
-        }
-        Files.deleteIfExists(root);
     }
 
     @Override

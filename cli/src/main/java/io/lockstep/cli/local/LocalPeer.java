@@ -15,7 +15,7 @@ import io.lockstep.client.ClientException;
 import io.lockstep.client.KvClient;
 import io.lockstep.client.ShareOptions;
 import io.lockstep.client.SharedPrefix;
-import io.lockstep.proto.file.Posix;
+import io.lockstep.proto.file.DurableFiles;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -40,7 +40,7 @@ final class LocalPeer {
     }
 
     void mark() throws IOException {
-        Posix.writeDurably(
+        DurableFiles.write(
                 site.directory().resolve(MARK),
                 "\"kv up --share\" made this site. It follows no other site.\n".getBytes(StandardCharsets.UTF_8));
     }

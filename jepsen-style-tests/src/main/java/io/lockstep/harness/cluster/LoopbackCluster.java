@@ -5,10 +5,10 @@ import io.lockstep.client.KvClient;
 import io.lockstep.harness.network.SlowLinks;
 import io.lockstep.harness.process.Pause;
 import io.lockstep.harness.process.ProcessUsage;
-import io.lockstep.harness.process.RunFolder;
 import io.lockstep.harness.process.ServerProcess;
 import io.lockstep.harness.server.ServerKind;
 import io.lockstep.node.ports.SparePorts;
+import io.lockstep.proto.file.DurableFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -143,7 +143,7 @@ public final class LoopbackCluster implements AutoCloseable {
     }
 
     private ServerProcess startEmpty(ServerKind.Launch launch) throws IOException {
-        RunFolder.deleteTree(launch.dataFolder()); // an earlier attempt may have left data with other ports
+        DurableFiles.delete(launch.dataFolder()); // an earlier attempt may have left data with other ports
         return ServerProcess.start(
                 ServerProcess.withoutUserSettings(new ProcessBuilder(system.command(launch)))
                         .directory(folder.toFile()),
@@ -310,7 +310,7 @@ public final class LoopbackCluster implements AutoCloseable {
             links.close();
         }
         try {
-            RunFolder.deleteTree(folder);
+            DurableFiles.delete(folder);
         } catch (IOException e) {
             throw new Failure("the data in " + folder + " could not be removed: " + e.getMessage());
         }

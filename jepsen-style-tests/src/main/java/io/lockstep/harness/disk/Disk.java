@@ -1,6 +1,6 @@
 package io.lockstep.harness.disk;
 
-import io.lockstep.harness.process.RunFolder;
+import io.lockstep.proto.file.DurableFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -14,7 +14,7 @@ public sealed interface Disk permits Disk.Folder, LoopDisk {
 
     /** Deletes all data. */
     default void clear() throws IOException {
-        RunFolder.deleteTree(dataFolder());
+        DurableFiles.delete(dataFolder());
     }
 
     /** A plain folder. It keeps all data when a process is killed, and cannot simulate a power cut. */

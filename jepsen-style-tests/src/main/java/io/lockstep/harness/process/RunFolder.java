@@ -3,6 +3,7 @@ package io.lockstep.harness.process;
 import static java.nio.file.StandardOpenOption.CREATE;
 import static java.nio.file.StandardOpenOption.WRITE;
 
+import io.lockstep.proto.file.DurableFiles;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
@@ -12,7 +13,6 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
 import java.util.SplittableRandom;
@@ -187,7 +187,7 @@ public final class RunFolder {
         for (String namespace : namespaces()) {
             Shell.attempt("ip", "netns", "del", namespace);
         }
-        deleteTree(path);
+        DurableFiles.delete(path);
     }
 
     /** A process belongs to this run if one of its arguments is a path in the run's folder. */
@@ -225,20 +225,6 @@ public final class RunFolder {
                 Duration.ofSeconds(10), 50, () -> Shell.attempt("umount", mount.toString()), Shell.Result::ok);
         if (!result.ok()) {
             throw new IllegalStateException("cannot unmount " + mount + ": " + result.output());
-        }
-    }
-
-    /** Deletes a folder recursively, if it exists. */
-    public static void deleteTree(Path root) throws IOException {
-        if (!Files.exists(root)) {
-            return;
-        }
-        List<Path> deepestFirst;
-        try (Stream<Path> walk = Files.walk(root)) {
-            deepestFirst = walk.sorted(Comparator.reverseOrder()).toList();
-        }
-        for (Path each : deepestFirst) {
-            Files.deleteIfExists(each);
         }
     }
 }

@@ -9,9 +9,9 @@ import io.lockstep.harness.cluster.Clocks;
 import io.lockstep.harness.cluster.LoopbackCluster;
 import io.lockstep.harness.process.Pause;
 import io.lockstep.harness.process.Preload;
-import io.lockstep.harness.process.RunFolder;
 import io.lockstep.harness.server.LockstepServer;
 import io.lockstep.harness.server.ServerKind;
+import io.lockstep.proto.file.DurableFiles;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
@@ -167,7 +167,7 @@ final class ShiftedCluster implements LoopbackCluster.Servers, AutoCloseable {
         client.close();
         for (int member = 0; member < members(); member++) {
             cluster.kill(member);
-            RunFolder.deleteTree(launches.get(name(member)).dataFolder());
+            DurableFiles.delete(launches.get(name(member)).dataFolder());
             clocks.setWall(name(member), Duration.ZERO);
         }
     }

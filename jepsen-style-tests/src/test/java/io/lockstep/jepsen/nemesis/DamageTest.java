@@ -6,7 +6,7 @@ import io.lockstep.harness.cluster.Capability;
 import io.lockstep.harness.disk.LoopDisk;
 import io.lockstep.harness.process.RunFolder;
 import io.lockstep.jepsen.run.Machine;
-import io.lockstep.node.raft.DurableFiles;
+import io.lockstep.proto.file.DurableFiles;
 import java.io.File;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

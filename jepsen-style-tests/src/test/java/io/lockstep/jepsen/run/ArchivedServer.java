@@ -2,10 +2,10 @@ package io.lockstep.jepsen.run;
 
 import io.lockstep.harness.cluster.Cluster;
 import io.lockstep.harness.cluster.NodeProbe;
-import io.lockstep.harness.process.RunFolder;
 import io.lockstep.harness.process.ServerProcess;
 import io.lockstep.harness.server.LockstepServer;
 import io.lockstep.harness.server.ServerKind;
+import io.lockstep.proto.file.DurableFiles;
 import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -70,7 +70,7 @@ final class ArchivedServer {
             throw new IOException("interrupted", e);
         } finally {
             node.kill();
-            RunFolder.deleteTree(data);
+            DurableFiles.delete(data);
         }
     }
 }

@@ -1,5 +1,6 @@
 package io.lockstep.node.apply;
 
+import io.lockstep.proto.file.DurableFiles;
 import io.lockstep.proto.failure.Reason;
 import io.lockstep.proto.file.Posix;
 import java.io.IOException;
@@ -189,30 +190,16 @@ final class StateDirectory {
     }
 
     private void replace(String name, String content) {
-        Path temporary = directory.resolve(name + ".tmp");
         try {
-            Files.writeString(temporary, content, StandardCharsets.UTF_8);
-            Posix.sync(temporary);
-            move(temporary, directory.resolve(name));
-            Posix.sync(directory);
+            DurableFiles.write(directory.resolve(name), content.getBytes(StandardCharsets.UTF_8));
         } catch (IOException e) {
             throw new UncheckedIOException("cannot write " + directory.resolve(name), e);
         }
     }
 
-    private static void move(Path from, Path to) throws IOException {
-        try {
-            Files.move(from, to, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
-        } catch (AtomicMoveNotSupportedException e) {
-            throw new IOException("the file system cannot replace a file in one step", e);
-        }
-    }
-
     static void delete(Path database) {
-        try (Stream<Path> tree = Files.walk(database)) {
-            for (Path path : tree.sorted(Comparator.reverseOrder()).toList()) {
-                Files.deleteIfExists(path);
-            }
+        try {
+            DurableFiles.delete(database);
         } catch (IOException e) {
             throw new UncheckedIOException("cannot remove " + database, e);
         }

@@ -1,5 +1,6 @@
 package io.lockstep.node.config;
 
+import io.lockstep.proto.file.DurableFiles;
 import io.lockstep.proto.failure.Reason;
 import io.lockstep.proto.file.Posix;
 import java.io.IOException;
@@ -185,7 +186,7 @@ public final class EmbeddedConfig {
             if (!Files.exists(file)) {
                 Posix.createPrivateDirectories(dataDirectory);
                 String fresh = Long.toHexString(new SecureRandom().nextLong() | Long.MIN_VALUE);
-                Posix.writeDurably(file, fresh.getBytes(StandardCharsets.UTF_8));
+                DurableFiles.write(file, fresh.getBytes(StandardCharsets.UTF_8));
             }
             String label = Files.readString(file, StandardCharsets.UTF_8).strip();
             return new HostPort(label + ".invalid", 1, peerTls.isPresent());

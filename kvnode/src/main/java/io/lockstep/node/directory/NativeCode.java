@@ -1,6 +1,6 @@
 package io.lockstep.node.directory;
 
-import io.lockstep.node.raft.DurableFiles;
+import io.lockstep.proto.file.DurableFiles;
 import io.lockstep.node.storage.Database;
 import io.lockstep.proto.file.Posix;
 import java.io.IOException;

@@ -1,5 +1,6 @@
 package io.lockstep.node.directory;
 
+import io.lockstep.proto.file.DurableFiles;
 import io.lockstep.node.apply.ApplyException;
 import io.lockstep.node.apply.ApplyListener;
 import io.lockstep.node.apply.ReplicatedState;
@@ -10,7 +11,6 @@ import io.lockstep.node.apply.StoredState;
 import io.lockstep.node.backup.CheckpointBackup;
 import io.lockstep.node.backup.EtcdStore;
 import io.lockstep.node.mvcc.ReadView;
-import io.lockstep.node.raft.DurableFiles;
 import io.lockstep.node.raft.Identity;
 import io.lockstep.node.raft.RaftStartException;
 import io.lockstep.node.raft.StoppedLog;

@@ -1,7 +1,7 @@
 package io.lockstep.node.directory;
 
+import io.lockstep.proto.file.DurableFiles;
 import io.lockstep.node.config.ConfigException;
-import io.lockstep.node.raft.DurableFiles;
 import io.lockstep.proto.file.Posix;
 import java.io.Closeable;
 import java.io.IOException;

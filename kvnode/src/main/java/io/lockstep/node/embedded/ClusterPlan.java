@@ -1,7 +1,7 @@
 package io.lockstep.node.embedded;
 
 import io.lockstep.node.ports.SparePorts;
-import io.lockstep.proto.file.Posix;
+import io.lockstep.proto.file.DurableFiles;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -76,7 +76,7 @@ record ClusterPlan(String token, List<Integer> peerPorts, List<Integer> clientPo
         stored.setProperty("client-ports", text(clientPorts));
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         stored.store(out, "A cluster in one JVM: its members' ports are their identities.");
-        Posix.writeDurably(file, out.toByteArray());
+        DurableFiles.write(file, out.toByteArray());
     }
 
     private static String text(List<Integer> ports) {

@@ -1,7 +1,7 @@
 package io.lockstep.node.identity;
 
+import io.lockstep.proto.file.DurableFiles;
 import io.lockstep.node.apply.FeatureLevel;
-import io.lockstep.node.raft.DurableFiles;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

@@ -1,5 +1,6 @@
 package io.lockstep.node.identity;
 
+import io.lockstep.proto.file.DurableFiles;
 import io.lockstep.node.apply.RestoredSite;
 import io.lockstep.node.apply.RestoredState;
 import io.lockstep.node.apply.StoredState;
@@ -8,7 +9,6 @@ import io.lockstep.node.config.HostPort;
 import io.lockstep.node.config.NodeConfig;
 import io.lockstep.node.directory.DataDirectory;
 import io.lockstep.node.directory.StoppedMember;
-import io.lockstep.node.raft.DurableFiles;
 import io.lockstep.node.raft.Identity;
 import io.lockstep.node.raft.PeerAddress;
 import io.lockstep.node.raft.RaftStartException;
@@ -126,7 +126,7 @@ final class ClusterOfOne {
                                     + " that this one lacks. It had stopped because {}",
                             why));
             MemberRecord self = MemberRecord.newBuilder()
-                    .setMemberId(DurableFiles.newNonce())
+                    .setMemberId(Identity.newNonce())
                     .addPeerUrls(forcedUrl(old))
                     .build();
             decide(old, self, RestoredState.Cause.FORCED);

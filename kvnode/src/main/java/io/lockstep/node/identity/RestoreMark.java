@@ -1,11 +1,11 @@
 package io.lockstep.node.identity;
 
+import io.lockstep.proto.file.DurableFiles;
 import io.lockstep.node.config.ConfigException;
 import io.lockstep.node.config.Founding;
 import io.lockstep.node.config.HostPort;
 import io.lockstep.node.config.NodeConfig;
 import io.lockstep.node.config.Settings;
-import io.lockstep.node.raft.DurableFiles;
 import io.lockstep.node.raft.Identity;
 import io.lockstep.proto.log.MemberRecord;
 import java.io.IOException;

@@ -1,5 +1,6 @@
 package io.lockstep.node.raft;
 
+import io.lockstep.proto.file.DurableFiles;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.lockstep.node.error.KvError;
@@ -82,7 +83,7 @@ final class Bootstrap {
     }
 
     private static FoundingRecord.Builder newRecord() {
-        return FoundingRecord.newBuilder().setFormat(FORMAT).setNonce(DurableFiles.newNonce());
+        return FoundingRecord.newBuilder().setFormat(FORMAT).setNonce(Identity.newNonce());
     }
 
     static Optional<FoundingRecord> stored(Path raftDirectory) throws IOException, RaftStartException {

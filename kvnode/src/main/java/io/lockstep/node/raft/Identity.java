@@ -1,5 +1,7 @@
 package io.lockstep.node.raft;
 
+import io.lockstep.proto.file.DurableFiles;
+import java.security.SecureRandom;
 import io.lockstep.node.raft.log.StartChecks;
 import io.lockstep.proto.failure.Reason;
 import io.lockstep.proto.file.Posix;
@@ -80,6 +82,16 @@ public final class Identity {
             // The Raft directory may be the mount point of a separate disk, and a new file system has lost+found.
             return files.anyMatch(file -> !Bootstrap.isRecord(file) && !file.endsWith("lost+found"));
         }
+    }
+
+    /** Returns a random number that identifies a disk or a member. It is never 0, which means "none". */
+    public static long newNonce() {
+        SecureRandom random = new SecureRandom();
+        long nonce = 0;
+        while (nonce == 0) {
+            nonce = random.nextLong();
+        }
+        return nonce;
     }
 
     /** The member that owns a data directory, according to the FORMAT file. */

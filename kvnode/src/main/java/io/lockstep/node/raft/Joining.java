@@ -1,5 +1,6 @@
 package io.lockstep.node.raft;
 
+import io.lockstep.proto.file.DurableFiles;
 import io.lockstep.node.raft.transport.JoinClient;
 import io.lockstep.proto.peer.JoinRecord;
 import io.lockstep.proto.peer.JoinReply;
@@ -61,7 +62,7 @@ public final class Joining {
         this.record = record(directory)
                 .orElseGet(() -> JoinRecord.newBuilder()
                         .setFormat(FORMAT)
-                        .setNonce(DurableFiles.newNonce())
+                        .setNonce(Identity.newNonce())
                         .build());
     }
 

@@ -1,5 +1,6 @@
 package io.lockstep.node.raft;
 
+import io.lockstep.proto.file.DurableFiles;
 import com.google.common.hash.Hashing;
 import com.google.common.primitives.Bytes;
 import com.google.protobuf.ByteString;
@@ -104,7 +105,7 @@ final class RunKeeper implements Witness {
             context.stopForGood(why);
             throw RaftStartException.forGood(context.config().withRescue(why));
         }
-        Runs begun = earlier.begin(DurableFiles.newNonce(), term, lastIndex);
+        Runs begun = earlier.begin(Identity.newNonce(), term, lastIndex);
         try {
             save(begun);
         } catch (IOException e) {

@@ -1,11 +1,11 @@
 package io.lockstep.node.recover;
 
+import io.lockstep.proto.file.DurableFiles;
 import com.google.common.hash.Hasher;
 import com.google.common.hash.Hashing;
 import io.lockstep.node.apply.RestoredState;
 import io.lockstep.node.directory.DataDirectory;
 import io.lockstep.node.identity.RestoreMark;
-import io.lockstep.node.raft.DurableFiles;
 import io.lockstep.node.raft.Identity;
 import io.lockstep.node.raft.RaftStartException;
 import io.lockstep.proto.file.Posix;
@@ -123,7 +123,7 @@ record DirectorySwap(Path directory) {
         boolean isRepeated = !data.equals(directory);
         Path old = isRepeated ? data : directory.resolve("before-recovery-" + token);
         DurableFiles.write(unfinished(), old.getFileName().toString().getBytes(StandardCharsets.UTF_8));
-        setAside(isRepeated ? old.resolve("attempt-" + Long.toHexString(DurableFiles.newNonce())) : old);
+        setAside(isRepeated ? old.resolve("attempt-" + Long.toHexString(Identity.newNonce())) : old);
         RestoredState.make(directory.resolve(DataDirectory.STATE), state, changes);
         RestoreMark.write(directory, token);
         keepOwner();

@@ -1,5 +1,7 @@
 package io.lockstep.node.recover;
 
+import io.lockstep.proto.file.DurableFiles;
+import io.lockstep.node.raft.Identity;
 import io.lockstep.node.apply.RestoredSite;
 import io.lockstep.node.apply.RestoredState;
 import io.lockstep.node.apply.StateOpenException;
@@ -11,7 +13,6 @@ import io.lockstep.node.config.HostPort;
 import io.lockstep.node.directory.NativeCode;
 import io.lockstep.node.directory.StoppedMember;
 import io.lockstep.node.identity.FirstIdentity;
-import io.lockstep.node.raft.DurableFiles;
 import io.lockstep.node.storage.StorageException;
 import io.lockstep.proto.backup.BackupManifest;
 import io.lockstep.proto.backup.CopyReport;
@@ -284,7 +285,7 @@ public final class RecoveryRun implements AutoCloseable {
     private RecoveryPlan plan(Choice choice, SiteRecord site) {
         Instant now = Instant.now();
         RecoveryPlan.Builder plan =
-                RecoveryPlan.newBuilder().setToken(TIME.format(now) + "-" + Long.toHexString(DurableFiles.newNonce()));
+                RecoveryPlan.newBuilder().setToken(TIME.format(now) + "-" + Long.toHexString(Identity.newNonce()));
         choice.places().forEach(place -> plan.addPeerUrls(place.getPeerUrl()));
         copies.stream()
                 .filter(copy -> copy.place().isEmpty() && copy.data().isEmpty())

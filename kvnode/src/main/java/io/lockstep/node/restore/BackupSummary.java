@@ -1,5 +1,6 @@
 package io.lockstep.node.restore;
 
+import io.lockstep.proto.file.DurableFiles;
 import io.lockstep.node.backup.BackupReader;
 import io.lockstep.node.backup.CheckpointBackup;
 import io.lockstep.node.backup.EtcdDatabase;
@@ -7,7 +8,6 @@ import io.lockstep.node.backup.EtcdStore;
 import io.lockstep.node.backup.ReadListener;
 import io.lockstep.node.directory.DataDirectory;
 import io.lockstep.node.directory.NativeCode;
-import io.lockstep.node.raft.DurableFiles;
 import io.lockstep.proto.backup.BackupManifest;
 import java.io.IOException;
 import java.nio.ByteBuffer;

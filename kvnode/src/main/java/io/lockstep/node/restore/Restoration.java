@@ -1,5 +1,6 @@
 package io.lockstep.node.restore;
 
+import io.lockstep.proto.file.DurableFiles;
 import io.lockstep.node.apply.ReplicatedState;
 import io.lockstep.node.apply.RestoredState;
 import io.lockstep.node.apply.StateOpenException;
@@ -16,7 +17,6 @@ import io.lockstep.node.directory.RestoreWarnings;
 import io.lockstep.node.directory.UnfinishedRestore;
 import io.lockstep.node.identity.FirstIdentity;
 import io.lockstep.node.identity.RestoreMark;
-import io.lockstep.node.raft.DurableFiles;
 import io.lockstep.proto.backup.BackupManifest;
 import java.io.IOException;
 import java.nio.file.Path;

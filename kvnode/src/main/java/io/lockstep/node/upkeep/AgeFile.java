@@ -1,7 +1,7 @@
 package io.lockstep.node.upkeep;
 
 import io.lockstep.proto.failure.Reason;
-import io.lockstep.proto.file.Posix;
+import io.lockstep.proto.file.DurableFiles;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
@@ -57,7 +57,7 @@ public final class AgeFile implements AgeNotes {
     private void store(long[] numbers) {
         try {
             if (!Arrays.equals(numbers, stored)) {
-                Posix.writeDurably(file, encode(numbers));
+                DurableFiles.write(file, encode(numbers));
                 stored = numbers;
             }
         } catch (IOException e) {

@@ -1,5 +1,6 @@
 package io.lockstep.node.wiring;
 
+import io.lockstep.proto.file.DurableFiles;
 import com.google.protobuf.ByteString;
 import io.lockstep.node.apply.ReplicatedState;
 import io.lockstep.node.backup.BackupSource;
@@ -8,7 +9,6 @@ import io.lockstep.node.error.KvError;
 import io.lockstep.node.error.KvException;
 import io.lockstep.node.identity.NodeIdentity;
 import io.lockstep.node.loops.DaemonThreads;
-import io.lockstep.node.raft.DurableFiles;
 import io.lockstep.node.rpc.Backup;
 import io.lockstep.node.storage.StorageException;
 import io.lockstep.proto.backup.BackupManifest;

@@ -3,7 +3,7 @@ package io.lockstep.node.age;
 import com.google.common.collect.Sets;
 import io.lockstep.api.mvcc.KeyValue;
 import io.lockstep.node.config.ArchiveSettings;
-import io.lockstep.node.raft.DurableFiles;
+import io.lockstep.proto.file.DurableFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

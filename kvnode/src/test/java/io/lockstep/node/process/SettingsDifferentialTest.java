@@ -9,7 +9,7 @@ import io.lockstep.node.NodeStartException;
 import io.lockstep.node.config.ConfigException;
 import io.lockstep.node.config.NodeConfig;
 import io.lockstep.node.ports.SparePorts;
-import io.lockstep.node.raft.DurableFiles;
+import io.lockstep.proto.file.DurableFiles;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;

@@ -50,15 +50,6 @@ public final class Posix {
         }
     }
 
-    /** Writes a small file to disk. After a power cut it has its old content, or all of the new. */
-    public static void writeDurably(Path file, byte[] content) throws IOException {
-        Path temporary = file.resolveSibling(file.getFileName() + ".tmp");
-        Files.write(temporary, content);
-        sync(temporary);
-        Files.move(temporary, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
-        syncName(file);
-    }
-
     /** Synchronises the folder of a new or renamed file. */
     public static void syncName(Path file) throws IOException {
         sync(file.toAbsolutePath().resolveSibling(""));

@@ -2,7 +2,8 @@ package io.lockstep.node.raft.log;
 
 import com.alipay.sofa.jraft.entity.EnumOutter.EntryType;
 import com.alipay.sofa.jraft.entity.LogEntry;
-import io.lockstep.node.raft.DurableFiles;
+import io.lockstep.node.raft.Identity;
+import io.lockstep.proto.file.DurableFiles;
 import java.io.BufferedInputStream;
 import java.io.DataInputStream;
 import java.io.FileInputStream;
@@ -66,7 +67,7 @@ final class Segment {
         byte[] bytes = new byte[HEADER_BYTES];
         ByteBuffer header = ByteBuffer.wrap(bytes)
                 .putInt(FORMAT)
-                .putInt((int) DurableFiles.newNonce())
+                .putInt((int) Identity.newNonce())
                 .putLong(number)
                 .putLong(firstIndex)
                 .putLong(previousConfiguration);

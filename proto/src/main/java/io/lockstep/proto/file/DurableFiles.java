@@ -1,20 +1,27 @@
-package io.lockstep.node.raft;
+package io.lockstep.proto.file;
 
-import io.lockstep.proto.file.Posix;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
-import java.security.SecureRandom;
+import java.nio.file.StandardCopyOption;
 import java.util.Comparator;
 import java.util.stream.Stream;
 
-/** Writes the small files that identify a data directory. A crash never leaves one half-written. */
+/** Replaces small files so that a crash never leaves one half-written, and deletes folders. */
 public final class DurableFiles {
+    /** Ends the name of a file or folder that is still being written. */
+    public static final String UNFINISHED = ".tmp";
+
     private DurableFiles() {}
 
+    /** Writes a small file to disk. After a power cut it has its old content, or all of the new. */
     public static void write(Path file, byte[] content) throws IOException {
-        Posix.writeDurably(file, content);
+        Path temporary = file.resolveSibling(file.getFileName() + UNFINISHED);
+        Files.write(temporary, content);
+        Posix.sync(temporary);
+        Files.move(temporary, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+        Posix.syncName(file);
     }
 
     /** Deletes a file, or a directory with all that is in it, if it exists. Follows no link. */
@@ -27,15 +34,5 @@ public final class DurableFiles {
                 Files.deleteIfExists(each);
             }
         }
-    }
-
-    /** Returns a random number that identifies a disk or a member. It is never 0, which means "none". */
-    public static long newNonce() {
-        SecureRandom random = new SecureRandom();
-        long nonce = 0;
-        while (nonce == 0) {
-            nonce = random.nextLong();
-        }
-        return nonce;
     }
 }
