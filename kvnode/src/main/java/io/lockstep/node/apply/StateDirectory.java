@@ -1,17 +1,15 @@
 package io.lockstep.node.apply;
 
-import io.lockstep.proto.file.DurableFiles;
+import io.lockstep.node.layout.DataEntry;
 import io.lockstep.proto.failure.Reason;
+import io.lockstep.proto.file.DurableFiles;
 import io.lockstep.proto.file.Posix;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.AtomicMoveNotSupportedException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.regex.Matcher;
@@ -27,8 +25,8 @@ import java.util.stream.Stream;
  * an interrupted install, and is deleted at the next start.
  */
 final class StateDirectory {
-    private static final String FORMAT_FILE = "FORMAT";
-    private static final String CURRENT_FILE = "CURRENT";
+    private static final String FORMAT_FILE = DataEntry.STATE_FORMAT.fileName();
+    private static final String CURRENT_FILE = DataEntry.STATE_CURRENT.fileName();
     private static final String FORMAT_PREFIX = "lockstep-state ";
     private static final String REPAIR =
             "if the directory has just one db-N, write that name into CURRENT; otherwise see docs/operate/recovery.md";

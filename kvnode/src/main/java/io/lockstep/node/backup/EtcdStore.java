@@ -1,6 +1,7 @@
 package io.lockstep.node.backup;
 
 import com.google.protobuf.InvalidProtocolBufferException;
+import io.lockstep.node.layout.DataEntry;
 import io.lockstep.proto.log.Command;
 import java.io.Closeable;
 import java.io.IOException;
@@ -59,7 +60,9 @@ public final class EtcdStore implements Closeable {
 
     /** Returns etcd's directory "member". The operator may name either it or the data directory that contains it. */
     private static Path memberIn(Path directory) {
-        return Files.isDirectory(directory.resolve("member")) ? directory.resolve("member") : directory;
+        return Files.isDirectory(directory.resolve(DataEntry.OF_ETCD))
+                ? directory.resolve(DataEntry.OF_ETCD)
+                : directory;
     }
 
     /** Opens the data, and checks the SHA-256 of a file or the log of a directory. */

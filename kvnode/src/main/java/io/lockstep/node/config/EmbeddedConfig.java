@@ -1,7 +1,8 @@
 package io.lockstep.node.config;
 
-import io.lockstep.proto.file.DurableFiles;
+import io.lockstep.node.layout.DataEntry;
 import io.lockstep.proto.failure.Reason;
+import io.lockstep.proto.file.DurableFiles;
 import io.lockstep.proto.file.Posix;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -20,7 +21,6 @@ import java.util.Optional;
  */
 public final class EmbeddedConfig {
     private static final String LOOPBACK = "127.0.0.1";
-    private static final String IDENTITY_FILE = "EMBEDDED";
 
     private final Path dataDirectory;
     private String name = "embedded";
@@ -181,7 +181,7 @@ public final class EmbeddedConfig {
      */
     private HostPort madeUpAddress() {
         EtcdData.refuse(dataDirectory);
-        Path file = dataDirectory.resolve(IDENTITY_FILE);
+        Path file = DataEntry.EMBEDDED.in(dataDirectory);
         try {
             if (!Files.exists(file)) {
                 Posix.createPrivateDirectories(dataDirectory);

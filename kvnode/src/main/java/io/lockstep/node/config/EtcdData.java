@@ -1,5 +1,6 @@
 package io.lockstep.node.config;
 
+import io.lockstep.node.layout.DataEntry;
 import io.lockstep.proto.text.ShellWord;
 import java.io.File;
 import java.nio.file.Files;
@@ -19,7 +20,7 @@ final class EtcdData {
      * @throws ConfigException if it is etcd's data directory, or the subdirectory "member" of one
      */
     static void refuse(Path directory) {
-        for (Path member : new Path[] {directory.resolve("member"), directory}) {
+        for (Path member : new Path[] {directory.resolve(DataEntry.OF_ETCD), directory}) {
             boolean hasLog = !member.equals(directory) && Files.exists(member.resolve("wal"));
             if (hasLog || Files.exists(member.resolve("snap").resolve("db"))) {
                 throw ConfigException.of(
@@ -36,7 +37,7 @@ final class EtcdData {
      */
     private static String advice(Path directory, Path member) {
         Path own = directory.resolve("lockstep");
-        File restored = own.resolve("RESTORED").toFile();
+        File restored = DataEntry.RESTORED.in(own).toFile();
         if (restored.exists() && lastWrite(member.resolve("wal")) <= restored.lastModified()) {
             return "it is restored in " + own + ", so make that the --data-dir";
         }

@@ -2,8 +2,6 @@ package io.lockstep.node.config;
 
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.List;
@@ -92,11 +90,6 @@ public record Founding(long clusterId, List<Founder> members) {
     public static String nameIn(Map<String, HostPort> initialCluster, String name, HostPort advertisePeerUrl) {
         String address = advertisePeerUrl.authority();
         return !initialCluster.containsKey(name) && initialCluster.containsKey(address) ? address : name;
-    }
-
-    /** Whether the directory already holds a state, so that the settings for a first start are ignored. */
-    static boolean isOver(Path dataDirectory) {
-        return Files.exists(dataDirectory.resolve("state/CURRENT"));
     }
 
     public Founder member(String name) {

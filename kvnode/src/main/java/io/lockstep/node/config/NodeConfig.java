@@ -1,5 +1,6 @@
 package io.lockstep.node.config;
 
+import io.lockstep.node.layout.Holdings;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -58,7 +59,7 @@ public record NodeConfig(
         EtcdData.refuse(dataDirectory);
         // Check the bootstrap settings only for an empty directory, since a node with data takes its identity from that
         // data. If the stored state turns out to be empty, the node checks these settings later.
-        if (!Founding.isOver(dataDirectory)) {
+        if (!new Holdings(dataDirectory).hasState()) {
             Founding.check(name, advertisePeerUrl, initialCluster);
         }
         long heartbeatMillis = heartbeatInterval.toMillis();

@@ -1,5 +1,6 @@
 package io.lockstep.node.config;
 
+import io.lockstep.node.layout.Holdings;
 import io.lockstep.proto.text.ShellWord;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -112,7 +113,7 @@ public final class NodeFlags {
             return SrvDiscovery.find(
                     domain.get(), flags.given(Settings.DISCOVERY_SRV_NAME).orElse(""), advertised, dns);
         } catch (ConfigException e) {
-            if (!Founding.isOver(directory)) {
+            if (!new Holdings(directory).hasState()) {
                 throw e;
             }
             // A member that has data does not need DNS. With an empty member list, it also can't bootstrap a cluster by
@@ -212,7 +213,7 @@ public final class NodeFlags {
     private static Path directoryOfEtcd(String name) {
         Path directory = Path.of(name + ".etcd");
         Path own = Settings.standardDataDirectory(name);
-        if (!Files.exists(directory) && Founding.isOver(own)) {
+        if (!Files.exists(directory) && new Holdings(own).hasState()) {
             throw new ConfigException("--data-dir: the default, \"" + directory + "\", does not exist, but \"" + own
                     + "\" holds data: give --data-dir " + ShellWord.of(own) + ", or for an empty member --data-dir "
                     + ShellWord.of(directory));

@@ -6,6 +6,7 @@ import io.lockstep.node.config.etcd.Given;
 import io.lockstep.node.config.etcd.PassedOver;
 import io.lockstep.node.config.file.SettingsFile;
 import io.lockstep.node.config.file.SettingsText;
+import io.lockstep.node.layout.Holdings;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -319,7 +320,7 @@ public final class SettingSources implements IDefaultValueProvider {
      * @throws ConfigException naming each such setting, and what to do
      */
     public void checkFirstStart(Path dataDirectory) {
-        if (Founding.isOver(dataDirectory)) {
+        if (new Holdings(dataDirectory).hasState()) {
             return;
         }
         if (dataDirectory.toString().contains("\r")) {

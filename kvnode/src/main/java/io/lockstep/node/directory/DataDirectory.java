@@ -1,5 +1,6 @@
 package io.lockstep.node.directory;
 
+import io.lockstep.node.layout.DataEntry;
 import io.lockstep.node.config.ConfigException;
 import io.lockstep.proto.failure.Reason;
 import io.lockstep.proto.file.Posix;
@@ -27,23 +28,6 @@ import java.util.stream.Stream;
  * that. A static field would not, because each class loader has its own.
  */
 public final class DataDirectory implements AutoCloseable {
-    /** The directory that a new ext4 file system contains. */
-    public static final String LOST_AND_FOUND = "lost+found";
-
-    /** The directory of the replicated state. */
-    public static final String STATE = "state";
-    /** Exists while a state that {@code identity.ClusterOfOne} has built is replacing the old one. */
-    public static final String NEXT = "NEXT";
-    /** Exists while {@code kv recover} is replacing the directory's content. */
-    public static final String RECOVERING = "RECOVERING";
-
-    /**
-     * The names of the files and folders that a node creates. This class changes a directory's permissions only if the
-     * directory contains nothing else.
-     */
-    private static final Pattern OWN_NAME = Pattern.compile(
-            "(LOCK|FORMAT|BOOTSTRAPPED|JOIN|RESTORED|RESTORING|RECOVERED|RECOVERING|FORCED|NEXT|EMBEDDED|raft|state|backup|answers|native|fixtures|lost\\+found)(\\.tmp)?");
-
     private static final int STICKY = 01000;
     private static final int SET_GROUP = 02000;
     private static final int OF_GROUP = 070;
@@ -94,8 +78,8 @@ public final class DataDirectory implements AutoCloseable {
             return;
         }
         // The directory is shared, or is another user's, as a container's volume often is.
-        for (String part : List.of(STATE, "raft")) {
-            Path below = path.resolve(part);
+        for (DataEntry part : List.of(DataEntry.STATE, DataEntry.RAFT)) {
+            Path below = part.in(path);
             if (!Files.isDirectory(below)) {
                 create(below);
             } else {
@@ -104,20 +88,16 @@ public final class DataDirectory implements AutoCloseable {
         }
     }
 
+    /** Changes nothing if the directory has files of others too. */
     private static boolean closeToOthers(Path path, int mode) throws IOException {
         try (Stream<Path> entries = Files.list(path)) {
             if ((mode & STICKY) != 0
-                    || !entries.allMatch(entry -> isOwn(entry.getFileName().toString()))) {
+                    || !entries.allMatch(entry -> DataEntry.named(entry).isPresent())) {
                 return false;
             }
         }
         // Kubernetes gives a pod access to its volume through the group permissions.
         return removePermissions(path, (mode & SET_GROUP) == 0 ? OF_GROUP | OF_OTHERS : OF_OTHERS);
-    }
-
-    /** Whether a node, a restore or a recovery creates an entry of this name in a data directory. */
-    public static boolean isOwn(String name) {
-        return OWN_NAME.matcher(name).matches();
     }
 
     /** Returns false if this user may not change the permissions. */
@@ -139,10 +119,10 @@ public final class DataDirectory implements AutoCloseable {
         if (System.getProperty(HELD + keyOf(path)) != null) {
             throw new IOException(path + " is in use by a node of this process: close it first");
         }
-        if (!Files.exists(path.resolve("LOCK"))) {
+        if (!DataEntry.LOCK.isIn(path)) {
             return () -> {};
         }
-        FileChannel file = FileChannel.open(path.resolve("LOCK"), StandardOpenOption.READ);
+        FileChannel file = FileChannel.open(DataEntry.LOCK.in(path), StandardOpenOption.READ);
         if (file.tryLock(0, Long.MAX_VALUE, true) == null) {
             try (file) {
                 throw new IOException(path + " is in use by process " + read(file)
@@ -160,7 +140,7 @@ public final class DataDirectory implements AutoCloseable {
 
     private static FileChannel lock(Path directory) throws IOException {
         FileChannel file = FileChannel.open(
-                directory.resolve("LOCK"),
+                DataEntry.LOCK.in(directory),
                 StandardOpenOption.CREATE,
                 StandardOpenOption.READ,
                 StandardOpenOption.WRITE);
@@ -193,14 +173,14 @@ public final class DataDirectory implements AutoCloseable {
         return new String(text.array(), 0, text.position(), StandardCharsets.US_ASCII).strip();
     }
 
-    /** Returns the path of the new state while it replaces the old one (see {@link #NEXT}); otherwise empty. */
+    /** Returns the path of the new state while it replaces the old one (see {@code identity.ClusterOfOne}); otherwise empty. */
     public static Optional<Path> decidedState(Path directory) {
-        Path next = directory.resolve(NEXT);
+        Path next = DataEntry.NEXT.in(directory);
         if (!Files.exists(next)) {
             return Optional.empty();
         }
-        Path waiting = next.resolve(STATE);
-        return Optional.of(Files.exists(waiting) ? waiting : directory.resolve(STATE));
+        Path waiting = DataEntry.STATE.in(next);
+        return Optional.of(Files.exists(waiting) ? waiting : DataEntry.STATE.in(directory));
     }
 
     public Path path() {

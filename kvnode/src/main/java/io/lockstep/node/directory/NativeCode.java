@@ -1,7 +1,8 @@
 package io.lockstep.node.directory;
 
-import io.lockstep.proto.file.DurableFiles;
+import io.lockstep.node.layout.DataEntry;
 import io.lockstep.node.storage.Database;
+import io.lockstep.proto.file.DurableFiles;
 import io.lockstep.proto.file.Posix;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -12,7 +13,6 @@ import java.nio.file.Path;
  * is often read-only or mounted noexec. A folder in the data directory is then used instead.
  */
 public final class NativeCode {
-    private static final String FOLDER = "native";
     private static final String TEMPORARY = "java.io.tmpdir";
     private static final String NETTYS = "io.netty.native.workdir";
     private static final String JNAS = "jna.tmpdir";
@@ -31,7 +31,7 @@ public final class NativeCode {
     }
 
     static void load(Path directory, Path temporary) throws IOException {
-        Path own = directory.resolve(FOLDER);
+        Path own = DataEntry.NATIVE.in(directory);
         DurableFiles.delete(own); // delete what an earlier run left
         if (mayExecute(temporary)) {
             return;

@@ -5,6 +5,7 @@ import io.lockstep.node.apply.ReplicatedState;
 import io.lockstep.node.apply.StateConfig;
 import io.lockstep.node.apply.StateLimits;
 import io.lockstep.node.apply.StoredState;
+import io.lockstep.node.layout.DataEntry;
 import io.lockstep.proto.site.SiteRecord;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -16,7 +17,7 @@ public final class RestoreWarnings {
 
     /** Opens the state of a data directory that a restore has just made. */
     public static List<String> of(Path directory, long quotaBytes) {
-        Path path = directory.resolve(DataDirectory.STATE);
+        Path path = DataEntry.STATE.in(directory);
         long clusterId = StoredState.in(path).orElseThrow().clusterId();
         try (ReplicatedState state = ReplicatedState.open(
                 new StateConfig(path, clusterId, 0, 0, List.of(), StateLimits.defaults()), ApplyListener.NOBODY)) {

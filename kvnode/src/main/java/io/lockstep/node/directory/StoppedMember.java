@@ -1,6 +1,5 @@
 package io.lockstep.node.directory;
 
-import io.lockstep.proto.file.DurableFiles;
 import io.lockstep.node.apply.ApplyException;
 import io.lockstep.node.apply.ApplyListener;
 import io.lockstep.node.apply.ReplicatedState;
@@ -10,6 +9,7 @@ import io.lockstep.node.apply.StateOpenException;
 import io.lockstep.node.apply.StoredState;
 import io.lockstep.node.backup.CheckpointBackup;
 import io.lockstep.node.backup.EtcdStore;
+import io.lockstep.node.layout.DataEntry;
 import io.lockstep.node.mvcc.ReadView;
 import io.lockstep.node.raft.Identity;
 import io.lockstep.node.raft.RaftStartException;
@@ -17,6 +17,7 @@ import io.lockstep.node.raft.StoppedLog;
 import io.lockstep.node.storage.StorageException;
 import io.lockstep.proto.backup.BackupManifest;
 import io.lockstep.proto.failure.Reason;
+import io.lockstep.proto.file.DurableFiles;
 import io.lockstep.proto.log.MemberRecord;
 import io.lockstep.proto.site.History;
 import io.lockstep.proto.site.SiteRecord;
@@ -50,7 +51,7 @@ public final class StoppedMember implements AutoCloseable {
         this.scratch = scratch;
         this.clusterId = clusterId;
         this.memberId = memberId;
-        Path copy = scratch.resolve(DataDirectory.STATE);
+        Path copy = DataEntry.STATE.in(scratch);
         this.state = ReplicatedState.open(
                 new StateConfig(copy, clusterId, 0, 0, List.of(), StateLimits.defaults()), ApplyListener.NOBODY);
     }
@@ -81,8 +82,8 @@ public final class StoppedMember implements AutoCloseable {
         try {
             NativeCode.load(scratch);
             Optional<Path> decided = DataDirectory.decidedState(directory);
-            Path copy = scratch.resolve(DataDirectory.STATE);
-            StoredState.copy(decided.orElse(directory.resolve(DataDirectory.STATE)), copy);
+            Path copy = DataEntry.STATE.in(scratch);
+            StoredState.copy(decided.orElse(DataEntry.STATE.in(directory)), copy);
             StoredState stored = StoredState.in(copy)
                     .orElseThrow(() -> new IOException(directory + " holds no member's data: check --data-dir"));
             member = new StoppedMember(scratch, stored.clusterId(), ownerOf(directory));

@@ -1,5 +1,6 @@
 package io.lockstep.node.directory;
 
+import io.lockstep.node.layout.DataEntry;
 import io.lockstep.proto.file.DurableFiles;
 import io.lockstep.node.config.ConfigException;
 import io.lockstep.proto.file.Posix;
@@ -16,11 +17,6 @@ import java.util.stream.Stream;
  * node refuses to start on the remains of an interrupted restore, and the next restore knows that it may delete them.
  */
 public final class UnfinishedRestore implements Closeable {
-    private static final String MARK = "RESTORING";
-    private static final String LOCK = "LOCK";
-    private static final Set<String> WRITTEN =
-            Set.of(DataDirectory.STATE, "backup", "native", "RESTORED", "RESTORED.tmp");
-
     private final Path directory;
     private final boolean isNew;
     private final DataDirectory lock;
@@ -37,7 +33,7 @@ public final class UnfinishedRestore implements Closeable {
         requireEmpty(directory);
         UnfinishedRestore restore = new UnfinishedRestore(directory);
         try {
-            Files.write(directory.resolve(MARK), new byte[0]);
+            Files.write(DataEntry.RESTORING.in(directory), new byte[0]);
             Posix.sync(directory);
             restore.deleteWritten();
             return restore;
@@ -49,11 +45,11 @@ public final class UnfinishedRestore implements Closeable {
 
     /** @throws ConfigException if a restore into the directory has begun and not ended */
     public static void refuse(Path directory) {
-        if (Files.exists(directory.resolve(DataDirectory.RECOVERING))) {
+        if (DataEntry.RECOVERING.isIn(directory)) {
             throw new ConfigException("--data-dir: the recovery of \"" + directory
                     + "\" was interrupted or still runs: wait for it, or run the same \"kv recover\" again");
         }
-        if (Files.exists(directory.resolve(MARK))) {
+        if (DataEntry.RESTORING.isIn(directory)) {
             throw new ConfigException("--data-dir: the restore into \"" + directory
                     + "\" was interrupted or still runs: wait for it, or run the same \"kv snapshot restore\" again");
         }
@@ -63,23 +59,27 @@ public final class UnfinishedRestore implements Closeable {
         if (!Files.exists(directory)) {
             return;
         }
-        boolean wasInterrupted = Files.exists(directory.resolve(MARK));
+        boolean wasInterrupted = DataEntry.RESTORING.isIn(directory);
         try (Stream<Path> entries = Files.list(directory)) {
-            for (String name :
-                    entries.map(entry -> entry.getFileName().toString()).toList()) {
-                boolean isLeftOver = wasInterrupted
-                        && (WRITTEN.contains(name) || List.of(MARK, LOCK).contains(name));
-                if (!isLeftOver && !name.equals(DataDirectory.LOST_AND_FOUND)) {
-                    throw new ConfigException("--data-dir: \"" + directory + "\" is not empty, it has " + name
+            for (Path entry : entries.toList()) {
+                if (DataEntry.named(entry)
+                        .filter(known -> known == DataEntry.LOST_AND_FOUND || (wasInterrupted && isOfRestore(known)))
+                        .isEmpty()) {
+                    throw new ConfigException("--data-dir: \"" + directory + "\" is not empty, it has " + entry.getFileName()
                             + ": name a new directory, or move that one away");
                 }
             }
         }
     }
 
+    private static boolean isOfRestore(DataEntry entry) {
+        return entry == DataEntry.RESTORING || entry == DataEntry.LOCK || entry.has(DataEntry.Trait.WRITTEN_BY_RESTORE);
+    }
+
     private void deleteWritten() throws IOException {
-        for (String name : WRITTEN) {
-            DurableFiles.delete(directory.resolve(name));
+        for (DataEntry entry : DataEntry.with(DataEntry.Trait.WRITTEN_BY_RESTORE)) {
+            DurableFiles.delete(entry.in(directory));
+            DurableFiles.delete(entry.unfinishedIn(directory));
         }
     }
 
@@ -97,8 +97,8 @@ public final class UnfinishedRestore implements Closeable {
             if (!isFinished) {
                 deleteWritten();
             }
-            Files.deleteIfExists(directory.resolve(LOCK));
-            Files.deleteIfExists(directory.resolve(MARK));
+            Files.deleteIfExists(DataEntry.LOCK.in(directory));
+            Files.deleteIfExists(DataEntry.RESTORING.in(directory));
             Posix.sync(directory);
             if (isNew && !isFinished) {
                 Files.delete(directory);

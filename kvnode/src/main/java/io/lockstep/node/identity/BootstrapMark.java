@@ -1,7 +1,8 @@
 package io.lockstep.node.identity;
 
-import io.lockstep.proto.file.DurableFiles;
 import io.lockstep.node.apply.FeatureLevel;
+import io.lockstep.node.layout.DataEntry;
+import io.lockstep.proto.file.DurableFiles;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -18,13 +19,11 @@ import java.util.regex.Pattern;
  * @param level the feature level of the release; 0 if the file does not say, as with release 0.3.0
  */
 public record BootstrapMark(long revision, int level) {
-    private static final String FILE = "BOOTSTRAPPED";
-
     /** Reads the file, after writing it if the member is new. Must be called before the Raft group starts. */
     public static BootstrapMark of(Path directory, NodeIdentity identity, long revision) throws IOException {
-        Path file = directory.resolve(FILE);
+        Path file = DataEntry.BOOTSTRAPPED.in(directory);
         String member = Long.toHexString(identity.memberId()) + " ";
-        boolean hasLog = Files.exists(directory.resolve("raft").resolve("log"));
+        boolean hasLog = DataEntry.LOG.isIn(directory);
         // Only the members that bootstrapped the cluster have incarnation 0.
         if (!hasLog && identity.address().incarnation() == 0) {
             String line = member + revision + " " + FeatureLevel.SUPPORTED + "\n";

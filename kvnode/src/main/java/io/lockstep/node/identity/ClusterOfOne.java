@@ -1,6 +1,5 @@
 package io.lockstep.node.identity;
 
-import io.lockstep.proto.file.DurableFiles;
 import io.lockstep.node.apply.RestoredSite;
 import io.lockstep.node.apply.RestoredState;
 import io.lockstep.node.apply.StoredState;
@@ -9,10 +8,12 @@ import io.lockstep.node.config.HostPort;
 import io.lockstep.node.config.NodeConfig;
 import io.lockstep.node.directory.DataDirectory;
 import io.lockstep.node.directory.StoppedMember;
+import io.lockstep.node.layout.DataEntry;
 import io.lockstep.node.raft.Identity;
 import io.lockstep.node.raft.PeerAddress;
 import io.lockstep.node.raft.RaftStartException;
 import io.lockstep.node.version.Version;
+import io.lockstep.proto.file.DurableFiles;
 import io.lockstep.proto.file.Posix;
 import io.lockstep.proto.log.MemberRecord;
 import java.io.IOException;
@@ -50,9 +51,6 @@ import org.slf4j.LoggerFactory;
  */
 final class ClusterOfOne {
     private static final Logger LOG = LoggerFactory.getLogger(ClusterOfOne.class);
-    private static final String NEXT = DataDirectory.NEXT;
-    private static final String WORK = "NEXT.tmp";
-    private static final String FORCED = "FORCED";
 
     private final NodeConfig config;
     private final Path directory;
@@ -66,12 +64,12 @@ final class ClusterOfOne {
      * Completes a change that was committed before a crash, and discards one that was not. Every step may be repeated.
      */
     void resume() throws IOException {
-        DurableFiles.delete(directory.resolve(WORK));
+        DurableFiles.delete(DataEntry.NEXT.unfinishedIn(directory));
         Optional<Path> decided = DataDirectory.decidedState(directory);
         if (decided.isEmpty()) {
             return;
         }
-        Path state = directory.resolve(DataDirectory.STATE);
+        Path state = DataEntry.STATE.in(directory);
         if (!decided.get().equals(state)) {
             DurableFiles.delete(state);
             rename(decided.get(), state);
@@ -81,15 +79,15 @@ final class ClusterOfOne {
                 new Identity.Owner(made.clusterId(), made.members().get(0).getMemberId(), 0);
         Identity.foundAlone(directory, owner, Version.TEXT);
         RestoreMark.write(directory, "its own log");
-        Path formerPeers = directory.resolve(NEXT).resolve(FORCED);
+        Path formerPeers = DataEntry.FORCED.in(DataEntry.NEXT.in(directory));
         if (Files.exists(formerPeers)) {
             Identity.forced(directory, Files.readAllBytes(formerPeers));
-            DurableFiles.write(directory.resolve(FORCED), new byte[0]);
+            DurableFiles.write(DataEntry.FORCED.in(directory), new byte[0]);
         }
         // Remove the directory NEXT by a rename, which is atomic and durable. If NEXT reappeared after a power cut, the
         // next start would delete the new log.
-        rename(directory.resolve(NEXT), directory.resolve(WORK));
-        DurableFiles.delete(directory.resolve(WORK));
+        rename(DataEntry.NEXT.in(directory), DataEntry.NEXT.unfinishedIn(directory));
+        DurableFiles.delete(DataEntry.NEXT.unfinishedIn(directory));
     }
 
     /**
@@ -97,7 +95,7 @@ final class ClusterOfOne {
      * applied.
      */
     Optional<NodeIdentity> forceIfAsked() throws IOException, RaftStartException {
-        Path mark = directory.resolve(FORCED);
+        Path mark = DataEntry.FORCED.in(directory);
         if (!config.recovery().forceNewCluster()) {
             Files.deleteIfExists(mark);
             return Optional.empty();
@@ -211,34 +209,33 @@ final class ClusterOfOne {
     }
 
     private Path scratch() throws IOException {
-        DataDirectory.create(directory.resolve(WORK));
-        return directory.resolve(WORK);
+        DataDirectory.create(DataEntry.NEXT.unfinishedIn(directory));
+        return DataEntry.NEXT.unfinishedIn(directory);
     }
 
     private void decide(StoppedMember old, MemberRecord self, RestoredState.Cause cause) throws IOException {
-        Path next = Files.createDirectory(directory.resolve(WORK).resolve(NEXT));
-        DataDirectory.create(next.resolve(DataDirectory.STATE));
+        Path next = Files.createDirectory(DataEntry.NEXT.in(DataEntry.NEXT.unfinishedIn(directory)));
+        DataDirectory.create(DataEntry.STATE.in(next));
         long skipped = cause == RestoredState.Cause.FORCED
                 ? RestoredSite.skippedByForce(
                         old.revision(), old.site().getEpoch(), ChronoUnit.MICROS.between(Instant.EPOCH, Instant.now()))
                 : 0;
         RestoredState.make(
-                next.resolve(DataDirectory.STATE),
+                DataEntry.STATE.in(next),
                 old::copyInto,
                 RestoredState.Changes.alone(old.clusterId(), self, cause).skipping(skipped));
         if (cause == RestoredState.Cause.FORCED) {
             String formerPeers = new ForceChecks(config, old)
                     .others().stream().map(peer -> peer.hostPort() + "\n").collect(Collectors.joining());
-            DurableFiles.write(next.resolve(FORCED), formerPeers.getBytes(StandardCharsets.UTF_8));
+            DurableFiles.write(DataEntry.FORCED.in(next), formerPeers.getBytes(StandardCharsets.UTF_8));
         }
         Posix.sync(next);
-        rename(next, directory.resolve(NEXT));
+        rename(next, DataEntry.NEXT.in(directory));
     }
 
     private NodeIdentity finish() throws IOException {
         resume();
-        StoredState made =
-                StoredState.in(directory.resolve(DataDirectory.STATE)).orElseThrow();
+        StoredState made = StoredState.in(DataEntry.STATE.in(directory)).orElseThrow();
         return NodeIdentity.of(made.clusterId(), made.members().get(0), made.members());
     }
 

@@ -1,5 +1,6 @@
 package io.lockstep.node.identity;
 
+import io.lockstep.node.layout.DataEntry;
 import io.lockstep.node.apply.FeatureLevel;
 import io.lockstep.node.apply.StoredState;
 import io.lockstep.node.config.ConfigException;
@@ -43,7 +44,7 @@ public final class FirstIdentity {
         }
         Optional<JoinReply> welcome = Joining.welcome(directory);
         NodeIdentity identity = welcome.isPresent() ? NodeIdentity.of(welcome.get()) : fromSettings(config, isLost);
-        StoredState.delete(directory.resolve(DataDirectory.STATE));
+        StoredState.delete(DataEntry.STATE.in(directory));
         if (Identity.owner(directory)
                 .filter(owner -> !owner.equals(identity.owner()))
                 .isPresent()) {

@@ -2,6 +2,7 @@ package io.lockstep.node.identity;
 
 import io.lockstep.node.config.NodeConfig;
 import io.lockstep.node.directory.StoppedMember;
+import io.lockstep.node.layout.Holdings;
 import io.lockstep.node.ports.NodeTls;
 import io.lockstep.node.raft.Identity;
 import io.lockstep.node.raft.PeerAddress;
@@ -30,7 +31,7 @@ record ForceChecks(NodeConfig config, StoppedMember old) {
     /** Returns why the flag is refused, and what to do; empty if nothing stands in the way. Blocks. */
     Optional<String> objection() throws IOException, RaftStartException {
         Path directory = config.dataDirectory();
-        if (old.members().size() > 1 && Identity.isRestored(directory) && !Identity.hasTakenPart(directory)) {
+        if (old.members().size() > 1 && new Holdings(directory).isRestored() && !Identity.hasTakenPart(directory)) {
             return Optional.of(
                     "this directory was restored for " + old.members().size() + " members, and has never"
                             + " run: start all of them without the flag, or restore it for one member");

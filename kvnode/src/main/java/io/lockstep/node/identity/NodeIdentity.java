@@ -4,7 +4,8 @@ import io.lockstep.node.apply.StoredState;
 import io.lockstep.node.config.ConfigException;
 import io.lockstep.node.config.HostPort;
 import io.lockstep.node.config.NodeConfig;
-import io.lockstep.node.directory.DataDirectory;
+import io.lockstep.node.layout.DataEntry;
+import io.lockstep.node.layout.Holdings;
 import io.lockstep.node.raft.GroupMembers;
 import io.lockstep.node.raft.Identity;
 import io.lockstep.node.raft.Joining;
@@ -47,9 +48,9 @@ public record NodeIdentity(long clusterId, long memberId, PeerAddress address, L
         PeerReach.warning(config).ifPresent(LOG::warn);
         ClusterOfOne alone = new ClusterOfOne(config);
         alone.resume();
-        Optional<StoredState> state = StoredState.in(directory.resolve(DataDirectory.STATE));
+        Optional<StoredState> state = StoredState.in(DataEntry.STATE.in(directory));
         if (!Identity.hasTakenPart(directory)
-                && !Identity.isRestored(directory)
+                && !new Holdings(directory).isRestored()
                 && state.map(StoredState::isEmpty).orElse(true)) {
             return FirstIdentity.of(config, isLost);
         }
@@ -108,9 +109,9 @@ public record NodeIdentity(long clusterId, long memberId, PeerAddress address, L
                         .filter(settings -> settings.initialCluster().containsKey(FirstIdentity.founderName(settings)))
                         .map(FirstIdentity::founder))
                 .filter(first -> owner.equals(Optional.of(first.owner())))
-                .filter(first -> !Identity.isRestored(directory))
+                .filter(first -> !new Holdings(directory).isRestored())
                 .orElseThrow(() -> RaftStartException.forGood("the data directory " + directory + " has lost "
-                        + directory.resolve(DataDirectory.STATE) + ": put it back. " + StartChecks.RESTORE));
+                        + DataEntry.STATE.in(directory) + ": put it back. " + StartChecks.RESTORE));
     }
 
     static NodeIdentity of(long clusterId, MemberRecord self, List<MemberRecord> members) {

@@ -1,12 +1,12 @@
 package io.lockstep.node.identity;
 
-import io.lockstep.proto.file.DurableFiles;
 import io.lockstep.node.config.ConfigException;
 import io.lockstep.node.config.Founding;
 import io.lockstep.node.config.HostPort;
 import io.lockstep.node.config.NodeConfig;
 import io.lockstep.node.config.Settings;
-import io.lockstep.node.raft.Identity;
+import io.lockstep.node.layout.DataEntry;
+import io.lockstep.proto.file.DurableFiles;
 import io.lockstep.proto.log.MemberRecord;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -24,7 +24,7 @@ public final class RestoreMark {
     private RestoreMark() {}
 
     public static void write(Path directory, String origin) throws IOException {
-        DurableFiles.write(directory.resolve(Identity.RESTORED), (origin + "\n").getBytes(StandardCharsets.UTF_8));
+        DurableFiles.write(DataEntry.RESTORED.in(directory), (origin + "\n").getBytes(StandardCharsets.UTF_8));
     }
 
     /**

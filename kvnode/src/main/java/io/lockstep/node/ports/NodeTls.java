@@ -5,6 +5,7 @@ import io.lockstep.node.config.HostPort;
 import io.lockstep.node.config.NodeConfig;
 import io.lockstep.node.config.TlsFiles;
 import io.lockstep.node.config.TlsOptions;
+import io.lockstep.node.layout.DataEntry;
 import io.lockstep.node.ports.Listeners.Listener;
 import io.lockstep.node.raft.PeerTls;
 import io.lockstep.node.rpc.port.ClientTls;
@@ -21,8 +22,6 @@ import java.util.stream.Stream;
 
 /** The TLS of both ports, with the certificates that were given or those that the node generates. */
 public record NodeTls(NodeConfig config) {
-    /** The folder of generated certificates in the data directory, named as in etcd. */
-    static final String GENERATED = "fixtures";
 
     private static final List<String> LOOPBACK = List.of("localhost", "127.0.0.1", "::1");
 
@@ -98,7 +97,7 @@ public record NodeTls(NodeConfig config) {
     private Optional<AutoCertificate> auto(String port, boolean asked, List<Listener> listeners) {
         return asked && listeners.stream().anyMatch(listener -> listener.url().tls())
                 ? Optional.of(new AutoCertificate(
-                        config.dataDirectory().resolve(GENERATED).resolve(port)))
+                        DataEntry.FIXTURES.in(config.dataDirectory()).resolve(port)))
                 : Optional.empty();
     }
 

@@ -4,7 +4,7 @@ import io.lockstep.node.apply.StoredState;
 import io.lockstep.node.config.ConfigException;
 import io.lockstep.node.config.HostPort;
 import io.lockstep.node.config.NodeConfig;
-import io.lockstep.node.directory.DataDirectory;
+import io.lockstep.node.layout.DataEntry;
 import io.lockstep.node.raft.Identity;
 import io.lockstep.node.raft.RaftStartException;
 import io.lockstep.proto.log.MemberRecord;
@@ -38,7 +38,7 @@ public final class PeerTlsChange {
             return false;
         }
         long self = Identity.owner(directory).map(Identity.Owner::memberId).orElse(0L);
-        List<MemberRecord> members = StoredState.in(directory.resolve(DataDirectory.STATE))
+        List<MemberRecord> members = StoredState.in(DataEntry.STATE.in(directory))
                 .map(StoredState::members)
                 .orElse(List.of());
         return members.stream()

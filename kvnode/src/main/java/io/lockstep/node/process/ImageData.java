@@ -2,12 +2,11 @@ package io.lockstep.node.process;
 
 import io.lockstep.node.config.SettingSources;
 import io.lockstep.node.config.Settings;
-import java.nio.file.Files;
+import io.lockstep.node.layout.Holdings;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Stream;
 import picocli.CommandLine.Model.OptionSpec;
 
 /**
@@ -54,7 +53,7 @@ record ImageData(Map<String, String> environment, List<String> warnings) {
     }
 
     private static boolean holdsMember(String directory) {
-        return Stream.of("FORMAT", "raft", "state").anyMatch(name -> Files.exists(Path.of(directory, name)));
+        return new Holdings(Path.of(directory)).wasUsed();
     }
 
     private static String settingIsIgnored(String chosen, String image) {

@@ -1,5 +1,7 @@
 package io.lockstep.node.raft;
 
+import io.lockstep.node.layout.Holdings;
+import io.lockstep.node.layout.DataEntry;
 import io.lockstep.proto.file.DurableFiles;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
@@ -53,7 +55,6 @@ final class Bootstrap {
             "bring its data directory back, or remove the member and add it again (docs/operate/recovery.md)";
 
     private static final Logger LOG = LoggerFactory.getLogger(Bootstrap.class);
-    private static final String FILE = "founding";
     private static final int FORMAT = 1;
     private static final Duration CALL_TIMEOUT = Duration.ofSeconds(2);
     private static final long RETRY_MILLIS = 100;
@@ -71,9 +72,9 @@ final class Bootstrap {
     }
 
     static Bootstrap open(RaftConfig config) throws IOException, RaftStartException {
-        Path file = config.raftDirectory().resolve(FILE);
+        Path file = DataEntry.FOUNDING.in(config.directory());
         Files.createDirectories(config.raftDirectory());
-        Optional<FoundingRecord> stored = stored(config.raftDirectory());
+        Optional<FoundingRecord> stored = stored(config.directory());
         Bootstrap bootstrap =
                 new Bootstrap(config, file, stored.orElseGet(() -> newRecord().build()));
         if (stored.isEmpty()) {
@@ -86,8 +87,8 @@ final class Bootstrap {
         return FoundingRecord.newBuilder().setFormat(FORMAT).setNonce(Identity.newNonce());
     }
 
-    static Optional<FoundingRecord> stored(Path raftDirectory) throws IOException, RaftStartException {
-        Path file = raftDirectory.resolve(FILE);
+    static Optional<FoundingRecord> stored(Path directory) throws IOException, RaftStartException {
+        Path file = DataEntry.FOUNDING.in(directory);
         if (!Files.exists(file)) {
             return Optional.empty();
         }
@@ -100,25 +101,20 @@ final class Bootstrap {
     }
 
     /** Records the bootstrap of a single-member cluster, which needs no other member's agreement. */
-    static void foundAlone(Path raftDirectory) throws IOException {
-        Files.createDirectories(raftDirectory);
+    static void foundAlone(Path directory) throws IOException {
+        Files.createDirectories(DataEntry.RAFT.in(directory));
         DurableFiles.write(
-                raftDirectory.resolve(FILE),
+                DataEntry.FOUNDING.in(directory),
                 newRecord().setFounded(true).build().toByteArray());
     }
 
-    static void forget(Path raftDirectory) throws IOException {
-        Files.deleteIfExists(raftDirectory.resolve(FILE));
+    static void forget(Path directory) throws IOException {
+        Files.deleteIfExists(DataEntry.FOUNDING.in(directory));
     }
 
     /** Whether the data directory holds the bootstrap record, which the first start writes. */
     static boolean isRecorded(RaftConfig config) {
-        return Files.exists(config.raftDirectory().resolve(FILE));
-    }
-
-    /** Whether the file is the bootstrap record, or a temporary copy of it left by a crash. */
-    static boolean isRecord(Path file) {
-        return file.getFileName().toString().startsWith(FILE);
+        return DataEntry.FOUNDING.isIn(config.directory());
     }
 
     synchronized boolean isDone() {
@@ -209,7 +205,7 @@ final class Bootstrap {
         String before = ", but it was a member of the running cluster "
                 + Long.toHexString(config.cluster().id()) + " before (says " + by.idText() + " at "
                 + by.address().hostPort() + "): ";
-        if (!Identity.isRestored(config.directory())) {
+        if (!new Holdings(config.directory()).isRestored()) {
             return config.title() + " has an empty data directory" + before + REMEDY;
         }
         return config.title() + " was restored or recovered anew" + before + "a backup or a recovery's file serves"

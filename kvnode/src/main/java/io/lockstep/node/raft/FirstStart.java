@@ -1,6 +1,7 @@
 package io.lockstep.node.raft;
 
 import com.google.protobuf.ByteString;
+import io.lockstep.node.layout.Holdings;
 import io.lockstep.node.loops.DaemonThreads;
 import io.lockstep.node.raft.transport.PeerTransport;
 import io.lockstep.proto.failure.Reason;
@@ -53,7 +54,7 @@ final class FirstStart implements AutoCloseable {
         this.bootstrap = bootstrap;
         this.messenger = transport.calls();
         this.node = node;
-        this.isReplaceable = config.cluster().replacesLost() && !Identity.isRestored(config.directory());
+        this.isReplaceable = config.cluster().replacesLost() && !new Holdings(config.directory()).isRestored();
         this.thread = DaemonThreads.newThread(
                 this::run, "raft-bootstrap-" + config.me().idText());
         this.probes = DaemonThreads.newThread(this::probe, thread.getName() + "-probes");

@@ -1,9 +1,10 @@
 package io.lockstep.node.raft;
 
-import io.lockstep.proto.file.DurableFiles;
-import java.security.SecureRandom;
+import io.lockstep.node.layout.DataEntry;
+import io.lockstep.node.layout.Holdings;
 import io.lockstep.node.raft.log.StartChecks;
 import io.lockstep.proto.failure.Reason;
+import io.lockstep.proto.file.DurableFiles;
 import io.lockstep.proto.file.Posix;
 import io.lockstep.proto.peer.FoundingRecord;
 import java.io.IOException;
@@ -11,10 +12,9 @@ import java.io.StringReader;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
+import java.security.SecureRandom;
 import java.util.Optional;
 import java.util.Properties;
-import java.util.stream.Stream;
 
 /**
  * The FORMAT file of a data directory: whose data it is, and which versions can read it.
@@ -30,30 +30,24 @@ import java.util.stream.Stream;
  * it.
  */
 public final class Identity {
-    /** The file that marks a directory whose first state came from a backup, a recovery or an earlier log. */
-    public static final String RESTORED = "RESTORED";
-
-    private static final String FILE = "FORMAT";
-    private static final String RAFT = "raft";
-    private static final String REFUSED = "refused";
     private static final int FORMAT = 1;
 
     private Identity() {}
 
     /** Claims an empty directory for this member, or checks that the directory belongs to it. */
     static void claim(RaftConfig config) throws RaftStartException {
-        Path file = config.directory().resolve(FILE);
+        Path file = DataEntry.FORMAT.in(config.directory());
         try {
             Files.createDirectories(config.directory());
             Optional<String> refusal = refusal(config.directory());
             if (refusal.isPresent()) {
                 throw RaftStartException.forGood(
                         config.withRescue(refusal.get()) + ". An earlier start found this; to check it again,"
-                                + " delete " + config.raftDirectory().resolve(REFUSED));
+                                + " delete " + DataEntry.REFUSED.in(config.directory()));
             }
             if (Files.exists(file)) {
                 check(config, file);
-            } else if (holdsRaftData(config.raftDirectory())) {
+            } else if (new Holdings(config.directory()).hasRaftData()) {
                 throw RaftStartException.forGood("the data directory " + config.directory()
                         + " has Raft data but no FORMAT file: put the file back. " + StartChecks.RESTORE);
             } else {
@@ -74,16 +68,6 @@ public final class Identity {
         }
     }
 
-    private static boolean holdsRaftData(Path raft) throws IOException {
-        if (!Files.isDirectory(raft)) {
-            return false;
-        }
-        try (Stream<Path> files = Files.list(raft)) {
-            // The Raft directory may be the mount point of a separate disk, and a new file system has lost+found.
-            return files.anyMatch(file -> !Bootstrap.isRecord(file) && !file.endsWith("lost+found"));
-        }
-    }
-
     /** Returns a random number that identifies a disk or a member. It is never 0, which means "none". */
     public static long newNonce() {
         SecureRandom random = new SecureRandom();
@@ -99,21 +83,15 @@ public final class Identity {
 
     /** Whether the directory's member may have voted or acknowledged an entry. Until then it has promised nothing. */
     public static boolean hasTakenPart(Path directory) throws IOException, RaftStartException {
-        return holdsRaftData(directory.resolve(RAFT))
-                || Bootstrap.stored(directory.resolve(RAFT))
-                        .map(FoundingRecord::getFounded)
-                        .orElse(Files.exists(directory.resolve(FILE)));
-    }
-
-    public static boolean isRestored(Path directory) {
-        return Files.exists(directory.resolve(RESTORED));
+        return new Holdings(directory).hasRaftData()
+                || Bootstrap.stored(directory).map(FoundingRecord::getFounded).orElse(DataEntry.FORMAT.isIn(directory));
     }
 
     /** Frees a directory for another owner. Its member must not have {@linkplain #hasTakenPart taken part}. */
     public static void release(Path directory) throws IOException {
-        Files.deleteIfExists(directory.resolve(FILE));
+        Files.deleteIfExists(DataEntry.FORMAT.in(directory));
         Posix.sync(directory);
-        Bootstrap.forget(directory.resolve(RAFT));
+        Bootstrap.forget(directory);
     }
 
     /**
@@ -121,13 +99,11 @@ public final class Identity {
      * never decreases, because some clients treat a member with a lower term as stale. Safe to repeat after a crash.
      */
     public static void foundAlone(Path directory, Owner owner, String productVersion) throws IOException {
-        Path raft = directory.resolve(RAFT);
-        for (String part : List.of(
-                "log", "log.mark", StoppedLog.DAMAGED, "snapshot", "revision-ages", "lease-ages", RunKeeper.FILE)) {
-            DurableFiles.delete(raft.resolve(part));
+        for (DataEntry part : DataEntry.with(DataEntry.Trait.OF_THE_LOG)) {
+            DurableFiles.delete(part.in(directory));
         }
         Joining.forget(directory);
-        Bootstrap.foundAlone(raft);
+        Bootstrap.foundAlone(directory);
         write(directory, owner, productVersion);
     }
 
@@ -137,24 +113,24 @@ public final class Identity {
      * @param formerPeers one host and port a line
      */
     public static void forced(Path directory, byte[] formerPeers) throws IOException {
-        Files.deleteIfExists(directory.resolve(RAFT).resolve(REFUSED));
-        DurableFiles.write(directory.resolve(RAFT).resolve(Twins.FILE), formerPeers);
+        Files.deleteIfExists(DataEntry.REFUSED.in(directory));
+        DurableFiles.write(DataEntry.FORMER.in(directory), formerPeers);
     }
 
     /** Synchronized, because several event loops may come to this decision at once, and share the temporary file. */
     static synchronized void refuse(Path directory, String why) throws IOException {
-        DurableFiles.write(directory.resolve(RAFT).resolve(REFUSED), why.getBytes(StandardCharsets.UTF_8));
+        DurableFiles.write(DataEntry.REFUSED.in(directory), why.getBytes(StandardCharsets.UTF_8));
     }
 
     /** Returns why the directory's member has stopped for good, as one line for a person; empty if it has not. */
     public static Optional<String> refusal(Path directory) throws IOException {
-        Path file = directory.resolve(RAFT).resolve(REFUSED);
+        Path file = DataEntry.REFUSED.in(directory);
         return Files.exists(file) ? Optional.of(Files.readString(file)) : Optional.empty();
     }
 
     /** Returns the owner of a data directory; empty if the directory has no FORMAT file. */
     public static Optional<Owner> owner(Path directory) throws IOException, RaftStartException {
-        Path file = directory.resolve(FILE);
+        Path file = DataEntry.FORMAT.in(directory);
         if (!Files.exists(file)) {
             return Optional.empty();
         }
@@ -228,6 +204,6 @@ public final class Identity {
                 + "member-id=" + Long.toHexString(owner.memberId()) + "\n"
                 + "incarnation=" + owner.incarnation() + "\n"
                 + "product-version=" + productVersion + "\n";
-        DurableFiles.write(directory.resolve(FILE), text.getBytes(StandardCharsets.UTF_8));
+        DurableFiles.write(DataEntry.FORMAT.in(directory), text.getBytes(StandardCharsets.UTF_8));
     }
 }

@@ -1,7 +1,8 @@
 package io.lockstep.node.raft;
 
-import io.lockstep.proto.file.DurableFiles;
+import io.lockstep.node.layout.DataEntry;
 import io.lockstep.node.raft.transport.JoinClient;
+import io.lockstep.proto.file.DurableFiles;
 import io.lockstep.proto.peer.JoinRecord;
 import io.lockstep.proto.peer.JoinReply;
 import io.lockstep.proto.peer.JoinRequest;
@@ -33,7 +34,6 @@ import org.slf4j.LoggerFactory;
  */
 public final class Joining {
     private static final Logger LOG = LoggerFactory.getLogger(Joining.class);
-    private static final String FILE = "JOIN";
     private static final int FORMAT = 1;
     static final Duration CALL_TIMEOUT = Duration.ofSeconds(8);
     private static final long RETRY_MILLIS = 200;
@@ -72,7 +72,7 @@ public final class Joining {
     }
 
     static void forget(Path directory) throws IOException {
-        Files.deleteIfExists(directory.resolve(FILE));
+        Files.deleteIfExists(DataEntry.JOIN.in(directory));
     }
 
     /**
@@ -150,7 +150,7 @@ public final class Joining {
     }
 
     private static Optional<JoinRecord> record(Path directory) throws IOException, RaftStartException {
-        Path file = directory.resolve(FILE);
+        Path file = DataEntry.JOIN.in(directory);
         if (!Files.exists(file)) {
             return Optional.empty();
         }
@@ -163,7 +163,7 @@ public final class Joining {
     }
 
     private void save(JoinRecord next) throws IOException {
-        DurableFiles.write(directory.resolve(FILE), next.toByteArray());
+        DurableFiles.write(DataEntry.JOIN.in(directory), next.toByteArray());
         record = next;
     }
 }

@@ -32,9 +32,7 @@ public record Probes(List<PeerAddress> members, Optional<PeerTls> tls) {
     }
 
     List<JoinReply> ask(Path directory) throws IOException, RaftStartException {
-        long nonce = Bootstrap.stored(directory.resolve("raft"))
-                .map(FoundingRecord::getNonce)
-                .orElse(0L);
+        long nonce = Bootstrap.stored(directory).map(FoundingRecord::getNonce).orElse(0L);
         return ask(
                 JoinRequest.newBuilder().setProbe(true).setFoundingNonce(nonce).build());
     }

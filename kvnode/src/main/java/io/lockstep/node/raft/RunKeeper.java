@@ -1,16 +1,17 @@
 package io.lockstep.node.raft;
 
-import io.lockstep.proto.file.DurableFiles;
 import com.google.common.hash.Hashing;
 import com.google.common.primitives.Bytes;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.lockstep.node.error.KvError;
 import io.lockstep.node.error.KvException;
+import io.lockstep.node.layout.DataEntry;
 import io.lockstep.node.raft.log.StartChecks;
 import io.lockstep.node.raft.transport.PeerTransport;
 import io.lockstep.node.raft.transport.Witness;
 import io.lockstep.proto.failure.Reason;
+import io.lockstep.proto.file.DurableFiles;
 import io.lockstep.proto.peer.Hello;
 import io.lockstep.proto.peer.Progress;
 import io.lockstep.proto.peer.RunRecord;
@@ -34,8 +35,6 @@ import org.slf4j.LoggerFactory;
 final class RunKeeper implements Witness {
     /** The name of the call that carries a report. Releases before 0.4.0 answer it with STOPPED. */
     static final String KIND = "progress";
-
-    static final String FILE = "runs";
 
     private static final Logger LOG = LoggerFactory.getLogger(RunKeeper.class);
     private static final String ADVICE =
@@ -64,7 +63,7 @@ final class RunKeeper implements Witness {
     RunKeeper(GroupContext context, boolean bootstraps) throws RaftStartException {
         this.context = context;
         this.bootstraps = bootstraps;
-        this.file = context.config().raftDirectory().resolve(FILE);
+        this.file = DataEntry.RUNS.in(context.config().directory());
         RunRecord stored = read(file);
         this.earlier = new Runs(stored.getStartsList());
         peers.putAll(stored.getPeersMap());

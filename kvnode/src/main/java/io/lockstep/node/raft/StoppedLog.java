@@ -6,6 +6,7 @@ import com.alipay.sofa.jraft.entity.LogId;
 import com.alipay.sofa.jraft.option.RaftOptions;
 import com.alipay.sofa.jraft.storage.snapshot.Snapshot;
 import com.alipay.sofa.jraft.storage.snapshot.local.LocalSnapshotMetaTable;
+import io.lockstep.node.layout.DataEntry;
 import io.lockstep.node.raft.log.GuardedLogStorage;
 import io.lockstep.node.raft.log.LogSalvage;
 import io.lockstep.node.raft.log.StartChecks;
@@ -30,10 +31,7 @@ public final class StoppedLog {
     /** The last entry of a log. Raft compares two logs by its term first, and only then by its index. */
     public record End(long term, long index) {}
 
-    /** The name that an operator gives a damaged log, to accept that only a part of it is read. */
-    static final String DAMAGED = "log.damaged";
-
-    private final Path raft;
+    private final Path directory;
     private final StateMachine state;
     private End end = new End(0, 0);
     private long snapshotIndex;
@@ -41,30 +39,30 @@ public final class StoppedLog {
 
     /** @param directory the member's data directory, which is only read */
     public StoppedLog(Path directory, StateMachine state) {
-        this.raft = directory.resolve("raft");
+        this.directory = directory;
         this.state = state;
     }
 
     /** Whether the directory has a log at all. */
     public boolean exists() {
-        return Files.isDirectory(raft.resolve("log"));
+        return Files.isDirectory(DataEntry.LOG.in(directory));
     }
 
     private List<Path> files() throws IOException {
-        try (Stream<Path> files = Files.list(raft.resolve("log"))) {
+        try (Stream<Path> files = Files.list(DataEntry.LOG.in(directory))) {
             return files.toList();
         }
     }
 
     /** Whether the member has ever opened a log, which leaves a mark next to it. */
     public boolean wasWritten() {
-        return Files.exists(raft.resolve("log.mark"));
+        return DataEntry.LOG_MARK.isIn(directory);
     }
 
     /** Returns the member's runs; empty if their file is damaged. The data is then still worth saving. */
     public static Optional<RunRecord> runsIn(Path directory) {
         try {
-            return Optional.of(RunKeeper.read(directory.resolve("raft").resolve(RunKeeper.FILE)));
+            return Optional.of(RunKeeper.read(DataEntry.RUNS.in(directory)));
         } catch (RaftStartException damaged) {
             return Optional.empty();
         }
@@ -72,7 +70,7 @@ public final class StoppedLog {
 
     /** Installs the newest snapshot if the state is older. Returns the last entry that the state then covers. */
     public long installSnapshot(long clusterId) throws IOException {
-        Optional<Path> newest = SnapshotFiles.newestIn(raft.resolve("snapshot"));
+        Optional<Path> newest = SnapshotFiles.newestIn(DataEntry.SNAPSHOT.in(directory));
         snapshotIndex = newest.map(SnapshotFiles::indexOf).orElse(0L);
         if (newest.isPresent()) {
             end = new End(termOf(newest.get()), snapshotIndex);
@@ -121,13 +119,13 @@ public final class StoppedLog {
         } catch (RaftStartException e) {
             throw damaged(String.valueOf(e.getMessage())
                     .replace(". " + StartChecks.RESTORE, "")
-                    .replace(scratch.toString(), raft.toString()));
+                    .replace(scratch.toString(), DataEntry.RAFT.in(directory).toString()));
         }
     }
 
     private void check(GuardedLogStorage log, long covered) {
         try {
-            StartChecks.check(log, raft.resolve("vote"), new StartFacts(covered, snapshotIndex, true));
+            StartChecks.check(log, DataEntry.VOTE.in(directory), new StartFacts(covered, snapshotIndex, true));
         } catch (RaftStartException refused) {
             refusesToStart = true;
         }
@@ -181,29 +179,30 @@ public final class StoppedLog {
 
     /** Like {@link #replay}, for what is intact of a log that was set aside as damaged, if there is one. */
     public void salvage(long covered, long appliedTerm) throws IOException {
-        if (LogSalvage.canRead(raft.resolve(DAMAGED))) {
+        if (LogSalvage.canRead(DataEntry.DAMAGED_LOG.in(directory))) {
             long term = covered == snapshotIndex ? Math.max(end.term(), appliedTerm) : appliedTerm;
-            LogSalvage.read(raft.resolve(DAMAGED), new LogId(covered, term), this::apply);
+            LogSalvage.read(DataEntry.DAMAGED_LOG.in(directory), new LogId(covered, term), this::apply);
             state.endOfBatch();
         }
     }
 
     private Path copyTo(Path scratch) throws IOException {
-        Path copy = Files.createDirectory(scratch.resolve("log"));
+        Path copy = Files.createDirectory(scratch.resolve(DataEntry.LOG.fileName()));
         for (Path file : files()) {
             Files.copy(file, copy.resolve(file.getFileName()));
         }
-        if (Files.exists(raft.resolve("log.mark"))) {
-            Files.copy(raft.resolve("log.mark"), scratch.resolve("log.mark"));
+        if (DataEntry.LOG_MARK.isIn(directory)) {
+            Files.copy(DataEntry.LOG_MARK.in(directory), scratch.resolve(DataEntry.LOG_MARK.fileName()));
         }
         return copy;
     }
 
     private IOException damaged(String what) throws IOException {
         List<Path> files = files();
-        Path log = raft.resolve("log");
-        String ofWholeLog = LogSalvage.canRead(log) && !Files.exists(raft.resolve(DAMAGED))
-                ? log + " to " + raft.resolve(DAMAGED) + " and try again, which may lose the writes after the damage"
+        Path log = DataEntry.LOG.in(directory);
+        String ofWholeLog = LogSalvage.canRead(log) && !DataEntry.DAMAGED_LOG.isIn(directory)
+                ? log + " to " + DataEntry.DAMAGED_LOG.in(directory)
+                        + " and try again, which may lose the writes after the damage"
                 : log + " away and try again, which after a crash loses up to an hour of writes";
         String advice = files.stream()
                 .filter(file -> files.size() > 1
@@ -212,7 +211,7 @@ public final class StoppedLog {
                 .findAny()
                 .map(empty -> "the empty file " + empty + " away and try again")
                 .orElse(ofWholeLog);
-        return new IOException("the log in " + raft + " is damaged: " + what + ". Use another member if one is left."
-                + " Otherwise move " + advice);
+        return new IOException("the log in " + DataEntry.RAFT.in(directory) + " is damaged: " + what
+                + ". Use another member if one is left." + " Otherwise move " + advice);
     }
 }

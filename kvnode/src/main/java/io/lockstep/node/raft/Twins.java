@@ -1,5 +1,6 @@
 package io.lockstep.node.raft;
 
+import io.lockstep.node.layout.DataEntry;
 import io.lockstep.node.loops.DaemonThreads;
 import io.lockstep.proto.peer.Standing;
 import java.io.IOException;
@@ -19,8 +20,6 @@ import java.util.List;
  * another forced member that has run for longer, or whose cluster has grown, it stops for good.
  */
 final class Twins implements AutoCloseable {
-    /** The file in the Raft directory that lists the former peers, one host and port a line. */
-    static final String FILE = "former";
 
     private static final long MIN_PAUSE_MILLIS = 1_000;
     private static final long MAX_PAUSE_MILLIS = 60_000;
@@ -32,7 +31,7 @@ final class Twins implements AutoCloseable {
 
     Twins(GroupContext context) throws RaftStartException {
         this.context = context;
-        Path file = context.config().raftDirectory().resolve(FILE);
+        Path file = DataEntry.FORMER.in(context.config().directory());
         try {
             this.former = !Files.exists(file)
                     ? List.of()

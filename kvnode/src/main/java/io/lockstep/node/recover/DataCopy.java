@@ -8,6 +8,7 @@ import io.lockstep.node.backup.EtcdStore;
 import io.lockstep.node.backup.ReadListener;
 import io.lockstep.node.directory.NativeCode;
 import io.lockstep.node.directory.StoppedMember;
+import io.lockstep.node.layout.DataEntry;
 import io.lockstep.node.raft.Identity;
 import io.lockstep.node.raft.StoppedLog;
 import io.lockstep.node.restore.BackupTables;
@@ -68,12 +69,12 @@ record DataCopy(CopyReport report, Optional<Place> place, Optional<StoppedMember
     }
 
     private static StoppedMember member(Path folder, Path scratch, CopyReport.Builder report) throws IOException {
-        Path founding = folder.resolve("raft/founding");
+        Path founding = DataEntry.FOUNDING.in(folder);
         FoundingRecord disks =
                 FoundingRecord.parseFrom(Files.exists(founding) ? Files.readAllBytes(founding) : new byte[0]);
         Optional<String> refusal = Identity.refusal(folder);
         Optional<RunRecord> runs = StoppedLog.runsIn(folder);
-        boolean hasLostRaft = Files.exists(folder.resolve("FORMAT")) && Files.notExists(founding);
+        boolean hasLostRaft = DataEntry.FORMAT.isIn(folder) && Files.notExists(founding);
         StoppedMember member = StoppedMember.read(folder, scratch);
         describe(member, report.setKind(member.hasLog() ? Kind.MEMBER : Kind.WITHOUT_LOG));
         report.setRuns(runs.orElse(RunRecord.getDefaultInstance()))

@@ -1,5 +1,7 @@
 package io.lockstep.node.recover;
 
+import io.lockstep.node.layout.Holdings;
+import io.lockstep.node.layout.DataEntry;
 import io.lockstep.proto.file.DurableFiles;
 import com.google.common.hash.Hasher;
 import com.google.common.hash.Hashing;
@@ -28,12 +30,6 @@ import java.util.stream.Stream;
  * recovery can be repeated from the start, wherever it was interrupted and on whichever machines it had finished.
  */
 record DirectorySwap(Path directory) {
-    private static final String RECOVERED = "RECOVERED";
-    private static final String ETCD = "member";
-    private static final String RAFT = "raft";
-    private static final Set<String> STAYS =
-            Set.of("LOCK", DataDirectory.RECOVERING, DataDirectory.LOST_AND_FOUND, "fixtures", "native", "EMBEDDED");
-
     /** Returns the folder with the member's data. It first completes a move that was interrupted. */
     Path data() throws IOException {
         if (Files.exists(unfinished())) {
@@ -41,12 +37,12 @@ record DirectorySwap(Path directory) {
                 return setAside(folderIn(unfinished()));
             }
         }
-        return isUnused() ? folderIn(directory.resolve(RECOVERED)) : directory;
+        return isUnused() ? folderIn(DataEntry.RECOVERED.in(directory)) : directory;
     }
 
     /** Whether the directory holds a recovered state with which no member has voted yet. */
     private boolean isUnused() throws IOException {
-        Path mark = directory.resolve(RECOVERED);
+        Path mark = DataEntry.RECOVERED.in(directory);
         try {
             return Files.exists(mark) && !Identity.hasTakenPart(directory) && Files.exists(folderIn(mark));
         } catch (RaftStartException e) {
@@ -55,7 +51,7 @@ record DirectorySwap(Path directory) {
     }
 
     boolean isRecoveredBy(String token) throws IOException {
-        Path origin = directory.resolve("RESTORED");
+        Path origin = DataEntry.RESTORED.in(directory);
         return !Files.exists(unfinished())
                 && Files.exists(origin)
                 && Files.readString(origin).strip().equals(token);
@@ -63,7 +59,8 @@ record DirectorySwap(Path directory) {
 
     /** Returns a number that changes whenever a member runs on this data; 0 if there is no log. */
     static long fingerprint(Path data) throws IOException {
-        List<Path> files = entries(data.resolve(Files.exists(data.resolve(ETCD)) ? "member/wal" : "raft/log"));
+        Path etcd = data.resolve(DataEntry.OF_ETCD);
+        List<Path> files = entries(Files.exists(etcd) ? etcd.resolve("wal") : DataEntry.LOG.in(data));
         Hasher hash = Hashing.sha256().newHasher();
         for (Path file : files) {
             hash.putUnencodedChars(file.getFileName().toString())
@@ -77,10 +74,8 @@ record DirectorySwap(Path directory) {
         if (Files.exists(data.resolve("snap"))) {
             throw new IOException(data + " is a part of etcd's data directory: name the directory that contains it");
         }
-        for (String part : List.of("state/CURRENT", "raft/log", "raft/snapshot", DataDirectory.NEXT, ETCD)) {
-            if (Files.exists(data.resolve(part))) {
-                return false;
-            }
+        if (new Holdings(data).hasKeys()) {
+            return false;
         }
         // Files.exists is also false in a directory that this user may not read; the listing then fails.
         entries(data);
@@ -121,13 +116,13 @@ record DirectorySwap(Path directory) {
     private Path swap(Path data, String token, RestoredState.Unpacking state, RestoredState.Changes changes)
             throws IOException {
         boolean isRepeated = !data.equals(directory);
-        Path old = isRepeated ? data : directory.resolve("before-recovery-" + token);
+        Path old = isRepeated ? data : directory.resolve(DataEntry.BEFORE_RECOVERY + token);
         DurableFiles.write(unfinished(), old.getFileName().toString().getBytes(StandardCharsets.UTF_8));
         setAside(isRepeated ? old.resolve("attempt-" + Long.toHexString(Identity.newNonce())) : old);
-        RestoredState.make(directory.resolve(DataDirectory.STATE), state, changes);
+        RestoredState.make(DataEntry.STATE.in(directory), state, changes);
         RestoreMark.write(directory, token);
         keepOwner();
-        rename(unfinished(), directory.resolve(RECOVERED));
+        rename(unfinished(), DataEntry.RECOVERED.in(directory));
         return old;
     }
 
@@ -138,15 +133,18 @@ record DirectorySwap(Path directory) {
         Path part = folder.resolveSibling(folder.getFileName() + ".part");
         DataDirectory.create(part);
         for (Path entry : entries(directory)) {
-            String name = entry.getFileName().toString();
-            if (name.equals(RAFT) && isOnOwnDisk(entry)) {
+            if (entry.equals(DataEntry.RAFT.in(directory)) && isOnOwnDisk(entry)) {
                 setAsideWithin(entry, part);
-            } else if (name.equals(ETCD) || (DataDirectory.isOwn(name) && !STAYS.contains(name))) {
-                rename(entry, part.resolve(name));
+            } else if (moves(entry)) {
+                rename(entry, part.resolve(entry.getFileName()));
             }
         }
         rename(part, folder);
         return folder;
+    }
+
+    private static boolean moves(Path entry) {
+        return DataEntry.named(entry).map(own -> !own.has(DataEntry.Trait.STAYS)).orElse(entry.endsWith(DataEntry.OF_ETCD));
     }
 
     private boolean isOnOwnDisk(Path entry) throws IOException {
@@ -156,15 +154,15 @@ record DirectorySwap(Path directory) {
 
     /** The log stays on its own disk, in the only folder that a node ignores there. A link leads to it. */
     private static void setAsideWithin(Path raft, Path part) throws IOException {
-        Path kept = raft.toRealPath().resolve(DataDirectory.LOST_AND_FOUND).resolve(part.getFileName());
+        Path kept = DataEntry.LOST_AND_FOUND.in(raft.toRealPath()).resolve(part.getFileName());
         Files.createDirectories(kept);
         for (Path entry : entries(raft)) {
-            if (!entry.endsWith(DataDirectory.LOST_AND_FOUND)) {
+            if (!entry.endsWith(DataEntry.LOST_AND_FOUND.fileName())) {
                 rename(entry, kept.resolve(entry.getFileName()));
             }
         }
-        if (!Files.isSymbolicLink(part.resolve(RAFT))) {
-            Files.createSymbolicLink(part.resolve(RAFT), kept);
+        if (!Files.isSymbolicLink(DataEntry.RAFT.in(part))) {
+            Files.createSymbolicLink(DataEntry.RAFT.in(part), kept);
         }
     }
 
@@ -174,8 +172,7 @@ record DirectorySwap(Path directory) {
             return;
         }
         for (Path entry : entries(directory)) {
-            String name = entry.getFileName().toString();
-            if (DataDirectory.isOwn(name) && !name.equals(DataDirectory.LOST_AND_FOUND) && !name.equals(RAFT)) {
+            if (DataEntry.named(entry).filter(own -> own != DataEntry.LOST_AND_FOUND && own != DataEntry.RAFT).isPresent()) {
                 try (Stream<Path> tree = Files.walk(entry)) {
                     for (Path file : tree.toList()) {
                         Posix.copyOwner(directory, file);
@@ -186,12 +183,12 @@ record DirectorySwap(Path directory) {
     }
 
     private Path unfinished() {
-        return directory.resolve(DataDirectory.RECOVERING);
+        return DataEntry.RECOVERING.in(directory);
     }
 
     private Path folderIn(Path mark) throws IOException {
         String name = Files.readString(mark);
-        if (!name.matches("before-recovery-[\\w-]+")) {
+        if (!name.matches(DataEntry.BEFORE_RECOVERY + "[\\w-]+")) {
             throw new IOException(mark + " is damaged: it must name the folder before-recovery-... with the old data");
         }
         return directory.resolve(name);

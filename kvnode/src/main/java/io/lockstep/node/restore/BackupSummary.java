@@ -1,14 +1,14 @@
 package io.lockstep.node.restore;
 
-import io.lockstep.proto.file.DurableFiles;
 import io.lockstep.node.backup.BackupReader;
 import io.lockstep.node.backup.CheckpointBackup;
 import io.lockstep.node.backup.EtcdDatabase;
 import io.lockstep.node.backup.EtcdStore;
 import io.lockstep.node.backup.ReadListener;
-import io.lockstep.node.directory.DataDirectory;
 import io.lockstep.node.directory.NativeCode;
+import io.lockstep.node.layout.DataEntry;
 import io.lockstep.proto.backup.BackupManifest;
+import io.lockstep.proto.file.DurableFiles;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
@@ -48,7 +48,7 @@ record BackupSummary(int hash, long revision, long keys, long sizeBytes) {
         Path scratch = Files.createTempDirectory("kv-status");
         try {
             NativeCode.load(scratch);
-            EtcdImport converted = EtcdImport.of(store, scratch.resolve(DataDirectory.STATE), listener);
+            EtcdImport converted = EtcdImport.of(store, DataEntry.STATE.in(scratch), listener);
             return of(converted.digest(), converted.manifest(), store.database().sizeBytes());
         } finally {
             DurableFiles.delete(scratch);

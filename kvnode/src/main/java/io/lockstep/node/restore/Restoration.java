@@ -1,6 +1,5 @@
 package io.lockstep.node.restore;
 
-import io.lockstep.proto.file.DurableFiles;
 import io.lockstep.node.apply.ReplicatedState;
 import io.lockstep.node.apply.RestoredState;
 import io.lockstep.node.apply.StateOpenException;
@@ -11,13 +10,14 @@ import io.lockstep.node.backup.ReadListener;
 import io.lockstep.node.config.ConfigException;
 import io.lockstep.node.config.Founding;
 import io.lockstep.node.config.HostPort;
-import io.lockstep.node.directory.DataDirectory;
 import io.lockstep.node.directory.NativeCode;
 import io.lockstep.node.directory.RestoreWarnings;
 import io.lockstep.node.directory.UnfinishedRestore;
 import io.lockstep.node.identity.FirstIdentity;
 import io.lockstep.node.identity.RestoreMark;
+import io.lockstep.node.layout.DataEntry;
 import io.lockstep.proto.backup.BackupManifest;
+import io.lockstep.proto.file.DurableFiles;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.HexFormat;
@@ -121,7 +121,7 @@ public record Restoration(
     }
 
     private BackupManifest convert(EtcdStore store, ReadListener listener) throws IOException {
-        Path scratch = directory.resolve("backup");
+        Path scratch = DataEntry.BACKUP.in(directory);
         EtcdImport converted = EtcdImport.of(store, scratch, listener);
         found(converted.digest(), bumpRevisions, converted::moveInto);
         DurableFiles.delete(scratch);
@@ -142,7 +142,7 @@ public record Restoration(
         // that were restored from other data.
         Founding founders = Founding.of(cluster, clusterToken, origin);
         RestoredState.make(
-                directory.resolve(DataDirectory.STATE),
+                DataEntry.STATE.in(directory),
                 unpacking,
                 new RestoredState.Changes(
                         founders.clusterId(), FirstIdentity.recordsOf(founders), skipped, skipped > 0, sourceUrls));

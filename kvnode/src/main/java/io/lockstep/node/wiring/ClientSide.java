@@ -1,6 +1,7 @@
 package io.lockstep.node.wiring;
 
 import io.lockstep.node.config.NodeConfig;
+import io.lockstep.node.layout.DataEntry;
 import io.lockstep.node.members.MemberPublisher;
 import io.lockstep.node.metrics.CertificateMetrics;
 import io.lockstep.node.metrics.ProcessCollector;
@@ -27,7 +28,7 @@ final class ClientSide {
         OpenParts parts = setup.parts();
         registerMetrics(setup, storage, replication);
         LongAnswers longAnswers = parts.opened(new LongAnswers(
-                storage.directory.resolve("answers"),
+                DataEntry.ANSWERS.in(storage.directory),
                 LongAnswers.Limits.defaults(2 * background.upkeep.minFreeBytes())));
         port = parts.opened(ClientPort.start(
                 PartConfigs.clientPort(config),

@@ -5,6 +5,7 @@ import io.lockstep.node.archive.write.Archiver;
 import io.lockstep.node.archive.write.Source;
 import io.lockstep.node.config.ArchiveSettings;
 import io.lockstep.node.config.NodeConfig;
+import io.lockstep.node.layout.DataEntry;
 import io.lockstep.node.rpc.LiveMetrics;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -45,7 +46,7 @@ final class NodeArchive {
                 storage.state,
                 replication.group,
                 replication.gate,
-                storage.directory.resolve(OpenBackups.FOLDER),
+                DataEntry.BACKUP.in(storage.directory),
                 storage.clock);
         Archiver archiver = setup.parts().opened(Archiver.start(settings, open(settings), source));
         LiveMetrics metrics = new LiveMetrics(setup.metrics());

@@ -11,6 +11,7 @@ import io.lockstep.node.config.NodeConfig;
 import io.lockstep.node.config.Upkeep;
 import io.lockstep.node.error.KvError;
 import io.lockstep.node.error.KvException;
+import io.lockstep.node.layout.DataEntry;
 import io.lockstep.node.loops.DaemonThreads;
 import io.lockstep.node.mvcc.KeyRange;
 import io.lockstep.node.mvcc.ReadView;
@@ -105,18 +106,17 @@ final class NodeUpkeep implements Space, AutoCloseable {
                 settings.compaction(),
                 new AutoCompaction.Sight(replication::leadsAllSites, state::revision, storage.clock::nanoTime),
                 this::compact,
-                ageFile("revision-ages", storage, replication));
+                ageFile(DataEntry.REVISION_AGES, storage, replication));
         this.leaseAges = new LeaseAges(
                 storage.leaseClock,
-                ageFile("lease-ages", storage, replication),
+                ageFile(DataEntry.LEASE_AGES, storage, replication),
                 state.site(),
                 storage.clock.nanoTime());
     }
 
     /** Ages belong to the log, and go with it. Before the first term, its directory must stay empty. */
-    private AgeFile ageFile(String name, NodeStorage storage, NodeReplication replication) {
-        return new AgeFile(
-                storage.directory.resolve("raft").resolve(name), () -> replication.group.durableTerm() > 0, thread);
+    private AgeFile ageFile(DataEntry file, NodeStorage storage, NodeReplication replication) {
+        return new AgeFile(file.in(storage.directory), () -> replication.group.durableTerm() > 0, thread);
     }
 
     void register(LiveMetrics metrics) {

@@ -1,6 +1,5 @@
 package io.lockstep.node.wiring;
 
-import io.lockstep.proto.file.DurableFiles;
 import com.google.protobuf.ByteString;
 import io.lockstep.node.apply.ReplicatedState;
 import io.lockstep.node.backup.BackupSource;
@@ -8,10 +7,12 @@ import io.lockstep.node.backup.CheckpointBackup;
 import io.lockstep.node.error.KvError;
 import io.lockstep.node.error.KvException;
 import io.lockstep.node.identity.NodeIdentity;
+import io.lockstep.node.layout.DataEntry;
 import io.lockstep.node.loops.DaemonThreads;
 import io.lockstep.node.rpc.Backup;
 import io.lockstep.node.storage.StorageException;
 import io.lockstep.proto.backup.BackupManifest;
+import io.lockstep.proto.file.DurableFiles;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -36,7 +37,6 @@ import org.slf4j.LoggerFactory;
 final class OpenBackups implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(OpenBackups.class);
     private static final int MAX_OPEN = 2;
-    static final String FOLDER = "backup";
 
     private final Path directory;
     private final NodeIdentity identity;
@@ -54,7 +54,7 @@ final class OpenBackups implements AutoCloseable {
 
     OpenBackups(Path dataDirectory, NodeIdentity identity, Function<Path, ReplicatedState.Frozen> freeze)
             throws IOException {
-        this.directory = dataDirectory.resolve(FOLDER);
+        this.directory = DataEntry.BACKUP.in(dataDirectory);
         this.identity = identity;
         this.freeze = freeze;
         DurableFiles.delete(directory);

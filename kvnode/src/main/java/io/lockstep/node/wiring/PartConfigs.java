@@ -9,8 +9,8 @@ import io.lockstep.node.config.NodeConfig;
 import io.lockstep.node.config.NodeLimits;
 import io.lockstep.node.config.Ports;
 import io.lockstep.node.config.TokenSettings;
-import io.lockstep.node.directory.DataDirectory;
 import io.lockstep.node.identity.NodeIdentity;
+import io.lockstep.node.layout.DataEntry;
 import io.lockstep.node.ports.Listeners;
 import io.lockstep.node.ports.NodeTls;
 import io.lockstep.node.ports.PeerTlsChange;
@@ -46,7 +46,7 @@ final class PartConfigs {
 
     static StateConfig state(NodeIdentity identity, long bootId, Path directory) {
         return new StateConfig(
-                directory.resolve(DataDirectory.STATE),
+                DataEntry.STATE.in(directory),
                 identity.clusterId(),
                 identity.memberId(),
                 bootId,
