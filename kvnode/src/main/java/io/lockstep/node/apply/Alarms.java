@@ -37,7 +37,7 @@ final class Alarms {
             return;
         }
         CommandKind kind = CommandKind.of(command);
-        if (kind.effect() != CommandKind.Effect.KEYS) {
+        if (!kind.changesKeys()) {
             return;
         }
         if (isRaised(AlarmType.CORRUPT)) {

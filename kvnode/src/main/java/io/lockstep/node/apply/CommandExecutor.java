@@ -2,8 +2,6 @@ package io.lockstep.node.apply;
 
 import com.google.common.hash.Hashing;
 import com.google.protobuf.Message;
-import io.lockstep.api.PutRequest;
-import io.lockstep.api.PutResponse;
 import io.lockstep.node.auth.AuthTable;
 import io.lockstep.node.auth.LeaseKeys;
 import io.lockstep.node.error.KvError;
@@ -157,10 +155,12 @@ final class CommandExecutor {
             CommandAccess.check(command, auth.permissions(), leaseKeys);
             Message response = CommandKind.of(command).execute(this, command);
             changedBytes = batch.commandBytes();
+            leases.keepCommand();
             writer.keepCommand();
             shares.table().keepCommand();
             return response;
         } catch (KvException.Rejected e) {
+            leases.dropCommand();
             writer.dropCommand();
             shares.table().dropCommand();
             throw e;
@@ -202,32 +202,20 @@ final class CommandExecutor {
 
     Message add(Command command) {
         if (command.hasTtlLease() && keys.creates(command.getAdd())) {
-            return leases.withLease(command.getTtlLease(), id -> add(command, id));
+            return leases.withLease(command.getTtlLease(), id -> keys.add(command.getAdd(), id));
         }
-        return add(command, 0);
-    }
-
-    private Message add(Command command, long lease) {
-        Message response = keys.add(command.getAdd(), lease);
-        shares.recordWrites(command);
-        return response;
+        return keys.add(command.getAdd(), 0);
     }
 
     Message put(Command command) {
         if (!command.hasTtlLease()) {
-            return put(command, command.getPut()).build();
+            return keys.put(command.getPut(), answered).build();
         }
         return leases.withLease(
                 command.getTtlLease(),
-                id -> put(command, command.getPut().toBuilder().setLease(id).build())
+                id -> keys.put(command.getPut().toBuilder().setLease(id).build(), answered)
                         .setLease(id)
                         .build());
-    }
-
-    private PutResponse.Builder put(Command command, PutRequest put) {
-        PutResponse.Builder response = keys.put(put, answered);
-        shares.recordWrites(command);
-        return response;
     }
 
     Message deleteRange(Command command) {
@@ -236,17 +224,17 @@ final class CommandExecutor {
             return keys.deleteLarge(command.getDeleteRange(), command.getDeletionBounds())
                     .build();
         }
-        Message response = keys.deleteRange(command.getDeleteRange(), answered).build();
-        shares.recordWrites(command);
-        return response;
+        return keys.deleteRange(command.getDeleteRange(), answered).build();
     }
 
     Message txn(Command command) {
         TxnReads own = new TxnReads(writer, setup.nanoTime());
         reads.add(own);
-        Message response = new TxnExecution(writer, keys, own, answered).execute(command.getTxn());
+        return new TxnExecution(writer, keys, own, answered).execute(command.getTxn());
+    }
+
+    void recordWrites(Command command) {
         shares.recordWrites(command);
-        return response;
     }
 
     Message setSite(Command command) {

@@ -4,6 +4,7 @@ import static io.lockstep.node.apply.CommandKind.Effect.CLUSTER;
 import static io.lockstep.node.apply.CommandKind.Effect.KEYS;
 import static io.lockstep.node.apply.CommandKind.Effect.OTHER;
 import static io.lockstep.node.apply.CommandKind.Effect.USERS;
+import static io.lockstep.node.apply.CommandKind.Effect.WRITES;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
@@ -34,9 +35,11 @@ public record CommandKind(
         ToIntFunction<CommandOrBuilder> level) {
     /** What a command changes. Every member uses this to decide whether an alarm blocks the command. */
     enum Effect {
+        /** A client writes keys, so each shared key among them gets a new version. Alarms block it as they block KEYS. */
+        WRITES,
         /**
-         * The command changes keys or leases. The CORRUPT alarm blocks it, and so does NOSPACE if it needs space: see
-         * {@link #withCost}.
+         * The command changes leases, the history, or keys whose versions it does not make. The CORRUPT alarm blocks it,
+         * and so does NOSPACE if it needs space: see {@link #withCost}.
          */
         KEYS,
         /**
@@ -72,14 +75,14 @@ public record CommandKind(
     private static CommandKind rowOf(CommandCase command) {
         return switch (command) {
             case PUT ->
-                row(KEYS, (user, c) -> user.keys().put(c.getPut()), CommandExecutor::put)
+                row(WRITES, (user, c) -> user.keys().put(c.getPut()), CommandExecutor::put)
                         .withCost(c -> WriteCost.of(c.getPut()))
                         .withLevel(c -> c.hasTtlLease() ? 3 : FeatureLevel.FIRST);
             case DELETE_RANGE ->
-                row(KEYS, (user, c) -> user.keys().deleteRange(c.getDeleteRange()), CommandExecutor::deleteRange)
+                row(WRITES, (user, c) -> user.keys().deleteRange(c.getDeleteRange()), CommandExecutor::deleteRange)
                         .withLevel(c -> c.hasDeletionBounds() ? 2 : FeatureLevel.FIRST);
             case TXN ->
-                row(KEYS, (user, c) -> user.keys().txn(c.getTxn()), CommandExecutor::txn)
+                row(WRITES, (user, c) -> user.keys().txn(c.getTxn()), CommandExecutor::txn)
                         .withCost(c -> WriteCost.of(c.getTxn()));
             case COMPACTION -> row(KEYS, ROOT, (on, c) -> on.keys().compact(c.getCompaction()));
 
@@ -172,7 +175,7 @@ public record CommandKind(
                 row(OTHER, MEMBERS_ONLY, (on, c) -> on.writers().forget(c.getForgetWriters()))
                         .withLevel(c -> 3);
             case ADD ->
-                row(KEYS, (user, c) -> user.keys().add(c.getAdd()), CommandExecutor::add)
+                row(WRITES, (user, c) -> user.keys().add(c.getAdd()), CommandExecutor::add)
                         .withCost(c -> WriteCost.of(c.getAdd()))
                         .withLevel(c -> c.getAdd().getTtl() == 0 ? 3 : 4);
 
@@ -229,7 +232,7 @@ public record CommandKind(
 
     /** Whether this kind of command changes keys or leases. A standby accepts such changes only from its source. */
     public boolean changesKeys() {
-        return effect == Effect.KEYS;
+        return effect == WRITES || effect == KEYS;
     }
 
     int featureLevel(CommandOrBuilder command) {
@@ -241,6 +244,10 @@ public record CommandKind(
     }
 
     Message execute(CommandExecutor on, Command command) {
-        return execution.run(on, command);
+        Message response = execution.run(on, command);
+        if (effect == WRITES) {
+            on.recordWrites(command);
+        }
+        return response;
     }
 }

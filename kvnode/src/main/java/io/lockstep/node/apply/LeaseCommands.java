@@ -17,6 +17,7 @@ import io.lockstep.proto.log.RenewLeases;
 import io.lockstep.proto.log.RenewedLeases;
 import java.util.List;
 import java.util.function.LongFunction;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Grants, renews, revokes and expires leases. The leader decides when a lease expires. Its command is rejected if the
@@ -28,6 +29,9 @@ final class LeaseCommands {
     private final LeaseTable table;
     private final MvccWriter writer;
     private final LeaseEvents events;
+
+    /** The lease of the current command's put. Its time begins only if the command is kept. */
+    private @Nullable Lease ofPut;
 
     LeaseCommands(LeaseTable table, MvccWriter writer, LeaseEvents events) {
         this.table = table;
@@ -57,10 +61,19 @@ final class LeaseCommands {
             id++;
         }
         Lease renewed = table.renew(id);
-        Lease lease = renewed == null ? table.grant(id, wanted.getTTL()) : renewed;
-        Message response = put.apply(id);
-        events.begins(lease); // only now, because the put may be rejected
-        return response;
+        ofPut = renewed == null ? table.grant(id, wanted.getTTL()) : renewed;
+        return put.apply(id);
+    }
+
+    void keepCommand() {
+        if (ofPut != null) {
+            events.begins(ofPut);
+            ofPut = null;
+        }
+    }
+
+    void dropCommand() {
+        ofPut = null;
     }
 
     LeaseRevokeResponse revoke(LeaseRevokeRequest request) {

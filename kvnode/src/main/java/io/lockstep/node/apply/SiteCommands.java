@@ -81,7 +81,7 @@ final class SiteCommands {
 
     private static boolean changesKeysOrLeases(Command command) {
         // Keep-alives change leases too, but their effect is OTHER so that no alarm blocks them.
-        return CommandKind.of(command).effect() == CommandKind.Effect.KEYS || command.hasRenewLeases();
+        return CommandKind.of(command).changesKeys() || command.hasRenewLeases();
     }
 
     /** @throws KvException.Rejected SITE_CHANGED */

@@ -31,9 +31,9 @@ class CommandKindTest {
      * feature level it needs.
      */
     private static final String TABLE = """
-        PUT                     keys     KEYS     258 1
-        DELETE_RANGE            keys     KEYS       0 1
-        TXN                     user     KEYS       0 1
+        PUT                     keys     WRITES   258 1
+        DELETE_RANGE            keys     WRITES     0 1
+        TXN                     user     WRITES     0 1
         COMPACTION              root     KEYS       0 1
         PUBLISH_MEMBER          anybody  CLUSTER    0 1
         LEASE_GRANT             user     KEYS      64 1
@@ -69,7 +69,7 @@ class CommandKindTest {
         RESOLVE                 keys     KEYS     258 3
         BATCH                   user     KEYS       0 3
         FORGET_WRITERS          anybody  OTHER      0 3
-        ADD                     keys     KEYS     257 3
+        ADD                     keys     WRITES   257 3
         """;
 
     @TempDir
