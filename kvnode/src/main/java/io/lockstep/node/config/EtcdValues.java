@@ -5,39 +5,12 @@ import java.math.BigInteger;
 import java.time.Duration;
 import java.util.Locale;
 import java.util.Optional;
-import java.util.Set;
 
 /**
  * Replaces values with which etcd starts, but which Lockstep does not accept. It does so only where the meaning
  * is clear. A setting that protects is never guessed.
  */
 final class EtcdValues {
-    /** Out of their range, these take the nearest bound; with 0 or less, the default. */
-    private static final Set<Setting<?>> BOUNDED = Set.of(
-            Settings.HEARTBEAT_INTERVAL,
-            Settings.ELECTION_TIMEOUT,
-            Settings.MAX_REQUEST_BYTES,
-            Settings.MAX_TXN_OPS,
-            Settings.MAX_CONCURRENT_STREAMS,
-            Settings.SNAPSHOT_COUNT,
-            Settings.MAX_LEARNERS,
-            Settings.QUOTA_BACKEND_BYTES,
-            Settings.AUTH_TOKEN_TTL,
-            Settings.SELF_SIGNED_CERT_VALIDITY,
-            Settings.WATCH_PROGRESS_INTERVAL,
-            Settings.CORRUPT_CHECK_TIME,
-            Settings.WARNING_APPLY_DURATION,
-            Settings.WARNING_UNARY_REQUEST_DURATION);
-
-    /** With an empty value, these have their default. */
-    private static final Set<Setting<?>> OPTIONAL = Set.of(
-            Settings.LOG_LEVEL,
-            Settings.LOG_FORMAT,
-            Settings.AUTO_COMPACTION_MODE,
-            Settings.AUTH_TOKEN,
-            Settings.TLS_MIN_VERSION,
-            Settings.TLS_MAX_VERSION);
-
     private EtcdValues() {}
 
     /** Returns the value to use instead, or empty if the text needs no other or has none. */
@@ -51,7 +24,7 @@ final class EtcdValues {
         }
         Optional<String> standard = Optional.ofNullable(setting.standardText());
         if (text.isBlank()) {
-            return standard.filter(unused -> OPTIONAL.contains(setting));
+            return standard.filter(unused -> Settings.has(setting.name(), EtcdTrait.OPTIONAL));
         }
         if (setting.equals(Settings.LOG_LEVEL)) {
             return Optional.of(text.toLowerCase(Locale.ROOT)
@@ -62,7 +35,7 @@ final class EtcdValues {
         if (setting.equals(Settings.BCRYPT_COST)) {
             return standard.filter(unused -> text.matches("\\d+")); // as etcd does: the highest cost takes days
         }
-        if (!BOUNDED.contains(setting)) {
+        if (!Settings.has(setting.name(), EtcdTrait.BOUNDED)) {
             return Optional.empty();
         }
         boolean isTime = setting.standard() instanceof Duration;

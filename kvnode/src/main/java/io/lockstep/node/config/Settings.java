@@ -1,10 +1,16 @@
 package io.lockstep.node.config;
 
+import static io.lockstep.node.config.EtcdTrait.BOUNDED;
+import static io.lockstep.node.config.EtcdTrait.LITERAL;
+import static io.lockstep.node.config.EtcdTrait.NANOS;
+import static io.lockstep.node.config.EtcdTrait.OPTIONAL;
+
 import io.lockstep.node.config.etcd.EtcdSettings;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -23,6 +29,9 @@ public final class Settings {
     /** The settings in the order of the help. The fields below fill this list while the class loads. */
     private static final List<Setting<?>> TABLE = new ArrayList<>();
 
+    /** The traits of each row, by its name. They are not part of {@link Setting}, which is public. */
+    private static final Map<String, Set<EtcdTrait>> TRAITS = new HashMap<>();
+
     private static final long MAX_STATE_BYTES = 1L << 50;
     private static final long STANDARD_QUOTA_BYTES = 8L << 30;
 
@@ -30,10 +39,15 @@ public final class Settings {
             "name",
             ValueKind.text("NAME"),
             "default",
-            "This member's name. At the first start, --initial-cluster must list it.");
+            "This member's name. At the first start, --initial-cluster must list it.",
+            LITERAL);
 
     public static final Setting<Path> DATA_DIR = addWithout(
-            "data-dir", ValueKind.file("DIR"), "NAME.lockstep", "The directory in which the node stores all its data.");
+            "data-dir",
+            ValueKind.file("DIR"),
+            "NAME.lockstep",
+            "The directory in which the node stores all its data.",
+            LITERAL);
 
     public static final Setting<List<HostPort>> LISTEN_CLIENT_URLS = add(
             "listen-client-urls",
@@ -99,7 +113,8 @@ public final class Settings {
             "initial-cluster-token",
             ValueKind.text("TOKEN"),
             "lockstep-cluster",
-            "A name that distinguishes clusters that are bootstrapped with the same addresses.");
+            "A name that distinguishes clusters that are bootstrapped with the same addresses.",
+            LITERAL);
 
     public static final Setting<String> DISCOVERY_SRV = addWithout(
             "discovery-srv",
@@ -132,13 +147,15 @@ public final class Settings {
             "heartbeat-interval",
             ValueKind.number("milliseconds", 10, 10_000),
             "100",
-            "How often the leader sends a heartbeat.");
+            "How often the leader sends a heartbeat.",
+            BOUNDED);
 
     public static final Setting<Long> ELECTION_TIMEOUT = add(
             "election-timeout",
             ValueKind.number("milliseconds", 50, 50_000, "5 times --heartbeat-interval to 50000 milliseconds"),
             "1000",
-            "How long a follower waits without hearing from the leader before it starts an election.");
+            "How long a follower waits without hearing from the leader before it starts an election.",
+            BOUNDED);
 
     public static final Setting<Double> MAX_CLOCK_DRIFT = add(
             "max-clock-drift",
@@ -151,26 +168,30 @@ public final class Settings {
             "max-request-bytes",
             ValueKind.number("bytes", 1_024, 64 << 20),
             "1572864",
-            "The maximum size of a write request.");
+            "The maximum size of a write request.",
+            BOUNDED);
 
     public static final Setting<Long> MAX_TXN_OPS = add(
             "max-txn-ops",
             ValueKind.number("count", 1, 100_000, "1 to 100000"),
             "128",
-            "The maximum number of comparisons in a transaction, and of operations in each of its branches.");
+            "The maximum number of comparisons in a transaction, and of operations in each of its branches.",
+            BOUNDED);
 
     /** The upper bound of this setting is etcd's default value, which in etcd means "unlimited". */
     public static final Setting<Long> MAX_CONCURRENT_STREAMS = add(
             "max-concurrent-streams",
             ValueKind.number("count", 1, (1L << 32) - 1, "1 to 4294967295"),
             "8192",
-            "The maximum number of open calls on one connection. Further calls wait in the client.");
+            "The maximum number of open calls on one connection. Further calls wait in the client.",
+            BOUNDED);
 
     public static final Setting<Long> SNAPSHOT_COUNT = add(
             "snapshot-count",
             ValueKind.number("entries", 10, 100_000_000),
             "500000",
-            "The number of log entries after which a snapshot is taken.");
+            "The number of log entries after which a snapshot is taken.",
+            BOUNDED);
 
     public static final Setting<Long> SNAPSHOT_LOG_BYTES = add(
             "snapshot-log-bytes",
@@ -190,13 +211,16 @@ public final class Settings {
             ValueKind.time("100ms", "24h"),
             "10m",
             "How often an idle watch gets a progress notification, if it asked for them. Up to a tenth is"
-                    + " added at random.");
+                    + " added at random.",
+            BOUNDED,
+            NANOS);
 
     public static final Setting<Long> MAX_LEARNERS = add(
             "experimental-max-learners",
             ValueKind.number("count", 1, 100, "1 to 100"),
             "1",
-            "The maximum number of learners in the cluster, checked when a member is added through this node.");
+            "The maximum number of learners in the cluster, checked when a member is added through this node.",
+            BOUNDED);
 
     public static final Setting<Long> QUOTA_BACKEND_BYTES = add(
             "quota-backend-bytes",
@@ -209,7 +233,8 @@ public final class Settings {
             Long.toString(STANDARD_QUOTA_BYTES),
             "The maximum size of the state, in RocksDB's files and memtables. Above it, writes are refused"
                     + " with \"database space exceeded\". 0 means the default of 8 GiB, and a negative number means"
-                    + " unlimited.");
+                    + " unlimited.",
+            BOUNDED);
 
     public static final Setting<Long> MIN_FREE_BYTES = addWithout(
             "min-free-bytes",
@@ -222,7 +247,8 @@ public final class Settings {
             "auto-compaction-mode",
             ValueKind.oneOf("periodic", "revision"),
             "periodic",
-            "Whether --auto-compaction-retention is a time (periodic) or a number of revisions (revision).");
+            "Whether --auto-compaction-retention is a time (periodic) or a number of revisions (revision).",
+            OPTIONAL);
 
     public static final Setting<String> AUTO_COMPACTION_RETENTION = add(
             "auto-compaction-retention",
@@ -237,7 +263,9 @@ public final class Settings {
             ValueKind.time(),
             "1h",
             "How often the leader compares the members' states to detect corruption. With 0, they are"
-                    + " compared only when a member starts.");
+                    + " compared only when a member starts.",
+            BOUNDED,
+            NANOS);
 
     public static final Setting<String> ARCHIVE = addWithout(
             "archive",
@@ -276,13 +304,15 @@ public final class Settings {
             ValueKind.of("simple|jwt,...", (setting, text) -> TokenSettings.parse(text)),
             "simple",
             "The kind of token that a client gets when it logs in: simple, or"
-                    + " jwt,sign-method=RS256,pub-key=PEM,priv-key=PEM,ttl=5m.");
+                    + " jwt,sign-method=RS256,pub-key=PEM,priv-key=PEM,ttl=5m.",
+            OPTIONAL);
 
     public static final Setting<Long> AUTH_TOKEN_TTL = add(
             "auth-token-ttl",
             ValueKind.number("seconds", 1, Integer.MAX_VALUE, "At least 1 second"),
             "300",
-            "How long a simple token stays valid after its last use.");
+            "How long a simple token stays valid after its last use.",
+            BOUNDED);
 
     public static final Setting<Long> BCRYPT_COST = add(
             "bcrypt-cost",
@@ -371,19 +401,22 @@ public final class Settings {
             "self-signed-cert-validity",
             ValueKind.number("years", 0, 1_000),
             "1",
-            "How long a certificate generated by --auto-tls or --peer-auto-tls is valid. 0 means the default.");
+            "How long a certificate generated by --auto-tls or --peer-auto-tls is valid. 0 means the default.",
+            BOUNDED);
 
     static final Setting<String> TLS_MIN_VERSION = add(
             "tls-min-version",
             ValueKind.oneOf("TLS1.0", "TLS1.1", "TLS1.2", "TLS1.3"),
             "TLS1.2",
-            "The oldest TLS version that the client and peer ports accept. Versions before 1.2 are never accepted.");
+            "The oldest TLS version that the client and peer ports accept. Versions before 1.2 are never accepted.",
+            OPTIONAL);
 
     static final Setting<String> TLS_MAX_VERSION = add(
             "tls-max-version",
             ValueKind.oneOf("TLS1.2", "TLS1.3"),
             "TLS1.3",
-            "The newest TLS version that the client and peer ports accept.");
+            "The newest TLS version that the client and peer ports accept.",
+            OPTIONAL);
 
     static final Setting<List<String>> CIPHER_SUITES = addList(
             "cipher-suites",
@@ -445,25 +478,31 @@ public final class Settings {
             "log-level",
             ValueKind.oneOf("debug", "info", "warn", "error", "panic", "fatal"),
             "info",
-            "The lowest severity that is logged.");
+            "The lowest severity that is logged.",
+            OPTIONAL);
 
     public static final Setting<String> LOG_FORMAT = add(
             "log-format",
             ValueKind.oneOf("console", "json"),
             "console",
-            "The format of the log: console for lines of text, or json for one object per line.");
+            "The format of the log: console for lines of text, or json for one object per line.",
+            OPTIONAL);
 
     static final Setting<Duration> WARNING_APPLY_DURATION = add(
             "warning-apply-duration",
             ValueKind.time(),
             "100ms",
-            "A call is logged as slow if this member takes this long to read or to apply it. 0 means the default.");
+            "A call is logged as slow if this member takes this long to read or to apply it. 0 means the default.",
+            BOUNDED,
+            NANOS);
 
     static final Setting<Duration> WARNING_UNARY_REQUEST_DURATION = add(
             "warning-unary-request-duration",
             ValueKind.time(),
             "300ms",
-            "A call on keys or leases is logged as slow if it takes this long in all. 0 means the default.");
+            "A call on keys or leases is logged as slow if it takes this long in all. 0 means the default.",
+            BOUNDED,
+            NANOS);
 
     public static final Setting<Path> CONFIG_FILE = addWithout(
             "config-file",
@@ -482,8 +521,9 @@ public final class Settings {
 
     private Settings() {}
 
-    private static <T> Setting<T> add(String name, ValueKind<T> kind, String standard, String help) {
-        return add(new Setting<>(name, kind, standard, null, help));
+    private static <T> Setting<T> add(
+            String name, ValueKind<T> kind, String standard, String help, EtcdTrait... traits) {
+        return add(new Setting<>(name, kind, standard, null, help), traits);
     }
 
     /**
@@ -492,8 +532,8 @@ public final class Settings {
      * @param standardWords describes in words what applies if the setting is not given; null if nothing does
      */
     private static <T> Setting<T> addWithout(
-            String name, ValueKind<T> kind, @Nullable String standardWords, String help) {
-        return add(new Setting<>(name, kind, null, standardWords, help));
+            String name, ValueKind<T> kind, @Nullable String standardWords, String help, EtcdTrait... traits) {
+        return add(new Setting<>(name, kind, null, standardWords, help), traits);
     }
 
     private static Setting<Path> addFile(String name, String help) {
@@ -504,9 +544,14 @@ public final class Settings {
         return addWithout(name, ValueKind.list(label), null, help);
     }
 
-    private static <T> Setting<T> add(Setting<T> setting) {
+    private static <T> Setting<T> add(Setting<T> setting, EtcdTrait... traits) {
         TABLE.add(setting);
+        TRAITS.put(setting.name(), Set.of(traits));
         return setting;
+    }
+
+    static boolean has(String name, EtcdTrait trait) {
+        return TRAITS.getOrDefault(name, Set.of()).contains(trait);
     }
 
     /**
