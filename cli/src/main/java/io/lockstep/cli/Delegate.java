@@ -1,11 +1,11 @@
 package io.lockstep.cli;
 
+import io.lockstep.cli.archive.BackupProgress;
 import io.lockstep.cli.command.ClusterFile;
 import io.lockstep.cli.command.Connection;
 import io.lockstep.cli.command.Console;
 import io.lockstep.cli.command.ErrorLine;
 import io.lockstep.cli.command.LocalSite;
-import io.lockstep.cli.snapshot.BackupProgress;
 import io.lockstep.cli.usage.BooleanConverter;
 import io.lockstep.cli.usage.Bytes;
 import io.lockstep.cli.usage.CommandFailed;

@@ -2,7 +2,6 @@ package io.lockstep.cli.archive;
 
 import io.lockstep.cli.command.Console;
 import io.lockstep.cli.command.Progress;
-import io.lockstep.cli.snapshot.BackupProgress;
 import io.lockstep.cli.usage.Bytes;
 import io.lockstep.cli.usage.CommandFailed;
 import io.lockstep.node.apply.StateOpenException;

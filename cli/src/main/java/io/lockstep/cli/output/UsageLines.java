@@ -1,7 +1,6 @@
 package io.lockstep.cli.output;
 
 import com.google.protobuf.ByteString;
-import io.lockstep.cli.scan.Usage;
 import java.util.Locale;
 
 /** The lines of {@code kv du}: an indented table, or one JSON object each. */

@@ -2,6 +2,7 @@ package io.lockstep.cli.scan;
 
 import com.google.protobuf.ByteString;
 import io.lockstep.api.mvcc.KeyValue;
+import io.lockstep.cli.output.Usage;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Comparator;

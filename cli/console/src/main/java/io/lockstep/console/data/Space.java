@@ -1,7 +1,7 @@
 package io.lockstep.console.data;
 
 import com.google.protobuf.ByteString;
-import io.lockstep.cli.scan.Usage;
+import io.lockstep.cli.output.Usage;
 import io.lockstep.cli.scan.UsageTree;
 import io.lockstep.cli.usage.CommandFailed;
 import io.lockstep.client.KeyRange;

@@ -1,4 +1,4 @@
-package io.lockstep.cli.scan;
+package io.lockstep.cli.output;
 
 import com.google.protobuf.ByteString;
 import java.util.List;

@@ -1,4 +1,4 @@
-package io.lockstep.cli.snapshot;
+package io.lockstep.cli.archive;
 
 import io.lockstep.cli.command.Console;
 import io.lockstep.cli.command.Progress;
