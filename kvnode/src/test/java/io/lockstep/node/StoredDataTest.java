@@ -27,6 +27,8 @@ import io.lockstep.node.config.HostPort;
 import io.lockstep.node.config.NodeConfig;
 import io.lockstep.node.ports.SparePorts;
 import io.lockstep.node.restore.Restoration;
+import io.lockstep.proto.site.FinishUpgradeRequest;
+import io.lockstep.proto.site.SitesGrpc;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
@@ -115,6 +117,20 @@ class StoredDataTest {
             assertThat(keys(node.channel(), 7)).containsExactly("fruit=plum 2/4/3", "jobs/holder=ann 7/7/1");
             assertThat(hash(node.channel())).isEqualTo(HASH_AFTER);
             holdsLeasesAndUsers(node.channel());
+        }
+    }
+
+    @Test
+    void log_afterTheUpgradeIsFinished_movesToSegmentsWithoutAWrite() throws IOException {
+        Path directory = sample("stopped");
+        try (KvNode node = start(NodeConfig.embedded(directory).clientUrls().build())) {
+            var unused = NamedNodes.served(() ->
+                    SitesGrpc.newBlockingStub(node.channel()).finishUpgrade(FinishUpgradeRequest.getDefaultInstance()));
+
+            await().atMost(NamedNodes.PATIENCE).until(() -> Files.notExists(directory.resolve("raft/log/CURRENT")));
+        }
+        try (KvNode node = start(NodeConfig.embedded(directory).clientUrls().build())) {
+            holdsWhatWasThereBefore(node.channel());
         }
     }
 

@@ -5,6 +5,7 @@ import io.lockstep.cli.output.Shown;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -20,14 +21,16 @@ public final class StatusNotes {
                 .toList();
         Stream<String> others =
                 Stream.of(space(all, nameAt), ArchiveNote.of(statuses, nameAt), UpgradeNote.of(statuses));
-        return Stream.concat(clocks(all, nameAt), others.filter(line -> !line.isEmpty()))
-                .toList();
+        Stream<String> ofMembers = Stream.concat(
+                ofEach(all, nameAt, StatusResponse::getClockWarning), ofEach(all, nameAt, StatusResponse::getLogNote));
+        return Stream.concat(ofMembers, others.filter(line -> !line.isEmpty())).toList();
     }
 
-    private static Stream<String> clocks(List<StatusResponse> all, IntFunction<String> nameAt) {
+    private static Stream<String> ofEach(
+            List<StatusResponse> all, IntFunction<String> nameAt, Function<StatusResponse, String> note) {
         return IntStream.range(0, all.size())
-                .filter(at -> !all.get(at).getClockWarning().isEmpty())
-                .mapToObj(at -> nameAt.apply(at) + " " + Shown.line(all.get(at).getClockWarning()));
+                .filter(at -> !note.apply(all.get(at)).isEmpty())
+                .mapToObj(at -> nameAt.apply(at) + " " + Shown.line(note.apply(all.get(at))));
     }
 
     /** Returns the warning of the largest member that has one. Members hold the same data, so one line is enough. */

@@ -7,6 +7,7 @@ import io.lockstep.node.error.KvError;
 import io.lockstep.node.error.KvException;
 import io.lockstep.node.loops.DaemonThreads;
 import io.lockstep.node.loops.EventLoops;
+import io.lockstep.node.raft.log.GuardedLogStorage;
 import io.lockstep.node.raft.transport.PeerTransport;
 import io.lockstep.proto.failure.Reason;
 import io.lockstep.proto.peer.JoinReply;
@@ -283,7 +284,11 @@ public final class RaftGroup implements AutoCloseable {
 
     /** Returns a reader of this member's log; empty before the group has started, and after it has stopped. */
     public Optional<LogReader> log() {
-        return Optional.ofNullable(life.running()).map(node -> new LogReader(node.log()));
+        return storage().map(LogReader::new);
+    }
+
+    Optional<GuardedLogStorage> storage() {
+        return Optional.ofNullable(life.running()).map(node -> node.log());
     }
 
     public Membership membership() {

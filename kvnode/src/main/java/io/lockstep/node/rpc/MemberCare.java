@@ -34,6 +34,11 @@ public interface MemberCare {
         return "";
     }
 
+    /** Returns a text to follow the member's name while its log changes its format, and otherwise an empty one. */
+    default String logNote() {
+        return "";
+    }
+
     /** Returns a status with only the fields about the archive. */
     default StatusResponse archiveStatus() {
         return StatusResponse.getDefaultInstance();

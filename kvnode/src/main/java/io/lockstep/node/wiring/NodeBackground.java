@@ -5,6 +5,7 @@ import io.lockstep.node.members.LeaderMoves;
 import io.lockstep.node.members.MemberKeeper;
 import io.lockstep.node.metrics.MemberLag;
 import io.lockstep.node.metrics.ShareMetrics;
+import io.lockstep.node.raft.LogMover;
 import io.lockstep.node.rpc.LiveMetrics;
 import io.lockstep.node.site.follow.SourceFollower;
 import io.lockstep.node.site.share.Links;
@@ -32,6 +33,7 @@ final class NodeBackground {
         ClockComparison clocks = new ClockComparison(storage, replication);
         LeaderMoves moves = new LeaderMoves(replication.group);
         OpenBackups backups = parts.opened(new OpenBackups(storage.directory, storage.identity, storage.state::freeze));
+        LogMover logMover = parts.opened(new LogMover(replication.group));
         maintenance = new NodeMaintenance(
                 upkeep,
                 moves,
@@ -39,6 +41,7 @@ final class NodeBackground {
                 replication.gate,
                 setup.logLevel(),
                 clocks,
+                logMover,
                 NodeArchive.start(setup, storage, replication));
         members = new NodeMembers(storage, replication, config.limits().maxLearners());
         parts.opened(new MemberKeeper(members)).start();
@@ -64,6 +67,7 @@ final class NodeBackground {
                 nowNanos -> comparison.onTick(storage.clock.nanoTime()),
                 nowNanos -> clocks.onTick(storage.clock.nanoTime()),
                 moves::onTick,
+                nowNanos -> logMover.onTick(),
                 members::onTick,
                 sites::onTick,
                 nowNanos -> writers.onTick(storage.clock.nanoTime()),

@@ -3,6 +3,7 @@ package io.lockstep.node.wiring;
 import io.lockstep.api.StatusResponse;
 import io.lockstep.node.archive.write.Archiver;
 import io.lockstep.node.members.LeaderMoves;
+import io.lockstep.node.raft.LogMover;
 import io.lockstep.node.read.ReadGate;
 import io.lockstep.node.rpc.Backup;
 import io.lockstep.node.rpc.MemberCare;
@@ -19,6 +20,7 @@ record NodeMaintenance(
         ReadGate gate,
         Consumer<String> logLevel,
         ClockComparison clocks,
+        LogMover logMover,
         Optional<Archiver> archiver)
         implements MemberCare {
     /** How long a backup waits until this member is known to be up to date. Without a majority it is made anyway. */
@@ -54,6 +56,11 @@ record NodeMaintenance(
     @Override
     public String clockWarning() {
         return clocks.warning();
+    }
+
+    @Override
+    public String logNote() {
+        return logMover.note();
     }
 
     @Override

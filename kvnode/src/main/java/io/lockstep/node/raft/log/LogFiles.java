@@ -17,6 +17,8 @@ import org.slf4j.LoggerFactory;
 /**
  * The log's directory, in whichever format it has. A new log starts in RocksDB, because its cluster may have members of
  * an older release, and moves to segments as soon as that is allowed. {@link StoredLog} describes the methods.
+ *
+ * <p>JRaft's log thread changes the log, and another thread continues the move between its appends; hence the lock.
  */
 final class LogFiles {
     private static final Logger LOG = LoggerFactory.getLogger(LogFiles.class);
@@ -25,10 +27,10 @@ final class LogFiles {
     private final LoggedConfigurations configurations;
     private final LogMove move;
 
-    /** Keeps the log thread from closing the old log while another thread reads it. */
+    /** Keeps the old log open while another thread reads it. */
     private final ReadWriteLock replacing = new ReentrantReadWriteLock();
 
-    /** Replaced by the log thread, under the write lock. */
+    /** Replaced under the write lock. */
     private volatile StoredLog log;
 
     /** Set before JRaft starts, like the next one. */
@@ -122,10 +124,23 @@ final class LogFiles {
         return reading(stored -> stored.bytes(after, last));
     }
 
-    void append(List<LogEntry> entries) throws IOException {
+    synchronized void append(List<LogEntry> entries) throws IOException {
         log.append(entries);
-        if (log instanceof RocksLog old && allowsSegments.getAsBoolean()) {
-            SegmentLog copy = move.step(old, entries.size(), spareBytes);
+        moveStep(entries.size());
+    }
+
+    boolean isMoving() {
+        return log instanceof RocksLog && !move.hasEnded() && allowsSegments.getAsBoolean();
+    }
+
+    String moveNote() {
+        return move.note();
+    }
+
+    /** @param appended how many entries were just added; the step copies that many more */
+    synchronized void moveStep(int appended) throws IOException {
+        if (isMoving() && log instanceof RocksLog old && old.first() <= old.last()) {
+            SegmentLog copy = move.step(old, appended, spareBytes);
             if (copy != null) {
                 replace(old, copy);
             }
@@ -144,22 +159,22 @@ final class LogFiles {
         LOG.debug("the Raft log has moved to segments, with the entries {} to {}", copy.first(), copy.last());
     }
 
-    void cutBefore(long first) throws IOException {
+    synchronized void cutBefore(long first) throws IOException {
         move.discard();
         log.cutBefore(first);
     }
 
-    void cutAfter(long last) throws IOException {
+    synchronized void cutAfter(long last) throws IOException {
         move.discard();
         log.cutAfter(last);
     }
 
-    void restartAt(long next) throws IOException {
+    synchronized void restartAt(long next) throws IOException {
         move.discard();
         log.restartAt(next);
     }
 
-    void close() throws IOException {
+    synchronized void close() throws IOException {
         move.end();
         log.close();
     }

@@ -12,8 +12,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Copies a {@link RocksLog} to segments in the same directory, a piece after each append, so that the member keeps
- * serving. JRaft's log thread calls it, and the thread that closes the log; hence the lock.
+ * Copies a {@link RocksLog} to segments in the same directory, piece by piece, so that the member keeps
+ * serving. Its caller holds the lock of {@link LogFiles}.
  *
  * <p><b>Why it is safe.</b> RocksDB has all entries until the copy is complete, and a start ignores the segments as
  * long as {@link RocksLog#isIn}. After a crash or a cut of the log, the copy restarts. If it fails, for lack of space
@@ -29,14 +29,28 @@ final class LogMove {
 
     private final Path directory;
     private @Nullable SegmentLog copy;
-    private boolean ended;
+
+    /** Written under the lock, like the note, and read without it by the clock and by status calls. */
+    private volatile boolean ended;
+
+    private volatile String note = "";
 
     LogMove(Path directory) {
         this.directory = directory;
     }
 
+    boolean hasEnded() {
+        return ended;
+    }
+
+    /** Returns a text to follow the member's name while the copy is under way or has failed; otherwise an empty one. */
+    String note() {
+        return note;
+    }
+
     /** Returns the copy once it is complete. The caller must then delete the old log before it appends again. */
-    synchronized @Nullable SegmentLog step(StoredLog old, int appended, LongSupplier spareBytes) {
+    @Nullable
+    SegmentLog step(StoredLog old, int appended, LongSupplier spareBytes) {
         if (ended) {
             return null;
         }
@@ -48,9 +62,12 @@ final class LogMove {
             next.append(piece(old, next.last() + 1, last, appended));
             ended = next.last() == last;
             copy = ended ? null : next;
+            long percent = 100 * (next.last() - old.first() + 1) / (last - old.first() + 1);
+            note = ended ? "" : "is copying its Raft log to the new format: " + percent + " % done";
             return ended ? next : null;
         } catch (IOException e) {
             LOG.warn("the Raft log stays in its slower format until the next start: {}", Reason.of(e));
+            note = "keeps its Raft log in the slower format until its next start: " + Reason.of(e);
             end();
             return null;
         }
@@ -81,7 +98,7 @@ final class LogMove {
     }
 
     /** Deletes an unfinished copy. The next step starts a new one. */
-    synchronized void discard() {
+    void discard() {
         SegmentLog unfinished = copy;
         copy = null;
         try {
@@ -95,7 +112,7 @@ final class LogMove {
     }
 
     /** Discards an unfinished copy, and starts no other. */
-    synchronized void end() {
+    void end() {
         ended = true;
         discard();
     }

@@ -122,6 +122,7 @@ public final class MaintenanceService {
                 .setDbSizeQuota(services.space().quotaBytes())
                 .setSpaceWarning(services.space().warning())
                 .setClockWarning(services.care().clockWarning())
+                .setLogNote(services.care().logNote())
                 .setDowngradeInfo(DowngradeInfo.getDefaultInstance())
                 .setFeatureLevel(level.inUse())
                 .setKnownFeatureLevel(level.known())

@@ -131,6 +131,21 @@ class LogMoveTest {
     }
 
     @Test
+    void move_withoutAnAppend_saysHowFarItIs_andEnds() throws Exception {
+        assertThat(log.isMoving()).isFalse();
+        append(0, 1);
+        log.moveStep();
+        assertThat(log.moveNote()).endsWith("41 % done");
+        log.moveStep();
+        log.moveStep();
+        assertThat(log.isMoving()).isFalse();
+        assertThat(log.moveNote()).isEmpty();
+        assertThat(Entries.filesIn(directory)).containsExactly("1.segment");
+        kill();
+        assertWhole(1);
+    }
+
+    @Test
     void move_killedWhileItDeletesTheOldLog_isCompletedByTheNextStart() throws Exception {
         append(2, 1);
         Path old = Entries.copy(directory, folder.resolve("old"));
@@ -168,6 +183,7 @@ class LogMoveTest {
         spareBytes = stepsBefore == 0 ? SegmentLog.SEGMENT_BYTES + 100 : 100;
         append(4, 1);
         assertThat(Segment.numbersIn(directory)).as("the segments").isEmpty();
+        assertThat(log.moveNote()).contains("until its next start", "more bytes of free disk space");
         assertWhole(1);
     }
 

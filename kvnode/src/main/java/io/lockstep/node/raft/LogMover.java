@@ -1,0 +1,56 @@
+package io.lockstep.node.raft;
+
+import io.lockstep.node.loops.DaemonThreads;
+import io.lockstep.node.raft.log.GuardedLogStorage;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.SynchronousQueue;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Finishes the move of an old log to segments, for which an idle cluster has too few appends. */
+public final class LogMover implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(LogMover.class);
+
+    /** Lets a waiting append have the log between two steps. */
+    private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
+
+    private final RaftGroup group;
+
+    /** Has a thread only during the move, and ignores the ticks meanwhile. */
+    private final ExecutorService thread = new ThreadPoolExecutor(
+            0,
+            1,
+            0,
+            TimeUnit.SECONDS,
+            new SynchronousQueue<>(),
+            task -> DaemonThreads.newThread(task, "lockstep-log-move"),
+            new ThreadPoolExecutor.DiscardPolicy());
+
+    public LogMover(RaftGroup group) {
+        this.group = group;
+    }
+
+    public void onTick() {
+        group.storage().filter(GuardedLogStorage::isMoving).ifPresent(log -> thread.execute(() -> move(log)));
+    }
+
+    private void move(GuardedLogStorage log) {
+        while (log.isMoving() && !thread.isShutdown()) {
+            log.moveStep();
+            LockSupport.parkNanos(PAUSE_NANOS);
+        }
+    }
+
+    /** Returns a text to follow the member's name while the move is under way or has failed; otherwise an empty one. */
+    public String note() {
+        return group.storage().map(GuardedLogStorage::moveNote).orElse("");
+    }
+
+    @Override
+    public void close() {
+        DaemonThreads.finish(thread, LOG);
+    }
+}
