@@ -42,7 +42,7 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "{{ $labels.instance }}: writes will soon be refused, as the quota or the disk is nearly full"
-          description: "Compact (\"kv compact REVISION --physical\") and \"kv defrag --cluster\", delete keys, or give the member more space."
+          description: "Compact (\"kv compact latest --physical\") and \"kv defrag --cluster\", delete keys, or give the member more space."
       # 1 s is the default election timeout; change the rule if you change that.
       - alert: LockstepDiskStalls
         expr: histogram_quantile(0.99, rate(etcd_disk_wal_fsync_duration_seconds_bucket{job=~"lockstep(-.+)?"}[5m])) > 1

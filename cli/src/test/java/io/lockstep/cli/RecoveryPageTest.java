@@ -215,7 +215,8 @@ final class RecoveryPageTest {
             ThreadLocalRandom.current().nextBytes(noise);
             return n1.kv("put", "large", HexFormat.of().formatHex(noise)).err().contains("database space exceeded");
         });
-        page.run("free space", n1);
+        assertThat(page.run("free space", n1)).contains("compacted revision");
+        assertThat(page.run("free space", n1)).contains("is already compacted");
         n1.done("put", "app/count", "42");
 
         assertThat(page.run("new address", n1)).contains(n1.reachable("http://10.0.0.9:2380"));

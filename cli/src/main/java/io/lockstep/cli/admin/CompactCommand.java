@@ -1,11 +1,14 @@
 package io.lockstep.cli.admin;
 
+import io.lockstep.api.RangeRequest;
 import io.lockstep.cli.command.ClientCommand;
 import io.lockstep.cli.command.Console;
 import io.lockstep.cli.command.Explain;
 import io.lockstep.cli.command.Progress;
 import io.lockstep.cli.command.Waiting;
 import io.lockstep.cli.output.Text;
+import io.lockstep.cli.scan.KeyPages;
+import io.lockstep.cli.usage.Bytes;
 import io.lockstep.cli.usage.CommandFailed;
 import io.lockstep.client.ClientException;
 import io.lockstep.client.KvClient;
@@ -21,11 +24,17 @@ import picocli.CommandLine.Parameters;
             "",
             "Examples:",
             "  kv compact 1000                        reads at revisions below 1000 fail from now on",
+            "  kv compact latest                      keeps only the newest revision",
             "  kv compact 1000 --physical             also waits until the history is removed from disk"
         })
 final class CompactCommand extends ClientCommand {
-    @Parameters(index = "0", paramLabel = "REVISION", description = "The oldest revision that stays readable.")
-    long revision;
+    private static final String LATEST = "latest";
+
+    @Parameters(
+            index = "0",
+            paramLabel = "REVISION",
+            description = "The oldest revision that stays readable, or \"latest\".")
+    String wanted = "";
 
     @Option(names = "--physical", description = "Wait until the history is removed from disk.")
     boolean physical;
@@ -40,10 +49,38 @@ final class CompactCommand extends ClientCommand {
     }
 
     @Override
+    public void check() {
+        if (!wanted.equals(LATEST)) {
+            number();
+        }
+    }
+
+    private long number() {
+        try {
+            return Long.parseLong(wanted);
+        } catch (NumberFormatException e) {
+            throw CommandFailed.usage("REVISION " + Bytes.quoted(wanted) + " is not a whole number, nor " + LATEST);
+        }
+    }
+
+    private static long newest(KvClient client) {
+        RangeRequest any = RangeRequest.newBuilder()
+                .setKey(KeyPages.ZERO)
+                .setCountOnly(true)
+                .build();
+        return Waiting.on(client.raw().range(any)).getHeader().getRevision();
+    }
+
+    @Override
     public int run(KvClient client, Text out) {
+        long revision = wanted.equals(LATEST) ? newest(client) : number();
         try {
             Waiting.on(client.maintenance().compact(revision, physical));
         } catch (ClientException failed) {
+            if (Explain.isCompacted(failed) && wanted.equals(LATEST)) {
+                out.line("revision " + revision + " is already compacted");
+                return CommandFailed.DONE;
+            }
             if (Explain.isCompacted(failed)) {
                 throw Explain.advised(failed, "the history before revision " + revision + " is already discarded");
             }
@@ -51,7 +88,7 @@ final class CompactCommand extends ClientCommand {
                 throw Explain.advised(
                         failed,
                         "the store has not reached revision " + revision
-                                + ": \"kv endpoint status -w fields\" shows its Revision");
+                                + ": \"kv compact latest\" takes the newest one");
             }
             throw failed;
         }

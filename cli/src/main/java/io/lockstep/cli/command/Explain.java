@@ -23,7 +23,7 @@ public final class Explain {
             // For a full quota, the client reports an unknown outcome, because etcd applies the very write that crosses
             // its quota.
             return NO_SPACE + "; the alarm NOSPACE blocks writes (\"kv alarm list\" names the member): free some space"
-                    + " with \"kv compact REVISION --physical\" and \"kv defrag --cluster\", then run \"kv"
+                    + " with \"kv compact latest --physical\" and \"kv defrag --cluster\", then run \"kv"
                     + " alarm disarm\"";
         }
         if (failed instanceof UnknownOutcome) {

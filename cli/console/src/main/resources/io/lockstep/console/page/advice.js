@@ -65,7 +65,7 @@ export const ADVICE = {
   space: {
     title: 'Space is short',
     steps: [
-      { text: 'Delete the keys that you can spare. Then drop the history, which cannot be undone.', command: 'kv compact REVISION --physical --command-timeout 10m' },
+      { text: 'Delete the keys that you can spare. Then drop the history, which cannot be undone.', command: 'kv compact latest --physical --command-timeout 10m' },
       { text: 'Release the space on disk.', command: 'kv defrag --command-timeout 10m' },
       { text: 'If the alarm is raised, allow writes again. If it returns, raise --quota-backend-bytes or enlarge the disk.', command: 'kv alarm disarm' },
       { text: 'To keep history from piling up, start each member with a retention, such as --auto-compaction-retention 72h.' },
