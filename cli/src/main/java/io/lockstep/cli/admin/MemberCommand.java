@@ -52,8 +52,7 @@ abstract sealed class MemberCommand extends ClientCommand {
             footer = {
                 "",
                 "Prints the new node's settings as environment variables, and on standard error a complete \"kv node\""
-                        + " command to run on its machine. With the variables, export them, and also set"
-                        + " --listen-peer-urls and --listen-client-urls, which default to 127.0.0.1.",
+                        + " command to run on its machine.",
                 "",
                 "The member is listed as unstarted until its node has joined. The node copies the data from the other"
                         + " members, and becomes a voter once it has caught up. With --learner it does not vote until"
@@ -89,19 +88,12 @@ abstract sealed class MemberCommand extends ClientCommand {
             members().added(added, answer, Bytes.text(name), texts(peerUrls));
             tryPrint(added);
             if (output.format == Format.simple) {
-                advise(answer);
+                MemberPrinter.nodeCommand(answer, Bytes.text(name)).ifPresent(this::advise);
             }
             return CommandFailed.DONE;
         }
 
-        private void advise(MemberAddResponse answer) {
-            String command;
-            try {
-                command = MemberPrinter.nodeCommand(answer, Bytes.text(name));
-            } catch (IllegalArgumentException notForLockstep) {
-                // etcd accepts peer URLs that no node of Lockstep can use. The member is added all the same.
-                return;
-            }
+        private void advise(String command) {
             console().note("");
             console()
                     .note("Next, start the node on its machine, with an empty data directory"

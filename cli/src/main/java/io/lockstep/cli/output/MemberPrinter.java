@@ -6,6 +6,7 @@ import io.lockstep.api.ResponseHeader;
 import io.lockstep.client.Endpoint;
 import io.lockstep.proto.text.ShellWord;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Collectors;
 
 /** Prints responses to membership changes as etcdctl does, but with {@code LOCKSTEP_} variables. */
@@ -24,6 +25,10 @@ public record MemberPrinter(Format format) {
                 variable(out, "INITIAL_CLUSTER", cluster(answer, name));
                 variable(out, "INITIAL_ADVERTISE_PEER_URLS", String.join(",", peerUrls));
                 variable(out, "INITIAL_CLUSTER_STATE", "existing");
+                clientUrl(answer).ifPresent(url -> {
+                    variable(out, "LISTEN_PEER_URLS", answer.getMember().getPeerURLs(0));
+                    variable(out, "LISTEN_CLIENT_URLS", url);
+                });
             }
             case json ->
                 out.line(JsonPrinter.withHeader(answer.getHeader())
@@ -34,21 +39,29 @@ public record MemberPrinter(Format format) {
         }
     }
 
-    /**
-     * Returns the command that starts the new member's node. It names the listen URLs, which default to loopback. The
-     * client port is the one below the peer port, as 2379 is below 2380.
-     */
-    public static String nodeCommand(MemberAddResponse answer, String name) {
-        String peerUrl = answer.getMember().getPeerURLs(0);
-        Endpoint peer = Endpoint.parse(peerUrl);
+    /** Returns the command that starts the new member's node; empty if no node of Lockstep can use its peer URL. */
+    public static Optional<String> nodeCommand(MemberAddResponse answer, String name) {
+        return clientUrl(answer)
+                .map(url -> "kv node --name " + ShellWord.of(name) + " --data-dir " + ShellWord.of(name + ".lockstep")
+                        + " --listen-peer-urls "
+                        + ShellWord.of(answer.getMember().getPeerURLs(0))
+                        + " --listen-client-urls " + ShellWord.of(url)
+                        + " --initial-cluster-state existing --initial-cluster " + ShellWord.of(cluster(answer, name)));
+    }
+
+    /** The client port is the one below the peer port, as 2379 is below 2380. By default, both listen on loopback. */
+    private static Optional<String> clientUrl(MemberAddResponse answer) {
+        Endpoint peer;
+        try {
+            peer = Endpoint.parse(answer.getMember().getPeerURLs(0));
+        } catch (IllegalArgumentException onlyForEtcd) {
+            return Optional.empty();
+        }
         boolean tls = answer.getMembersList().stream()
                 .flatMap(member -> member.getClientURLsList().stream())
                 .anyMatch(url -> url.startsWith("https://"));
         String host = peer.host().contains(":") ? "[" + peer.host() + "]" : peer.host();
-        String clientUrl = (tls ? "https://" : "http://") + host + ":" + (peer.port() - 1);
-        return "kv node --name " + ShellWord.of(name) + " --data-dir " + ShellWord.of(name + ".lockstep")
-                + " --listen-peer-urls " + ShellWord.of(peerUrl) + " --listen-client-urls " + ShellWord.of(clientUrl)
-                + " --initial-cluster-state existing --initial-cluster " + ShellWord.of(cluster(answer, name));
+        return Optional.of((tls ? "https://" : "http://") + host + ":" + (peer.port() - 1));
     }
 
     private static void variable(Text out, String name, String value) {
