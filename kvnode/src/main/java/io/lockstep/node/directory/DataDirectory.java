@@ -1,7 +1,7 @@
 package io.lockstep.node.directory;
 
-import io.lockstep.node.layout.DataEntry;
 import io.lockstep.node.config.ConfigException;
+import io.lockstep.node.layout.DataEntry;
 import io.lockstep.proto.failure.Reason;
 import io.lockstep.proto.file.Posix;
 import java.io.Closeable;
@@ -17,7 +17,6 @@ import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.util.List;
 import java.util.Optional;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
@@ -98,6 +97,28 @@ public final class DataDirectory implements AutoCloseable {
         }
         // Kubernetes gives a pod access to its volume through the group permissions.
         return removePermissions(path, (mode & SET_GROUP) == 0 ? OF_GROUP | OF_OTHERS : OF_OTHERS);
+    }
+
+    /** Gives new files to the directory's owner, since root often restores or recovers for the node's user. */
+    public static void keepOwner(Path directory) throws IOException {
+        if (!System.getProperty("user.name").equals("root")) {
+            return;
+        }
+        try (Stream<Path> entries = Files.list(directory)) {
+            for (Path entry : entries.filter(DataDirectory::mayBeNew).toList()) {
+                try (Stream<Path> tree = Files.walk(entry)) {
+                    for (Path file : tree.toList()) {
+                        Posix.copyOwner(directory, file);
+                    }
+                }
+            }
+        }
+    }
+
+    private static boolean mayBeNew(Path entry) {
+        return DataEntry.named(entry)
+                .filter(own -> own != DataEntry.LOST_AND_FOUND && own != DataEntry.RAFT)
+                .isPresent();
     }
 
     /** Returns false if this user may not change the permissions. */

@@ -1,15 +1,13 @@
 package io.lockstep.node.directory;
 
+import io.lockstep.node.config.ConfigException;
 import io.lockstep.node.layout.DataEntry;
 import io.lockstep.proto.file.DurableFiles;
-import io.lockstep.node.config.ConfigException;
 import io.lockstep.proto.file.Posix;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
-import java.util.Set;
 import java.util.stream.Stream;
 
 /**
@@ -65,8 +63,8 @@ public final class UnfinishedRestore implements Closeable {
                 if (DataEntry.named(entry)
                         .filter(known -> known == DataEntry.LOST_AND_FOUND || (wasInterrupted && isOfRestore(known)))
                         .isEmpty()) {
-                    throw new ConfigException("--data-dir: \"" + directory + "\" is not empty, it has " + entry.getFileName()
-                            + ": name a new directory, or move that one away");
+                    throw new ConfigException("--data-dir: \"" + directory + "\" is not empty, it has "
+                            + entry.getFileName() + ": name a new directory, or move that one away");
                 }
             }
         }
@@ -83,7 +81,8 @@ public final class UnfinishedRestore implements Closeable {
         }
     }
 
-    public void finish() {
+    public void finish() throws IOException {
+        DataDirectory.keepOwner(directory);
         isFinished = true;
     }
 

@@ -95,7 +95,7 @@ record DirectorySwap(Path directory) {
                 requireUnchanged(data, fingerprint);
                 return swap(data, token, state, changes);
             } finally {
-                keepOwner();
+                DataDirectory.keepOwner(directory);
             }
         }
     }
@@ -121,7 +121,7 @@ record DirectorySwap(Path directory) {
         setAside(isRepeated ? old.resolve("attempt-" + Long.toHexString(Identity.newNonce())) : old);
         RestoredState.make(DataEntry.STATE.in(directory), state, changes);
         RestoreMark.write(directory, token);
-        keepOwner();
+        DataDirectory.keepOwner(directory);
         rename(unfinished(), DataEntry.RECOVERED.in(directory));
         return old;
     }
@@ -163,22 +163,6 @@ record DirectorySwap(Path directory) {
         }
         if (!Files.isSymbolicLink(DataEntry.RAFT.in(part))) {
             Files.createSymbolicLink(DataEntry.RAFT.in(part), kept);
-        }
-    }
-
-    /** Gives the new files to the directory's owner, since root often recovers for the node's user. */
-    private void keepOwner() throws IOException {
-        if (!System.getProperty("user.name").equals("root")) {
-            return;
-        }
-        for (Path entry : entries(directory)) {
-            if (DataEntry.named(entry).filter(own -> own != DataEntry.LOST_AND_FOUND && own != DataEntry.RAFT).isPresent()) {
-                try (Stream<Path> tree = Files.walk(entry)) {
-                    for (Path file : tree.toList()) {
-                        Posix.copyOwner(directory, file);
-                    }
-                }
-            }
         }
     }
 

@@ -176,6 +176,9 @@ public class BackupCommands {
                     + " or empty. Restore each member from the same file and with the same options, then start"
                     + " them. Reads the same variables and settings file as a node.")
     static final class Restored implements Callable<Integer> {
+        /** More than a year at 30,000 writes a second. All members must skip the same, so no clock may decide it. */
+        private static final long STANDARD_BUMP = 1_000_000_000_000L;
+
         @ParentCommand
         private @Nullable BackupCommands parent;
 
@@ -196,14 +199,14 @@ public class BackupCommands {
         @Option(
                 names = "--bump-revision",
                 paramLabel = "N",
-                defaultValue = "0",
-                description = "Raise the revision by N. Choose more than the number of writes since the backup.")
-        private long bump;
+                description = "How many revisions --mark-compacted skips. Default: a million million.")
+        private @Nullable Long bump;
 
         @Option(
                 names = "--mark-compacted",
                 description =
-                        "Mark the skipped revisions as compacted, so that clients list their keys again. Use with --bump-revision.")
+                        "Skip the revisions that clients may have seen since the backup, and mark them as compacted, so that"
+                                + " clients list their keys again.")
         private boolean markCompacted;
 
         @Option(
@@ -232,7 +235,7 @@ public class BackupCommands {
                     target,
                     members,
                     flags.value(Settings.INITIAL_CLUSTER_TOKEN),
-                    bump,
+                    skipped(),
                     markCompacted,
                     skipDigest,
                     source.stream().map(Restored::clientAddress).toList());
@@ -249,6 +252,17 @@ public class BackupCommands {
             } catch (UncheckedIOException | StorageException e) {
                 throw new IOException("the backup can't be restored into " + target, e);
             }
+        }
+
+        private long skipped() {
+            if (bump != null) {
+                return bump;
+            }
+            if (markCompacted && !source.isEmpty()) {
+                throw new ConfigException("--follow and --mark-compacted exclude each other: a standby must keep the"
+                        + " same revisions as the cluster that it follows");
+            }
+            return markCompacted ? STANDARD_BUMP : 0;
         }
 
         private static HostPort clientAddress(String endpoint) {

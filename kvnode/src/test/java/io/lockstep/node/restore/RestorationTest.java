@@ -3,6 +3,7 @@ package io.lockstep.node.restore;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.google.protobuf.ByteString;
 import io.grpc.Channel;
@@ -32,6 +33,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -229,6 +231,43 @@ public class RestorationTest {
                 .hasMessageContaining("--mark-compacted belong together");
         assertThatThrownBy(() -> new Restoration("r1", temp, peers, "t", 0, true, false))
                 .hasMessageContaining("--mark-compacted belong together");
+    }
+
+    @Test
+    void markCompacted_withoutANumber_skipsAMillionMillion() throws Exception {
+        Path file = save(source().channel(), temp.resolve("backup.db"));
+        Map<String, HostPort> peers = peers(1);
+        String members = "--initial-cluster=r1=" + peers.get("r1").url();
+
+        assertThat(BackupCommands.run(
+                        "restore",
+                        file.toString(),
+                        "--name=r1",
+                        "--data-dir=" + temp.resolve("r1"),
+                        members,
+                        "--mark-compacted"))
+                .isZero();
+
+        KvNode restored = started(start("r1", peers));
+        assertThat(get(restored, "a", 0).getHeader().getRevision()).isEqualTo(1_000_000_000_005L);
+        assertThatThrownBy(() -> get(restored, "a", 5)).hasMessageContaining("compacted");
+    }
+
+    @Test
+    @Tag("full")
+    void restore_asRoot_givesTheFilesToTheOwnerOfTheDirectory() throws Exception {
+        assumeTrue(System.getProperty("user.name").equals("root"), "needs root");
+        Path file = save(source().channel(), temp.resolve("backup.db"));
+        Path directory = Files.setAttribute(Files.createDirectory(temp.resolve("r1")), "unix:uid", 4711);
+
+        restore("r1", peers(1), 0).from(file);
+
+        try (Stream<Path> tree = Files.walk(directory)) {
+            assertThat(tree.toList())
+                    .hasSizeGreaterThan(5)
+                    .allSatisfy(each ->
+                            assertThat(Files.getAttribute(each, "unix:uid")).isEqualTo(4711));
+        }
     }
 
     @Test
