@@ -52,17 +52,21 @@ public final class HistoryWatch implements AutoCloseable {
 
     /** As {@link #next}, but empty if nothing comes in time. */
     public Optional<WatchResponse> poll(Duration timeout) {
-        WatchResponse answer;
-        try {
-            answer = answers.poll(timeout).orElse(null);
-        } catch (InterruptedException ended) {
-            throw Waiting.interrupted();
-        }
+        WatchResponse answer = pollAny(timeout).orElse(null);
         if (answer != null && answer.getCanceled() && answer.getCompactRevision() == 0) {
             throw new CommandFailed(
                     "the list is incomplete: the site's changes can't be watched: " + answer.getCancelReason());
         }
         return Optional.ofNullable(answer);
+    }
+
+    /** As {@link #poll}, but a refusal is an answer too. */
+    public Optional<WatchResponse> pollAny(Duration timeout) {
+        try {
+            return answers.poll(timeout);
+        } catch (InterruptedException ended) {
+            throw Waiting.interrupted();
+        }
     }
 
     @Override

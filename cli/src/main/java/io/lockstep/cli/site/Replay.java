@@ -26,6 +26,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 
 /**
  * Reads the current values of the lost changes' keys at the leading site. It then writes the changes only if no client
@@ -37,6 +38,7 @@ final class Replay {
     private final KvClient site;
     private final Map<ByteString, KeyValue> found = new HashMap<>();
     private final Set<ByteString> deleted = new HashSet<>();
+    private final long compactRevision;
 
     /** The modRevision that each key must have. It is 0, or missing, for a key that must not exist. */
     private final Map<ByteString, Long> expected = new HashMap<>();
@@ -51,6 +53,9 @@ final class Replay {
                     .forEach(answer -> Waiting.on(answer).getKvsList().forEach(key -> found.put(key.getKey(), key)));
         }
         found.forEach((key, value) -> expected.put(key, value.getModRevision()));
+        Deletions history = deletionsOfCreated(changes);
+        deleted.addAll(history.found());
+        compactRevision = history.compactRevision();
         if (!WriteCheck.sharedPrefixes(site).isEmpty()) {
             List<ByteString> absent =
                     keys.stream().filter(key -> !found.containsKey(key)).toList();
@@ -58,6 +63,27 @@ final class Replay {
                 findDeleted(absent.subList(from, Math.min(absent.size(), from + READS_AT_ONCE)));
             }
         }
+    }
+
+    /** An absent key looks as it did before the list created it, even if a replay wrote it and a client deleted it. */
+    private Deletions deletionsOfCreated(List<LostChange> changes) {
+        List<LostChange> numbered = changes.stream()
+                .filter(change -> change.revision().number() > 0)
+                .toList();
+        Set<ByteString> absent = numbered.stream()
+                .filter(change -> change.previous().isEmpty() && !found.containsKey(change.key()))
+                .map(LostChange::key)
+                .collect(Collectors.toSet());
+        long first = numbered.stream()
+                .mapToLong(change -> change.revision().number())
+                .min()
+                .orElse(0);
+        return new Deletions(site, absent, first);
+    }
+
+    /** See {@link Deletions#compactRevision}. */
+    long compactRevision() {
+        return compactRevision;
     }
 
     private void findDeleted(List<ByteString> absent) {
@@ -76,7 +102,7 @@ final class Replay {
                 .forEach(answer -> deleted.add(answer.getKey()));
     }
 
-    /** The shared keys that are absent because a site has deleted them. */
+    /** The keys that are absent because they were deleted since, here or at a site that shares them. */
     Set<ByteString> deleted() {
         return deleted;
     }

@@ -52,7 +52,7 @@ final class ReplayPlan {
 
     /**
      * @param current the list's keys that exist at the leading site, with their current values
-     * @param deleted the list's shared keys that a site has deleted. A peer may have seen a lost put, and deleted its key
+     * @param deleted the list's keys that were deleted since, perhaps after a replay or by a peer that saw the put
      * @param fits whether the leading site accepts these changes in one transaction
      */
     ReplayPlan(

@@ -41,8 +41,8 @@ import picocli.CommandLine.Parameters;
             "",
             "The whole file is checked first. A transaction is written whole or not at all. Keys that have changed at"
                     + " the leading site are listed as conflicts, and the exit code is then 1. Keys with a lease, and"
-                    + " deletions by an expired lease, are listed and skipped. Run the command again after an"
-                    + " interruption, but not later: keys that it wrote and a client has deleted would come back.",
+                    + " deletions by an expired lease, are listed and skipped. A key that the site's history shows as"
+                    + " deleted has changed too, so the command can be repeated.",
             "",
             "Examples:",
             "  kv site replay lost.jsonl --site b --dry-run",
@@ -120,6 +120,11 @@ final class SiteReplayCommand extends ClientCommand {
         Replay replay = new Replay(client, changes);
         ReplayPlan plan = new ReplayPlan(changes, replay.found(), replay.deleted(), replay::fits);
         replay.check(plan, new WriteCheck(client, connection.who(console()).isPresent()));
+        if (replay.compactRevision() > 0) {
+            console()
+                    .note("the history before revision " + SitePrinter.number(replay.compactRevision())
+                            + " is compacted, so a key that was created and deleted before then counts as unchanged");
+        }
         if (!dryRun) {
             try (Progress progress = Progress.of(console(), "writing")) {
                 write(replay, plan, progress);

@@ -61,19 +61,23 @@ final class SiteReplayTest {
 
     @Test
     void replay_listOfKvSiteLost_writesItOnce() throws IOException {
-        long shared = put("shared", "1");
-        put("new", "1");
-        put("new", "Müller\n<\u202e");
-        ByteString noText = ByteString.copyFrom(new byte[] {(byte) 0xff});
-        site.put(noText, noText).join();
-        put("gone", "");
-        site.sync().delete("gone");
-        Files.writeString(
-                directory.resolve("lost"),
-                kv().run("site", "lost", "--since", "" + shared).out(),
-                ISO_8859_1);
-        site.sync().delete("new");
-        long before = site.delete(noText).join().getHeader().getRevision();
+        try (EmbeddedCluster old = EmbeddedCluster.start(1);
+                KvClient lost = KvClient.builder().endpoints(old.endpoint(0)).build()) {
+            long shared;
+            do {
+                shared = lost.sync().put("shared", "1").getHeader().getRevision();
+            } while (shared < revision());
+            lost.sync().put("new", "1");
+            lost.sync().put("new", "Müller\n<\u202e");
+            ByteString noText = ByteString.copyFrom(new byte[] {(byte) 0xff});
+            lost.put(noText, noText).join();
+            lost.sync().put("gone", "");
+            lost.sync().delete("gone");
+            String list = kv().run("site", "lost", "--since", "" + shared, "--endpoints", old.endpoint(0))
+                    .out();
+            Files.writeString(directory.resolve("lost"), list, ISO_8859_1);
+        }
+        long before = revision();
 
         assertThat(kv().run("site", "replay", "lost", "--dry-run").out())
                 .contains("would write: PUT 0xff of revision")
@@ -86,6 +90,53 @@ final class SiteReplayTest {
         assertThat(kv().run("site", "replay", "lost"))
                 .isEqualTo(done("5 changes: 0 written, 5 already there, 0 skipped, 0 in conflict"));
         assertThat(revision()).isEqualTo(before + 1);
+    }
+
+    @Test
+    void replay_againAfterAClientHasDeletedAKey_doesNotBringItBack() {
+        String list = creations(revision() + 1, "a", "c");
+        assertThat(replay(list)).isEqualTo(done("2 changes: 2 written, 0 already there, 0 skipped, 0 in conflict"));
+        site.sync().delete("a");
+        long later = put("b", "1");
+
+        assertThat(replay(list).out()).endsWith("2 changes: 0 written, 1 already there, 0 skipped, 1 in conflict\n");
+        assertThat(get("a")).isEmpty();
+
+        site.maintenance().compact(later, false).join();
+        site.sync().delete("c");
+        KvRun.Result compacted = kv().runWithInput(list, "site", "replay", "-", "--dry-run");
+        assertThat(compacted.out()).contains("would write: PUT \"a\"", "conflict: PUT \"c\"");
+        assertThat(compacted.err()).contains("the history before revision " + later + " is compacted");
+    }
+
+    @Test
+    void replay_byAUserWhoMayNotReadAKeyInBetween_stillFindsTheDeletion() {
+        try (EmbeddedCluster own = EmbeddedCluster.start(1)) {
+            KvRun kv = new KvRun(Map.of("LOCKSTEP_ENDPOINTS", own.endpoint(0)), directory);
+            for (String line : List.of(
+                    "put a 1",
+                    "del a",
+                    "user add root:x",
+                    "user add ada:x",
+                    "role add two",
+                    "role grant-permission two readwrite a",
+                    "role grant-permission two readwrite c",
+                    "user grant-role ada two",
+                    "auth enable")) {
+                assertThat(kv.run(line.split(" ")).exitCode()).as(line).isZero();
+            }
+
+            KvRun.Result result = kv.runWithInput(creations(2, "a", "c"), "site", "replay", "-", "--user", "ada:x");
+
+            assertThat(result.out())
+                    .as(result.err())
+                    .endsWith("1 written, 0 already there, 0 skipped, 1 in conflict\n");
+        }
+    }
+
+    private static String creations(long revision, String first, String second) {
+        String line = "{\"revision\":%d,\"type\":\"PUT\",\"key\":\"%s\",\"value\":\"1\"}\n";
+        return line.formatted(revision, first) + line.formatted(revision + 1, second);
     }
 
     @Test
