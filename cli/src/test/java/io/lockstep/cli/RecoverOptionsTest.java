@@ -70,7 +70,7 @@ final class RecoverOptionsTest {
     @Test
     void runningCluster_togetherWithStoredData_isRefused() {
         for (String line : List.of(
-                "recover --data-dir data --endpoints 127.0.0.1:1",
+                "recover b.db --data-dir data --endpoints 127.0.0.1:1",
                 "recover . --site b",
                 "snapshot save b.db --data-dir data --endpoints 127.0.0.1:1",
                 "snapshot save b.db --archive kept --at latest --site b")) {

@@ -13,6 +13,7 @@ import io.lockstep.cli.command.ClusterFile;
 import io.lockstep.node.config.HostPort;
 import io.lockstep.node.directory.RestoreWarnings;
 import io.lockstep.node.restore.Restoration;
+import io.lockstep.proto.file.DurableFiles;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
@@ -84,6 +85,47 @@ final class RecoverTest {
                 .findAny()
                 .orElseThrow()
                 .group(1);
+    }
+
+    @Test
+    void fiveMembers_twoDisksAreLost_eachIsReplacedByOneCommand() throws Exception {
+        List<Machine> all = machines.cluster("10.0.0", 5);
+        Machine n1 = all.get(0);
+        Machine n4 = all.get(3);
+        Machine n5 = all.get(4);
+        n1.done("put", "k", "v");
+        assertThat(recover(n4, "--endpoints", "10.0.0.1:2379", "--yes").err()).contains("a member is running at");
+        n4.powerOff();
+        n5.powerOff();
+        DurableFiles.delete(data(n4));
+        n1.done("get", "k");
+
+        assertThat(recover(n4, "--endpoints", "10.0.0.1:2379", "--yes").err()).contains("--lost n5");
+        done(recover(n4, "--endpoints", "10.0.0.1:2379", "--lost", "n5", "--dry-run"));
+        assertThat(data(n4)).doesNotExist();
+        assertThat(n1.done("member", "list").lines()).hasSize(5);
+        for (int twice = 0; twice < 2; twice++) {
+            assertThat(n4.done(
+                            "recover",
+                            "--config-file",
+                            n4.settingsFile(),
+                            "--endpoints",
+                            "10.0.0.1:2379",
+                            "--lost",
+                            "n5",
+                            "--yes"))
+                    .contains("It keeps n", "Now start");
+        }
+        n4.start();
+        n1.awaitMembers(4);
+        assertThat(done(recover(n5, "--endpoints", "10.0.0.1:2379", "--yes"))).contains("The old data is in");
+        n5.start();
+        n1.awaitMembers(5);
+
+        assertThat(List.of(n4, n5)).allSatisfy(machine -> {
+            assertThat(machine.done("get", "k", "--consistency", "stale")).isEqualTo("k\nv\n");
+            assertThat(data(machine).resolve("REJOIN")).doesNotExist();
+        });
     }
 
     @Test

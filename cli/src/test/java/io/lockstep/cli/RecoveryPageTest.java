@@ -7,6 +7,7 @@ import io.lockstep.api.AlarmRequest;
 import io.lockstep.api.AlarmType;
 import io.lockstep.api.MaintenanceGrpc;
 import io.lockstep.cli.Machines.Machine;
+import io.lockstep.proto.file.DurableFiles;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
@@ -48,6 +49,17 @@ final class RecoveryPageTest {
         return machine.done("get", key, "--print-value-only");
     }
 
+    private String replace(Machine machine) throws Exception {
+        KvRun.Result result = page.attempt("replace the member", machine, "y\n");
+        assertThat(result.exitCode()).as(result.out()).isZero();
+        return result.out();
+    }
+
+    private static void loseDisk(Machine machine) throws IOException {
+        machine.stop();
+        DurableFiles.delete(machine.file("/var/lib/lockstep"));
+    }
+
     @Test
     void everyBlockOfThePage_hasANameThatThisTestRuns() throws IOException {
         String source = Files.readString(Path.of("src/test/java/io/lockstep/cli/RecoveryPageTest.java"));
@@ -80,10 +92,9 @@ final class RecoveryPageTest {
         assertThat(n1.kv("put", "k", "refused").err()).contains("corrupt cluster");
         assertThat(n1.kv("recover").err()).contains("has a majority", "CORRUPT");
         assertThat(page.run("who is corrupt", n1)).contains(Long.toUnsignedString(corrupt));
-        page.run("move the data away", n3);
+        n3.stop();
         n1.done("get", "k");
-        page.run("remove the member", n3);
-        page.run("add the member", n3);
+        assertThat(replace(n3)).contains("removes n3", "The old data is in");
         n1.awaitMembers(3);
         page.run("disarm", n1);
 
@@ -99,7 +110,7 @@ final class RecoveryPageTest {
         Machine n2 = cluster.get(1);
         Machine n3 = cluster.get(2);
         n1.done("put", "k", "v");
-        page.run("move the data away", n3);
+        loseDisk(n3);
         page.run("start again", n3);
         n1.awaitMembers(5);
         assertThat(value(n3, "k")).isEqualTo("v\n");
@@ -122,14 +133,13 @@ final class RecoveryPageTest {
         copy("recovery-*.db", n1, n2);
         page.run("join the recovery", n2);
         assertThat(value(n2, "k")).isEqualTo("last\n");
-        page.run("move the data away", n3);
-        page.run("add the member", n3);
+        assertThat(replace(n3)).contains("holds data of another cluster id");
         n1.awaitMembers(3);
 
         List<Machine> left = cluster.subList(0, 3);
         n1.done("snapshot", "save", "backup.db");
         for (Machine machine : left) {
-            page.run("move the data away", machine);
+            loseDisk(machine);
         }
         for (Machine machine : left) {
             page.run("report", machine);
@@ -174,11 +184,11 @@ final class RecoveryPageTest {
                         n1.kv("archive", "status", archive.toString()).out().contains("(revision 2)"));
         cluster.forEach(Machine::powerOff);
         for (Machine machine : cluster) {
-            page.run("move the data away", machine);
+            loseDisk(machine);
         }
 
         assertThat(page.attempt("recover from the archive", n1, "y\n").out()).contains("The best copy is the archive");
-        page.run("add the member", cluster.get(2));
+        replace(cluster.get(2));
 
         n1.awaitMembers(2);
         assertThat(value(cluster.get(2), "k")).isEqualTo("v\n");

@@ -31,20 +31,24 @@ import picocli.CommandLine.Spec;
 
 @Command(
         name = "recover",
-        description = "Recovers a cluster that has lost its majority or all of its data, or a site that was replaced.",
+        description =
+                "Recovers a cluster that has lost a disk, its majority or all of its data, or a site that was replaced.",
         footer = {
             "",
-            "Without a directory, it examines the running cluster. With the directories and reports of the stopped"
+            "Without a directory, it examines the running cluster. With this machine's member and the --endpoints of"
+                    + " the running cluster, it replaces that member. With the directories and reports of the stopped"
                     + " members, it chooses the best copy, and makes them the members of a new cluster. The archive in"
                     + " their settings counts as a copy, unless you give --archive ''. It asks before"
                     + " anything is lost, deletes no old data, and can be repeated after an interruption.",
             "",
             "Examples:",
             "  kv recover --endpoints 10.0.0.1:2379",
+            "  kv recover --config-file lockstep.yaml --endpoints 10.0.0.1:2379",
             "  kv recover --config-file lockstep.yaml --report n2.report",
             "  kv recover --config-file lockstep.yaml n2.report --lost n3,n4,n5",
             "  kv recover --config-file lockstep.yaml --at 14:05 --lost n1,n2,n3",
             "  kv recover --data-dir /var/lib/lockstep --archive s3://backups/prod --at latest",
+            "  kv recover --lost node3                replaces a node in the running cluster of \"kv up\"",
             "  kv recover backup.db                   restores the stopped cluster of \"kv up\""
         })
 final class RecoverCommand extends ClientCommand {
@@ -109,6 +113,8 @@ final class RecoverCommand extends ClientCommand {
     @Nullable
     CommandSpec spec;
 
+    private boolean replaces;
+
     RecoverCommand(Console console) {
         super(console);
     }
@@ -122,6 +128,11 @@ final class RecoverCommand extends ClientCommand {
             throw CommandFailed.usage(
                     (output.hex ? "--hex" : "--write-out") + " has no effect: this command prints only text");
         }
+        replaces = namesRunningClusterAndMember();
+        if (replaces) {
+            refuseOtherSite("replaces a member");
+            return super.call();
+        }
         boolean isOffline = choosesData() || !sources.isEmpty() || !settings().isEmpty() || report != null;
         if (!isOffline && !isLocalAndDown()) {
             return super.call();
@@ -131,15 +142,30 @@ final class RecoverCommand extends ClientCommand {
         return CommandFailed.DONE;
     }
 
+    private boolean namesRunningClusterAndMember() throws IOException {
+        if (!sources.isEmpty()
+                || typed().anyOf("--report", "--archive", "--at", "--run", "--archive-key-file")
+                        .isPresent()) {
+            return false;
+        }
+        return settings().isEmpty()
+                ? !lost.isEmpty() && localSite().isPresent() && !isLocalAndDown()
+                : typed().anyOf("--endpoints", "--site").isPresent();
+    }
+
+    private void refuseOtherSite(String purpose) {
+        typed().refuse(
+                        "is for a site that runs and was replaced, and this command line " + purpose,
+                        "--other-endpoints",
+                        "--other-user",
+                        "--other-cacert",
+                        "--other-cert",
+                        "--other-key");
+    }
+
     private void checkOffline() {
         TypedOptions typed = typed();
-        typed.refuse(
-                "is for a site that runs and was replaced, and this command line recovers stopped members",
-                "--other-endpoints",
-                "--other-user",
-                "--other-cacert",
-                "--other-cert",
-                "--other-key");
+        refuseOtherSite("recovers stopped members");
         if (report != null) {
             typed.refuse(
                     "does not go with --report, which only describes this member: give it in the next step", CHOOSING);
@@ -147,7 +173,7 @@ final class RecoverCommand extends ClientCommand {
         boolean hasDirectories = sources.stream().map(this::path).anyMatch(Files::isDirectory);
         if (hasDirectories || !settings().isEmpty()) {
             typed.refuse(
-                    "selects a cluster, and so do a member's directory or settings: give one of them",
+                    "selects a running cluster, and the other arguments recover a stopped one: give one of them",
                     "--endpoints",
                     "--site");
         }
@@ -166,7 +192,12 @@ final class RecoverCommand extends ClientCommand {
 
     @Override
     public int run(KvClient client, Text out) {
-        return new RunningCluster(this, client).recover();
+        RunningCluster cluster = new RunningCluster(this, client);
+        if (!replaces) {
+            return cluster.recover();
+        }
+        new ReplacedMember(this, client).replace(cluster.members());
+        return CommandFailed.DONE;
     }
 
     Path path(String argument) {

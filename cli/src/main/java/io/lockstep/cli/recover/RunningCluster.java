@@ -2,6 +2,7 @@ package io.lockstep.cli.recover;
 
 import io.grpc.Status;
 import io.lockstep.api.Member;
+import io.lockstep.api.MemberListResponse;
 import io.lockstep.api.ResponseHeader;
 import io.lockstep.cli.command.Console;
 import io.lockstep.cli.command.Explain;
@@ -27,10 +28,13 @@ import java.util.Optional;
 /** Finds out from the members that answer whether a recovery is needed, and which one. */
 record RunningCluster(RecoverCommand command, KvClient client) {
     int recover() {
-        List<Member> members;
+        return examine(members().getMembersList());
+    }
+
+    /** @throws CommandFailed if no majority confirms the list */
+    MemberListResponse members() {
         try {
-            members = Waiting.on(client.cluster().members(Consistency.linearizable()))
-                    .getMembersList();
+            return Waiting.on(client.cluster().members(Consistency.linearizable()));
         } catch (ClientException failed) {
             if (Explain.isRefusedCaller(failed)) {
                 throw failed;
@@ -52,6 +56,9 @@ record RunningCluster(RecoverCommand command, KvClient client) {
                             .orElse("stop the others too, and run \"kv recover --config-file FILE\" or \"kv recover"
                                     + " --data-dir DIR\" on one of their machines (docs/operate/recovery.md)"));
         }
+    }
+
+    private int examine(List<Member> members) {
         Console console = command.console();
         if (hasSites()) {
             SiteView site = new SiteLook(console).of(client);
@@ -77,8 +84,10 @@ record RunningCluster(RecoverCommand command, KvClient client) {
                 members.stream().filter(member -> !answers(member)).toList();
         console.say("The cluster has a majority, so there is nothing to recover.");
         for (Member member : silent) {
-            console.say(named(member)
-                    + " does not answer: start it, or replace it if its disk is lost (docs/operate/recovery.md)");
+            console.say(named(member) + " does not answer: start it, or if its disk is lost, run "
+                    + command.localSite()
+                            .map(site -> site.command("recover --lost " + Shown.line(member.getName())))
+                            .orElse("\"kv recover --config-file FILE --endpoints HOST:PORT\" on its machine"));
         }
         return CommandFailed.DONE;
     }

@@ -1,12 +1,12 @@
 package io.lockstep.node.identity;
 
-import io.lockstep.node.layout.DataEntry;
 import io.lockstep.node.apply.FeatureLevel;
 import io.lockstep.node.apply.StoredState;
 import io.lockstep.node.config.ConfigException;
 import io.lockstep.node.config.Founding;
+import io.lockstep.node.config.HostPort;
 import io.lockstep.node.config.NodeConfig;
-import io.lockstep.node.directory.DataDirectory;
+import io.lockstep.node.layout.DataEntry;
 import io.lockstep.node.ports.NodeTls;
 import io.lockstep.node.raft.Identity;
 import io.lockstep.node.raft.Joining;
@@ -23,6 +23,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * The identity of a node whose data directory is empty. A member that bootstraps a cluster computes its identity from
@@ -44,6 +45,7 @@ public final class FirstIdentity {
         }
         Optional<JoinReply> welcome = Joining.welcome(directory);
         NodeIdentity identity = welcome.isPresent() ? NodeIdentity.of(welcome.get()) : fromSettings(config, isLost);
+        RejoinMark.delete(directory);
         StoredState.delete(DataEntry.STATE.in(directory));
         if (Identity.owner(directory)
                 .filter(owner -> !owner.equals(identity.owner()))
@@ -55,7 +57,11 @@ public final class FirstIdentity {
 
     private static NodeIdentity fromSettings(NodeConfig config, boolean isLost) throws IOException, RaftStartException {
         Founding.check(config.name(), config.advertisePeerUrl(), config.initialCluster());
-        List<PeerAddress> others = config.initialCluster().values().stream()
+        Optional<RejoinMark> rejoin = RejoinMark.in(config.dataDirectory());
+        Stream<HostPort> marked =
+                rejoin.stream().flatMap(mark -> mark.peerUrls().stream()).map(url -> HostPort.parse("peer-urls", url));
+        List<PeerAddress> others = Stream.concat(marked, config.initialCluster().values().stream())
+                .distinct()
                 .filter(url -> !url.equals(config.advertisePeerUrl()))
                 .map(url -> NodeIdentity.address(url, 0))
                 .toList();
@@ -63,6 +69,7 @@ public final class FirstIdentity {
         boolean replace = config.recovery().replaceLostMembers();
         if (config.newCluster()
                 && !isLost
+                && rejoin.isEmpty()
                 && !(replace && new Probes(others, tls).runsWithout(config.dataDirectory()))) {
             return founder(config);
         }

@@ -1,12 +1,12 @@
 package io.lockstep.node.raft;
 
-import io.lockstep.node.layout.Holdings;
-import io.lockstep.node.layout.DataEntry;
-import io.lockstep.proto.file.DurableFiles;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.lockstep.node.error.KvError;
 import io.lockstep.node.error.KvException;
+import io.lockstep.node.layout.DataEntry;
+import io.lockstep.node.layout.Holdings;
+import io.lockstep.proto.file.DurableFiles;
 import io.lockstep.proto.peer.FoundingRecord;
 import io.lockstep.proto.peer.FoundingReply;
 import io.lockstep.proto.peer.FoundingRequest;
@@ -52,7 +52,7 @@ final class Bootstrap {
 
     /** The advice in error messages about a member that has lost its disk. */
     static final String REMEDY =
-            "bring its data directory back, or remove the member and add it again (docs/operate/recovery.md)";
+            "bring its data directory back, or replace the member with \"kv recover\" (docs/operate/recovery.md)";
 
     private static final Logger LOG = LoggerFactory.getLogger(Bootstrap.class);
     private static final int FORMAT = 1;
@@ -212,7 +212,7 @@ final class Bootstrap {
                 + " only for a cluster's first start. Move " + config.directory() + " away, and "
                 + (config.cluster().replacesLost()
                         ? "start the node again, which then replaces the member"
-                        : "remove the member and add it again (docs/operate/recovery.md)");
+                        : "replace the member with \"kv recover\" (docs/operate/recovery.md)");
     }
 
     /** Stores the nonce of a founder that has not bootstrapped, so that it can do so after this member. */

@@ -66,7 +66,8 @@ final class Choice {
                 .toList());
         this.best = bestOf(usable)
                 .orElseThrow(() -> new Refused("no data is left in these directories: add a backup, the report of a"
-                        + " member that has data, or --archive URL --at latest"));
+                        + " member that has data, or --archive URL --at latest. If the other members serve, add --endpoints with"
+                        + " the address of one"));
         requireDistinct();
         requireAskedState();
         usable.forEach(this::requireContained);
@@ -125,8 +126,9 @@ final class Choice {
 
     static void requireStopped(String name, String peerUrl, Predicate<String> answers) {
         if (!peerUrl.isEmpty() && answers.test(peerUrl)) {
-            throw new Refused(name + " is running at " + peerUrl + ". If the cluster serves, it needs no recovery."
-                    + " Otherwise stop every member that is left, and only then make the reports");
+            throw new Refused(
+                    name + " is running at " + peerUrl + ". If the cluster serves, it needs no recovery;"
+                            + " to replace a member that has lost its disk, add --endpoints. Otherwise stop every member that is left, and only then make the reports");
         }
     }
 

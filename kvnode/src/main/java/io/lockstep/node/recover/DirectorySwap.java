@@ -1,15 +1,15 @@
 package io.lockstep.node.recover;
 
-import io.lockstep.node.layout.Holdings;
-import io.lockstep.node.layout.DataEntry;
-import io.lockstep.proto.file.DurableFiles;
 import com.google.common.hash.Hasher;
 import com.google.common.hash.Hashing;
 import io.lockstep.node.apply.RestoredState;
 import io.lockstep.node.directory.DataDirectory;
 import io.lockstep.node.identity.RestoreMark;
+import io.lockstep.node.layout.DataEntry;
+import io.lockstep.node.layout.Holdings;
 import io.lockstep.node.raft.Identity;
 import io.lockstep.node.raft.RaftStartException;
+import io.lockstep.proto.file.DurableFiles;
 import io.lockstep.proto.file.Posix;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -17,7 +17,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.List;
-import java.util.Set;
+import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
@@ -117,13 +117,31 @@ record DirectorySwap(Path directory) {
             throws IOException {
         boolean isRepeated = !data.equals(directory);
         Path old = isRepeated ? data : directory.resolve(DataEntry.BEFORE_RECOVERY + token);
-        DurableFiles.write(unfinished(), old.getFileName().toString().getBytes(StandardCharsets.UTF_8));
+        begin(old);
         setAside(isRepeated ? old.resolve("attempt-" + Long.toHexString(Identity.newNonce())) : old);
         RestoredState.make(DataEntry.STATE.in(directory), state, changes);
         RestoreMark.write(directory, token);
         DataDirectory.keepOwner(directory);
         rename(unfinished(), DataEntry.RECOVERED.in(directory));
         return old;
+    }
+
+    /** Moves the member's data into a subfolder, and returns that; empty if it has none. The caller holds the lock. */
+    Optional<Path> clear(String token) throws IOException {
+        Optional<Path> old = entries(directory).stream().anyMatch(DirectorySwap::moves)
+                ? Optional.of(directory.resolve(DataEntry.BEFORE_RECOVERY + token))
+                : Optional.empty();
+        if (old.isPresent()) {
+            begin(old.get());
+            setAside(old.get());
+        }
+        Files.deleteIfExists(unfinished());
+        Posix.sync(directory);
+        return old;
+    }
+
+    private void begin(Path old) throws IOException {
+        DurableFiles.write(unfinished(), old.getFileName().toString().getBytes(StandardCharsets.UTF_8));
     }
 
     private Path setAside(Path folder) throws IOException {
@@ -144,7 +162,9 @@ record DirectorySwap(Path directory) {
     }
 
     private static boolean moves(Path entry) {
-        return DataEntry.named(entry).map(own -> !own.has(DataEntry.Trait.STAYS)).orElse(entry.endsWith(DataEntry.OF_ETCD));
+        return DataEntry.named(entry)
+                .map(own -> !own.has(DataEntry.Trait.STAYS))
+                .orElse(entry.endsWith(DataEntry.OF_ETCD));
     }
 
     private boolean isOnOwnDisk(Path entry) throws IOException {

@@ -1,7 +1,5 @@
 package io.lockstep.node.recover;
 
-import io.lockstep.proto.file.DurableFiles;
-import io.lockstep.node.raft.Identity;
 import io.lockstep.node.apply.RestoredSite;
 import io.lockstep.node.apply.RestoredState;
 import io.lockstep.node.apply.StateOpenException;
@@ -13,12 +11,14 @@ import io.lockstep.node.config.HostPort;
 import io.lockstep.node.directory.NativeCode;
 import io.lockstep.node.directory.StoppedMember;
 import io.lockstep.node.identity.FirstIdentity;
+import io.lockstep.node.raft.Identity;
 import io.lockstep.node.storage.StorageException;
 import io.lockstep.proto.backup.BackupManifest;
 import io.lockstep.proto.backup.CopyReport;
 import io.lockstep.proto.backup.FormerMember;
 import io.lockstep.proto.backup.RecoveryPlan;
 import io.lockstep.proto.failure.Reason;
+import io.lockstep.proto.file.DurableFiles;
 import io.lockstep.proto.site.SiteRecord;
 import io.lockstep.proto.text.ShellWord;
 import java.io.IOException;
@@ -282,10 +282,13 @@ public final class RecoveryRun implements AutoCloseable {
                 + (choice.places().size() == 1 ? "" : " The cluster serves once all of them have started."));
     }
 
+    static String newToken(Instant now) {
+        return TIME.format(now) + "-" + Long.toHexString(Identity.newNonce());
+    }
+
     private RecoveryPlan plan(Choice choice, SiteRecord site) {
         Instant now = Instant.now();
-        RecoveryPlan.Builder plan =
-                RecoveryPlan.newBuilder().setToken(TIME.format(now) + "-" + Long.toHexString(Identity.newNonce()));
+        RecoveryPlan.Builder plan = RecoveryPlan.newBuilder().setToken(newToken(now));
         choice.places().forEach(place -> plan.addPeerUrls(place.getPeerUrl()));
         copies.stream()
                 .filter(copy -> copy.place().isEmpty() && copy.data().isEmpty())
@@ -377,7 +380,7 @@ public final class RecoveryRun implements AutoCloseable {
     }
 
     /** A plain connection needs no certificate, and finds an etcd too. */
-    private static boolean answers(String peerUrl) {
+    public static boolean answers(String peerUrl) {
         HostPort peer = HostPort.parse("peer-urls", peerUrl);
         try (Socket socket = new Socket()) {
             socket.connect(new InetSocketAddress(peer.host(), peer.port()), CONNECT_TIMEOUT_MILLIS);

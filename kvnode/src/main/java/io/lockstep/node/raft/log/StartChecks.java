@@ -15,7 +15,7 @@ public final class StartChecks {
     /** The advice in error messages about a member that must not start with its disk. */
     public static final String RESTORE =
             "This member must not start with this disk. While a majority of the others is healthy:"
-                    + " move the data directory away, remove the member from the cluster and add it again."
+                    + " replace it with \"kv recover --config-file FILE --endpoints HOST:PORT\"."
                     + " Otherwise keep the directory, and see docs/operate/recovery.md";
 
     private StartChecks() {}
