@@ -10,6 +10,7 @@ import io.lockstep.node.logging.OneLine;
 import io.lockstep.node.raft.FatalListener;
 import io.lockstep.node.version.ApiLevel;
 import io.lockstep.node.version.Version;
+import io.lockstep.node.wiring.CatchUpAtStart;
 import io.lockstep.node.wiring.Node;
 import io.lockstep.node.wiring.PeerCut;
 import java.util.List;
@@ -168,7 +169,7 @@ public class NodeProcess implements Callable<Integer> {
     private static Node start(NodeConfig config, FatalListener fatal) throws Node.NotStarted {
         PeerCut cut = new PeerCut();
         Optional<FaultFollower> faults = FaultFollower.beforeStart(config, cut);
-        Node node = Node.start(config, fatal, LogConfigurator::changeLevel, cut);
+        Node node = Node.start(config, fatal, LogConfigurator::changeLevel, cut, CatchUpAtStart.OF_A_PROCESS);
         faults.ifPresent(follower -> follower.follow(node));
         return node;
     }

@@ -45,6 +45,7 @@ public final class Node implements AutoCloseable {
     private final FatalListener fatal;
     private final Consumer<String> logLevel;
     private final UpkeepClock clock;
+    private final CatchUpAtStart catchUp;
     /** Written under the lock by the starting thread, and by {@link #rejoin}; read by callers' threads. */
     private volatile Running running;
     /** The thread of {@link #rejoin}, which holds the lock while it waits. The closing thread interrupts it. */
@@ -60,13 +61,20 @@ public final class Node implements AutoCloseable {
     private record Running(
             NodeStorage storage, NodeReplication replication, NodeBackground background, ClientSide clients) {}
 
-    private Node(NodeConfig config, FatalListener fatal, Consumer<String> logLevel, PeerCut cut, UpkeepClock clock)
+    private Node(
+            NodeConfig config,
+            FatalListener fatal,
+            Consumer<String> logLevel,
+            PeerCut cut,
+            UpkeepClock clock,
+            CatchUpAtStart catchUp)
             throws IOException, RaftStartException {
         this.config = config;
         this.fatal = fatal;
         this.logLevel = logLevel;
         this.cut = cut;
         this.clock = clock;
+        this.catchUp = catchUp;
         try {
             running = open(false);
         } catch (Throwable e) {
@@ -85,6 +93,7 @@ public final class Node implements AutoCloseable {
         NodeStorage storage = new NodeStorage(setup, isLost);
         NodeReplication replication = new NodeReplication(setup, storage);
         NodeBackground background = new NodeBackground(setup, storage, replication);
+        catchUp.await(storage, replication);
         ClientSide clients = new ClientSide(setup, storage, replication, background);
         if (!failed) { // Operators look for the reason in the last line of the log.
             announce(storage, clients);
@@ -165,8 +174,26 @@ public final class Node implements AutoCloseable {
     public static Node start(
             NodeConfig config, FatalListener fatal, Consumer<String> logLevel, PeerCut cut, UpkeepClock clock)
             throws NotStarted {
+        return start(config, fatal, logLevel, cut, clock, CatchUpAtStart.NONE);
+    }
+
+    /** Starts a node that catches up before it opens its client port, which may block for seconds. */
+    public static Node start(
+            NodeConfig config, FatalListener fatal, Consumer<String> logLevel, PeerCut cut, CatchUpAtStart catchUp)
+            throws NotStarted {
+        return start(config, fatal, logLevel, cut, UpkeepClock.SYSTEM, catchUp);
+    }
+
+    private static Node start(
+            NodeConfig config,
+            FatalListener fatal,
+            Consumer<String> logLevel,
+            PeerCut cut,
+            UpkeepClock clock,
+            CatchUpAtStart catchUp)
+            throws NotStarted {
         try {
-            return new Node(config, fatal, logLevel, cut, clock);
+            return new Node(config, fatal, logLevel, cut, clock, catchUp);
         } catch (FileSystemException | UncheckedIOException e) {
             throw new NotStarted(Reason.of(e), e);
         } catch (IOException | RaftStartException | StateOpenException | StorageException e) {
