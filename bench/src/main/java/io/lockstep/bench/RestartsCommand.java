@@ -4,6 +4,7 @@ import io.lockstep.bench.compare.Comparison;
 import io.lockstep.bench.failover.Fault;
 import io.lockstep.bench.load.Connections;
 import io.lockstep.bench.load.LoadGenerator;
+import io.lockstep.bench.load.LoadResult;
 import io.lockstep.bench.load.LoadSpec;
 import io.lockstep.bench.load.Mix;
 import io.lockstep.harness.cluster.LoopbackCluster;
@@ -62,8 +63,12 @@ final class RestartsCommand extends ClusterCommand {
         }
         TextTable table = tableOfPuts();
         row(table, "alone", generator.run(puts));
-        row(table, "during the restarts", generator.runBeside(puts, () -> restartAll(cluster)));
+        LoadResult during = generator.runBeside(puts, () -> restartAll(cluster));
+        row(table, "during the restarts", during);
         say(table);
+        if (during.firstError() != null) {
+            say("the first put that failed: %s", during.firstError());
+        }
         return true;
     }
 
