@@ -13,6 +13,7 @@
   <description>The Java client.</description>
 
   <properties>
+    <module.name>lockstep.kvclient</module.name>
     <maven.source.skip>false</maven.source.skip>
     <maven.javadoc.skip>false</maven.javadoc.skip>
   </properties>

@@ -13,6 +13,7 @@
   <description>The server, which an application can embed.</description>
 
   <properties>
+    <module.name>lockstep.server</module.name>
     <maven.source.skip>false</maven.source.skip>
     <maven.javadoc.skip>false</maven.javadoc.skip>
   </properties>
@@ -183,6 +184,13 @@
       <resource>
         <directory>src/main/resources-filtered</directory>
         <filtering>true</filtering>
+      </resource>
+      <resource>
+        <directory>${maven.multiModuleProjectDirectory}</directory>
+        <includes>
+          <include>LICENSE</include>
+        </includes>
+        <targetPath>META-INF</targetPath>
       </resource>
     </resources>
     <plugins>

@@ -13,6 +13,7 @@
   <description>The messages and services of Lockstep: the etcd v3 API with fields of its own.</description>
 
   <properties>
+    <module.name>lockstep.proto</module.name>
     <maven.source.skip>false</maven.source.skip>
     <maven.javadoc.skip>false</maven.javadoc.skip>
     <!-- Generated code runs only with a protobuf-java that is at least as new as its protoc. It must also be compiled with

@@ -14,6 +14,7 @@
   <description>The Java client in Spring Boot 3.5 and 4.</description>
 
   <properties>
+    <module.name>lockstep.spring.boot.starter</module.name>
     <maven.source.skip>false</maven.source.skip>
     <maven.javadoc.skip>false</maven.javadoc.skip>
     <!-- Compiled with the oldest one that it runs with. -->

@@ -15,7 +15,9 @@
 
   <properties>
     <aws.version>2.59.7</aws.version>
+    <module.name>lockstep.s3</module.name>
     <maven.source.skip>false</maven.source.skip>
+    <maven.javadoc.skip>false</maven.javadoc.skip>
   </properties>
 
   <dependencies>

@@ -15,6 +15,7 @@
   <description>The server, and the JUnit extension that gives a test a cluster.</description>
 
   <properties>
+    <module.name>lockstep.kvnode</module.name>
     <maven.source.skip>false</maven.source.skip>
     <maven.javadoc.skip>false</maven.javadoc.skip>
   </properties>
