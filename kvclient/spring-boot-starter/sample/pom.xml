@@ -16,7 +16,7 @@
 
   <properties>
     <!-- For the embedded cluster of the tests. -->
-    <argLine>-XX:TieredStopAtLevel=1 -Dcom.google.protobuf.use_unsafe_pre22_gencode=true</argLine>
+    <argLine>-XX:TieredStopAtLevel=1</argLine>
   </properties>
 
   <dependencies>
