@@ -11,6 +11,8 @@ import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
+import io.lockstep.node.config.Setting;
+import io.lockstep.node.config.Settings;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -210,6 +212,16 @@ class ImportRulesTest {
                         java.time.Instant.class,
                         java.time.Clock.class)
                 .check(classes);
+    }
+
+    /** A setting that nothing reads would be accepted, and do nothing. */
+    @Test
+    void everySetting_isReadOutsideItsTable() {
+        assertThat(classes.get(Settings.class).getFields())
+                .filteredOn(field -> field.getRawType().isEquivalentTo(Setting.class))
+                .filteredOn(field -> field.getAccessesToSelf().stream()
+                        .allMatch(access -> access.getOriginOwner().isEquivalentTo(Settings.class)))
+                .isEmpty();
     }
 
     /** {@code YearTest} ages only what follows the clock of upkeep. Breaks measures work, which takes real time. */

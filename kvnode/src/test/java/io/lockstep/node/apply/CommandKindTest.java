@@ -72,6 +72,9 @@ class CommandKindTest {
         ADD                     keys     WRITES   257 3
         """;
 
+    private static final int LAST_RELEASED_FIELD = Command.ADD_FIELD_NUMBER;
+    private static final int RELEASED_LEVEL = 4;
+
     @TempDir
     Path temp;
 
@@ -82,6 +85,17 @@ class CommandKindTest {
                 .map(field -> row(sample(field), permissions))
                 .collect(Collectors.joining());
         assertThat(rows).isEqualTo(TABLE);
+    }
+
+    /** A member of a released version would stop at such a command. */
+    @Test
+    void commandThatNoReleaseKnows_needsAHigherLevel_whichThisVersionSupports() {
+        assertThat(Command.getDescriptor().getOneofs().get(0).getFields())
+                .filteredOn(field -> field.getNumber() > LAST_RELEASED_FIELD)
+                .allSatisfy(field -> assertThat(FeatureLevel.neededBy(sample(field)))
+                        .as("the level of %s", field.getName())
+                        .isGreaterThan(RELEASED_LEVEL)
+                        .isLessThanOrEqualTo(FeatureLevel.SUPPORTED));
     }
 
     private static Command.Builder sample(FieldDescriptor field) {
