@@ -23,6 +23,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
@@ -38,7 +39,7 @@ final class Replay {
     private final KvClient site;
     private final Map<ByteString, KeyValue> found = new HashMap<>();
     private final Set<ByteString> deleted = new HashSet<>();
-    private final long compactRevision;
+    private final Set<ByteString> doubtful = new HashSet<>();
 
     /** The modRevision that each key must have. It is 0, or missing, for a key that must not exist. */
     private final Map<ByteString, Long> expected = new HashMap<>();
@@ -53,9 +54,7 @@ final class Replay {
                     .forEach(answer -> Waiting.on(answer).getKvsList().forEach(key -> found.put(key.getKey(), key)));
         }
         found.forEach((key, value) -> expected.put(key, value.getModRevision()));
-        Deletions history = deletionsOfCreated(changes);
-        deleted.addAll(history.found());
-        compactRevision = history.compactRevision();
+        findInHistory(changes);
         if (!WriteCheck.sharedPrefixes(site).isEmpty()) {
             List<ByteString> absent =
                     keys.stream().filter(key -> !found.containsKey(key)).toList();
@@ -66,7 +65,7 @@ final class Replay {
     }
 
     /** An absent key looks as it did before the list created it, even if a replay wrote it and a client deleted it. */
-    private Deletions deletionsOfCreated(List<LostChange> changes) {
+    private void findInHistory(List<LostChange> changes) {
         List<LostChange> numbered = changes.stream()
                 .filter(change -> change.revision().number() > 0)
                 .toList();
@@ -78,12 +77,28 @@ final class Replay {
                 .mapToLong(change -> change.revision().number())
                 .min()
                 .orElse(0);
-        return new Deletions(site, absent, first);
+        Deletions history = new Deletions(site, absent, first);
+        deleted.addAll(history.found());
+        if (numbered.stream().anyMatch(change -> wasReplayed(change, first, history.compactRevision()))) {
+            doubtful.addAll(absent);
+            doubtful.removeAll(deleted);
+        }
     }
 
-    /** See {@link Deletions#compactRevision}. */
-    long compactRevision() {
-        return compactRevision;
+    private boolean wasReplayed(LostChange change, long from, long before) {
+        KeyValue key = found.get(change.key());
+        return key != null
+                && key.getModRevision() >= from
+                && key.getModRevision() < before
+                && change.now().map(LostChange.Value::bytes).equals(Optional.of(key.getValue()));
+    }
+
+    /**
+     * Counts the absent keys as deleted whose history can't tell: the site has values of the list from before a
+     * compaction, so an earlier replay has probably written these keys too. Returns whether there are any.
+     */
+    boolean assumeDeleted() {
+        return deleted.addAll(doubtful);
     }
 
     private void findDeleted(List<ByteString> absent) {

@@ -62,7 +62,10 @@ final class SiteReplayCommand extends ClientCommand {
     @Option(names = "--dry-run", description = "Only show what would happen.")
     boolean dryRun;
 
-    @Option(names = "--force", description = "Replay the list even if it is from before the site's newest promotion.")
+    @Option(
+            names = "--force",
+            description =
+                    "Replay the list even if it is from before the site's newest promotion, or was replayed before a compaction.")
     boolean force;
 
     private List<LostChange> changes = List.of();
@@ -118,13 +121,13 @@ final class SiteReplayCommand extends ClientCommand {
             requireNewestLoss(client);
         }
         Replay replay = new Replay(client, changes);
+        if (!force && replay.assumeDeleted()) {
+            console()
+                    .note("this list seems to have been replayed before a compaction, so its absent keys count as"
+                            + " deleted since; to write them all the same, add --force");
+        }
         ReplayPlan plan = new ReplayPlan(changes, replay.found(), replay.deleted(), replay::fits);
         replay.check(plan, new WriteCheck(client, connection.who(console()).isPresent()));
-        if (replay.compactRevision() > 0) {
-            console()
-                    .note("the history before revision " + SitePrinter.number(replay.compactRevision())
-                            + " is compacted, so a key that was created and deleted before then counts as unchanged");
-        }
         if (!dryRun) {
             try (Progress progress = Progress.of(console(), "writing")) {
                 write(replay, plan, progress);

@@ -103,10 +103,23 @@ final class SiteReplayTest {
         assertThat(get("a")).isEmpty();
 
         site.maintenance().compact(later, false).join();
-        site.sync().delete("c");
-        KvRun.Result compacted = kv().runWithInput(list, "site", "replay", "-", "--dry-run");
-        assertThat(compacted.out()).contains("would write: PUT \"a\"", "conflict: PUT \"c\"");
-        assertThat(compacted.err()).contains("the history before revision " + later + " is compacted");
+        KvRun.Result compacted = replay(list);
+        assertThat(compacted.out()).contains("conflict: PUT \"a\"");
+        assertThat(compacted.err()).contains("replayed before a compaction", "--force");
+        assertThat(get("a")).isEmpty();
+        assertThat(kv().runWithInput(list, "site", "replay", "-", "--force").exitCode())
+                .isZero();
+        assertThat(get("a")).contains("1");
+    }
+
+    @Test
+    void replay_interruptedAfterTheCompactionOfAPromotion_writesTheRest() {
+        String list = creations(revision() + 1, "a", "c");
+        put("b", "1");
+        site.maintenance().compact(put("b", "2"), false).join();
+        put("a", "1");
+
+        assertThat(replay(list)).isEqualTo(done("2 changes: 1 written, 1 already there, 0 skipped, 0 in conflict"));
     }
 
     @Test
