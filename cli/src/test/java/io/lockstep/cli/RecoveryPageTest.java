@@ -133,7 +133,9 @@ final class RecoveryPageTest {
         copy("recovery-*.db", n1, n2);
         page.run("join the recovery", n2);
         assertThat(value(n2, "k")).isEqualTo("last\n");
-        assertThat(replace(n3)).contains("holds data of another cluster id");
+        assertThat(page.attempt("replace the member", n3, "y\n").out()).contains("another cluster id", "add --lost n3");
+        loseDisk(n3);
+        replace(n3);
         n1.awaitMembers(3);
 
         List<Machine> left = cluster.subList(0, 3);

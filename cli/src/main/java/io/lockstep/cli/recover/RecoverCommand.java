@@ -196,7 +196,7 @@ final class RecoverCommand extends ClientCommand {
         if (!replaces) {
             return cluster.recover();
         }
-        new ReplacedMember(this, client).replace(cluster.members());
+        new ReplacedMember(this, client, cluster).replace();
         return CommandFailed.DONE;
     }
 

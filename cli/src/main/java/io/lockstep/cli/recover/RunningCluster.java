@@ -121,21 +121,31 @@ record RunningCluster(RecoverCommand command, KvClient client) {
 
     /** @throws CommandFailed if a member of another cluster answers at the member's address */
     private boolean answers(Member member) {
-        Optional<ResponseHeader> answer;
-        try {
-            answer = member.getClientURLsList().stream()
-                    .findFirst()
-                    .map(Endpoint::parse)
-                    .flatMap(this::header);
-        } catch (IllegalArgumentException badUrl) {
-            answer = Optional.empty();
-        }
+        Optional<ResponseHeader> answer = header(member);
         if (answer.isPresent() && answer.get().getMemberId() != member.getID()) {
             throw new CommandFailed(
                     named(member) + " answers as a member of another cluster, as after a recovery that"
                             + " this one has missed: both may accept writes, so stop one of the two (docs/operate/recovery.md)");
         }
         return answer.isPresent();
+    }
+
+    /** Whether this very member answers clients. */
+    boolean serves(Member member) {
+        return header(member)
+                .filter(answer -> answer.getMemberId() == member.getID())
+                .isPresent();
+    }
+
+    private Optional<ResponseHeader> header(Member member) {
+        try {
+            return member.getClientURLsList().stream()
+                    .findFirst()
+                    .map(Endpoint::parse)
+                    .flatMap(this::header);
+        } catch (IllegalArgumentException badUrl) {
+            return Optional.empty();
+        }
     }
 
     private Optional<ResponseHeader> header(Endpoint member) {

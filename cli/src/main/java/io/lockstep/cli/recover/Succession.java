@@ -23,16 +23,21 @@ record Succession(Optional<Member> old, String peerUrl, List<Member> removed) {
      *
      * @param id 0 if unknown
      * @param name empty if unknown, like the URL
+     * @param isForeign whether the directory holds data with another cluster id, as it does after a recovery
      */
-    record Lost(long id, String name, String peerUrl) {}
+    record Lost(long id, String name, String peerUrl, boolean isForeign) {}
 
     /**
-     * @param alsoLost the names of other members that are gone. An earlier attempt may have removed them
-     * @param answers whether something listens at a peer URL
+     * @param alsoLost the names that the operator has declared lost. An earlier attempt may have removed those members
+     * @param answers whether a node runs with this peer URL
      * @throws CommandFailed if the cluster would refuse the new member, or a running one would be removed
      */
     static Succession of(List<Member> members, Lost lost, Set<String> alsoLost, Predicate<String> answers) {
-        Optional<Member> old = find(members, lost);
+        Optional<Member> old = find(members, lost, alsoLost);
+        if (lost.isForeign() && !alsoLost.contains(lost.name())) {
+            throw refused("the directory holds data with another cluster id, so check --endpoints. If the data is from"
+                    + " before this cluster's recovery, add --lost " + ShellWord.of(lost.name()));
+        }
         String peerUrl = Optional.of(lost.peerUrl())
                 .filter(url -> !url.isEmpty())
                 .or(() -> old.map(member -> member.getPeerURLs(0)))
@@ -55,14 +60,19 @@ record Succession(Optional<Member> old, String peerUrl, List<Member> removed) {
                 .toList();
         if (!down.isEmpty()) {
             String names = String.join(",", down);
-            throw refused("no member can be added while a voter is down, and this machine can't reach " + names
-                    + ": start what still has its data, and name what is gone with --lost " + ShellWord.of(names));
+            throw refused("no member can be added while a voter is down, and " + names + " can't be reached"
+                    + " from here: start what has its data. Only if it is gone for good, add --lost "
+                    + ShellWord.of(names));
         }
         return new Succession(old, peerUrl, removed);
     }
 
-    /** Names need not be unique, so they count only if nothing else matches. */
-    private static Optional<Member> find(List<Member> members, Lost lost) {
+    List<Member> kept(List<Member> members) {
+        return members.stream().filter(member -> !removed.contains(member)).toList();
+    }
+
+    /** Names need not be unique, and settings get copied. So a name alone counts only if nothing contradicts it. */
+    private static Optional<Member> find(List<Member> members, Lost lost, Set<String> alsoLost) {
         List<Member> found = members.stream()
                 .filter(member -> member.getID() == lost.id() || isAt(member, lost.peerUrl()))
                 .toList();
@@ -70,6 +80,15 @@ record Succession(Optional<Member> old, String peerUrl, List<Member> removed) {
             found = members.stream()
                     .filter(member -> member.getName().equals(lost.name()))
                     .toList();
+            if (!found.isEmpty()
+                    && !lost.peerUrl().isEmpty()
+                    && (lost.isForeign() || !alsoLost.contains(lost.name()))) {
+                throw refused("this cluster's " + lost.name() + " is at "
+                        + found.get(0).getPeerURLs(0) + ", not at " + lost.peerUrl()
+                        + ", so check the settings and --endpoints. If this machine takes its place, "
+                        + (lost.isForeign() ? "give it an empty directory, and " : "") + "add --lost "
+                        + ShellWord.of(lost.name()));
+            }
         }
         if (found.size() > 1) {
             throw refused("the settings and the directory fit both the member at "

@@ -23,13 +23,17 @@ final class SuccessionTest {
                 .build();
     }
 
+    private static Lost lost(long id, String name, String peerUrl) {
+        return new Lost(id, name, peerUrl, false);
+    }
+
     private static Succession of(Lost lost, String... alsoLost) {
         return Succession.of(ALL, lost, Set.of(alsoLost), url -> url.matches("http://h[12]:2380"));
     }
 
     @Test
     void member_knownByItsIdItsAddressOrItsName_isTheOnlyOneRemoved() {
-        assertThat(List.of(new Lost(3, "", ""), new Lost(0, "n1", "http://h3:2380"), new Lost(0, "n3", "")))
+        assertThat(List.of(lost(3, "", ""), lost(0, "n1", "http://h3:2380"), lost(0, "n3", "")))
                 .allSatisfy(lost -> {
                     assertThat(of(lost).removed()).containsExactly(N3);
                     assertThat(of(lost).peerUrl()).isEqualTo("http://h3:2380");
@@ -37,8 +41,9 @@ final class SuccessionTest {
     }
 
     @Test
-    void member_onANewMachine_getsTheNewAddress() {
-        Succession plan = of(new Lost(0, "n3", "http://h9:2380"));
+    void member_onANewMachine_getsTheNewAddress_onlyIfItIsNamedAsLost() {
+        assertThatThrownBy(() -> of(lost(0, "n3", "http://h9:2380"))).hasMessageEndingWith("add --lost n3");
+        Succession plan = of(lost(0, "n3", "http://h9:2380"), "n3");
 
         assertThat(plan.old()).contains(N3);
         assertThat(plan.peerUrl()).isEqualTo("http://h9:2380");
@@ -46,18 +51,28 @@ final class SuccessionTest {
 
     @Test
     void runningMember_isNeverRemoved() {
-        assertThatThrownBy(() -> of(new Lost(0, "n1", "http://h9:2380"))).hasMessageContaining("running at http://h1");
-        assertThatThrownBy(() -> of(new Lost(3, "", ""), "n2")).hasMessageContaining("running at http://h2");
+        assertThatThrownBy(() -> of(lost(0, "n1", "http://h9:2380"), "n1"))
+                .hasMessageContaining("running at http://h1");
+        assertThatThrownBy(() -> of(lost(3, "", ""), "n2")).hasMessageContaining("running at http://h2");
     }
 
     @Test
     void directory_withTheSettingsOfAnotherMember_isRefused() {
-        assertThatThrownBy(() -> of(new Lost(3, "n4", "http://h4:2380"))).hasMessageContaining("fit both");
+        assertThatThrownBy(() -> of(lost(3, "n4", "http://h4:2380"))).hasMessageContaining("fit both");
+    }
+
+    @Test
+    void dataOfAnotherCluster_mustBeNamedAsLost_andNeverRemovesANamesake() {
+        Lost leftOut = new Lost(0, "n9", "http://h9:2380", true);
+        assertThatThrownBy(() -> of(leftOut, "n3")).hasMessageEndingWith("add --lost n9");
+        assertThat(of(leftOut, "n3", "n9").old()).isEmpty();
+        assertThatThrownBy(() -> of(new Lost(0, "n3", "http://h9:2380", true), "n3"))
+                .hasMessageContaining("an empty directory");
     }
 
     @Test
     void otherVoter_thatIsDown_mustBeNamed() {
-        assertThatThrownBy(() -> of(new Lost(4, "", ""))).hasMessageEndingWith("--lost n3");
-        assertThat(of(new Lost(4, "", ""), "n3").removed()).hasSize(2);
+        assertThatThrownBy(() -> of(lost(4, "", ""))).hasMessageEndingWith("--lost n3");
+        assertThat(of(lost(4, "", ""), "n3").removed()).hasSize(2);
     }
 }

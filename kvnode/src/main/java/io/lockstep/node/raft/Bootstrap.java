@@ -52,7 +52,7 @@ final class Bootstrap {
 
     /** The advice in error messages about a member that has lost its disk. */
     static final String REMEDY =
-            "bring its data directory back, or replace the member with \"kv recover\" (docs/operate/recovery.md)";
+            "bring its data directory back, or replace the member with \"kv recover --config-file FILE --endpoints HOST:PORT\" (docs/operate/recovery.md)";
 
     private static final Logger LOG = LoggerFactory.getLogger(Bootstrap.class);
     private static final int FORMAT = 1;
@@ -212,7 +212,7 @@ final class Bootstrap {
                 + " only for a cluster's first start. Move " + config.directory() + " away, and "
                 + (config.cluster().replacesLost()
                         ? "start the node again, which then replaces the member"
-                        : "replace the member with \"kv recover\" (docs/operate/recovery.md)");
+                        : "replace the member with \"kv recover --config-file FILE --endpoints HOST:PORT\" (docs/operate/recovery.md)");
     }
 
     /** Stores the nonce of a founder that has not bootstrapped, so that it can do so after this member. */

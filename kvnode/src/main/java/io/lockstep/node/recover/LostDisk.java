@@ -2,7 +2,6 @@ package io.lockstep.node.recover;
 
 import io.lockstep.node.directory.DataDirectory;
 import io.lockstep.node.identity.RejoinMark;
-import io.lockstep.node.layout.Holdings;
 import io.lockstep.node.raft.Identity;
 import io.lockstep.node.raft.RaftStartException;
 import java.io.IOException;
@@ -19,10 +18,6 @@ public record LostDisk(Path directory) {
         } catch (IOException | RaftStartException damaged) {
             return Optional.empty();
         }
-    }
-
-    public boolean hasKeys() {
-        return new Holdings(directory).hasKeys();
     }
 
     /**

@@ -115,7 +115,7 @@ class FencesTest {
             victim.start();
             await().atMost(TestCluster.PATIENCE).until(() -> !victim.fatals.isEmpty());
             assertThat(victim.fatals.peek())
-                    .contains("has an empty data directory", "replace the member with \"kv recover\"")
+                    .contains("has an empty data directory", "replace the member with \"kv recover")
                     .doesNotContain("\n");
             assertThat(victim.group.status().role()).isEqualTo(RaftStatus.Role.STOPPED);
             cluster.commit("b");
