@@ -125,10 +125,9 @@ final class NextStepTest {
         KvRun.Result added = succeed("member add n2 --learner --peer-urls " + peer);
         succeed("member remove " + added.out().split(" +")[1]);
 
-        assertThat(added.out())
-                .containsOnlyOnce("LOCKSTEP_NAME=")
-                .contains("LOCKSTEP_LISTEN_PEER_URLS=\"http://", "LOCKSTEP_LISTEN_CLIENT_URLS=\"http://")
-                .doesNotContain("kv node");
+        assertThat(added.out()).containsOnlyOnce("LOCKSTEP_NAME=").doesNotContain("kv node", "LISTEN");
+        assertThat(added.err())
+                .contains("LOCKSTEP_LISTEN_PEER_URLS=\"http://", "LOCKSTEP_LISTEN_CLIENT_URLS=\"http://");
         assertThat(added.err())
                 .contains("kv node --name n2 --data-dir n2.lockstep --listen-peer-urls " + peer
                         + " --listen-client-urls http://127.0.0.1:" + (dead.getLocalPort() - 1)

@@ -51,8 +51,8 @@ abstract sealed class MemberCommand extends ClientCommand {
             description = "Adds a member to the cluster. Start its node afterwards.",
             footer = {
                 "",
-                "Prints the new node's settings as environment variables, and on standard error a complete \"kv node\""
-                        + " command to run on its machine.",
+                "Prints the new node's settings as environment variables. Those with the listen URLs go to standard"
+                        + " error, with a complete \"kv node\" command to run on its machine.",
                 "",
                 "The member is listed as unstarted until its node has joined. The node copies the data from the other"
                         + " members, and becomes a voter once it has caught up. With --learner it does not vote until"
@@ -88,6 +88,8 @@ abstract sealed class MemberCommand extends ClientCommand {
             members().added(added, answer, Bytes.text(name), texts(peerUrls));
             tryPrint(added);
             if (output.format == Format.simple) {
+                // Not on standard output: in a script's hands, they would override the URLs of a settings file.
+                MemberPrinter.listenVariables(answer).forEach(console()::note);
                 MemberPrinter.nodeCommand(answer, Bytes.text(name)).ifPresent(this::advise);
             }
             return CommandFailed.DONE;

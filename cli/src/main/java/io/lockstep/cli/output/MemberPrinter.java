@@ -21,14 +21,10 @@ public record MemberPrinter(Format format) {
                 out.line("Member " + Go.id(answer.getMember().getID()) + " added to cluster "
                         + Go.id(answer.getHeader().getClusterId()));
                 out.line("");
-                variable(out, "NAME", name);
-                variable(out, "INITIAL_CLUSTER", cluster(answer, name));
-                variable(out, "INITIAL_ADVERTISE_PEER_URLS", String.join(",", peerUrls));
-                variable(out, "INITIAL_CLUSTER_STATE", "existing");
-                clientUrl(answer).ifPresent(url -> {
-                    variable(out, "LISTEN_PEER_URLS", answer.getMember().getPeerURLs(0));
-                    variable(out, "LISTEN_CLIENT_URLS", url);
-                });
+                out.line(variable("NAME", name));
+                out.line(variable("INITIAL_CLUSTER", cluster(answer, name)));
+                out.line(variable("INITIAL_ADVERTISE_PEER_URLS", String.join(",", peerUrls)));
+                out.line(variable("INITIAL_CLUSTER_STATE", "existing"));
             }
             case json ->
                 out.line(JsonPrinter.withHeader(answer.getHeader())
@@ -49,6 +45,15 @@ public record MemberPrinter(Format format) {
                         + " --initial-cluster-state existing --initial-cluster " + ShellWord.of(cluster(answer, name)));
     }
 
+    /** Returns the variables with the listen URLs, as lines; none if no node of Lockstep can use the peer URL. */
+    public static List<String> listenVariables(MemberAddResponse answer) {
+        return clientUrl(answer)
+                .map(url -> List.of(
+                        variable("LISTEN_PEER_URLS", answer.getMember().getPeerURLs(0)),
+                        variable("LISTEN_CLIENT_URLS", url)))
+                .orElse(List.of());
+    }
+
     /** The client port is the one below the peer port, as 2379 is below 2380. By default, both listen on loopback. */
     private static Optional<String> clientUrl(MemberAddResponse answer) {
         Endpoint peer;
@@ -64,8 +69,8 @@ public record MemberPrinter(Format format) {
         return Optional.of((tls ? "https://" : "http://") + host + ":" + (peer.port() - 1));
     }
 
-    private static void variable(Text out, String name, String value) {
-        out.line("LOCKSTEP_" + name + "=" + Go.quote(value));
+    private static String variable(String name, String value) {
+        return "LOCKSTEP_" + name + "=" + Go.quote(value);
     }
 
     /** Returns the initial cluster. It omits other members that have not started, since they have no name yet. */
