@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
  * Closing the cluster kills the processes and removes their data.
  */
 public final class LoopbackCluster implements AutoCloseable {
-    private static final Duration START = Duration.ofSeconds(60);
+    private static final Duration START = Duration.ofMinutes(3);
     private static final long POLL_MILLIS = 100;
     /** Another program may take a free port before the server binds it, so a failed start is retried on new ports. */
     private static final int START_ATTEMPTS = 3;

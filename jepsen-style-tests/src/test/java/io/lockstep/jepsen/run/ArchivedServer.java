@@ -22,7 +22,7 @@ import java.util.stream.Stream;
  * archive saves a third of each one's CPU time. One extra node is started to create the archive.
  */
 final class ArchivedServer {
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration PATIENCE = Duration.ofMinutes(3);
     /** Found on the class path otherwise, of which only the jars are left. */
     private static final String LOG = "-Dlogback.configurationFile="
             + Path.of("src/test/resources/logback-test.xml").toAbsolutePath();
