@@ -351,6 +351,8 @@
           <artifactId>maven-javadoc-plugin</artifactId>
           <version>3.11.2</version>
           <configuration>
+            <!-- The jars only have the name of a module, which the plugin would take for a real one. -->
+            <legacyMode>true</legacyMode>
             <doclint>none</doclint>
             <show>protected</show>
             <excludePackageNames>*.internal:*.internal.*</excludePackageNames>
