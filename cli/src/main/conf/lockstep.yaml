@@ -102,9 +102,9 @@
 # 1 to 100.
 #experimental-max-learners: 1
 
-# The maximum size of the state, in RocksDB's files and memtables. Above it, writes are refused
-# with "database space exceeded". 0 means the default of 8 GiB, and a negative number means
-# unlimited. Up to 1125899906842624 bytes.
+# The maximum size of the state, in RocksDB's files. Above it, writes are refused with "database
+# space exceeded". 0 means the default of 8 GiB, and a negative number means unlimited. Up to
+# 1125899906842624 bytes.
 #quota-backend-bytes: 8589934592
 
 # The free space that the disk of the data directory must keep. Below it, all members refuse

@@ -371,8 +371,10 @@ public final class ReplicatedState implements AutoCloseable {
         LiveState state = views.live();
         // Read first: the old total without the old dead space would raise a false alarm when a rewrite ends.
         long removed = state.compactor().removedBytes();
-        long doubtful = state.compactor().inheritedBytes() + state.database().memtableBytes();
-        return new StateSizes(state.database().totalBytes(), state.database().inUseBytes(), removed, doubtful);
+        long inherited = state.compactor().inheritedBytes();
+        Database database = state.database();
+        return new StateSizes(
+                database.fileBytes(), database.memtableBytes(), database.inUseBytes(), removed, inherited);
     }
 
     /** See {@link HistorySize}. Any thread that may wait for the disk. */

@@ -231,7 +231,7 @@ public final class Settings {
                     bytes -> bytes >= 0 && bytes <= MAX_STATE_BYTES,
                     String::valueOf),
             Long.toString(STANDARD_QUOTA_BYTES),
-            "The maximum size of the state, in RocksDB's files and memtables. Above it, writes are refused"
+            "The maximum size of the state, in RocksDB's files. Above it, writes are refused"
                     + " with \"database space exceeded\". 0 means the default of 8 GiB, and a negative number means"
                     + " unlimited.",
             BOUNDED);

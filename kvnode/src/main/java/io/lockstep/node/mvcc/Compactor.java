@@ -50,7 +50,7 @@ public final class Compactor {
         this.deadValues = new DeadValues(database);
         byte[] row = database.get(Family.META, PROGRESS_ROW);
         this.doneTo = row == null ? 0 : ByteBuffer.wrap(row).getLong();
-        this.inheritedBytes = doneTo == 0 ? 0 : database.totalBytes();
+        this.inheritedBytes = doneTo == 0 ? 0 : database.fileBytes();
     }
 
     /**

@@ -404,11 +404,12 @@ public final class Database implements Reader, AutoCloseable {
         return bytes[0];
     }
 
-    /** Returns the size of all live tables and unflushed memtables. A flushed one that a reader pins would count twice. */
-    public long totalBytes() {
-        return property("rocksdb.live-sst-files-size") + memtableBytes();
+    /** Returns the size of all live tables. */
+    public long fileBytes() {
+        return property("rocksdb.live-sst-files-size");
     }
 
+    /** Returns the size of the unflushed memtables, without flushed ones that a reader pins. */
     public long memtableBytes() {
         return property("rocksdb.cur-size-all-mem-tables");
     }

@@ -13,9 +13,10 @@ import java.util.function.Supplier;
  *
  * <p><b>Rule.</b> All files are rewritten at 85 % of the quota, and again whenever the state has used half of the space
  * that this left. A rewrite takes time, so what it may free does not count against the quota until it ends.
+ * Memtables never count: they can be many times larger than the files that they become, and a rewrite flushes them.
  *
  * <p><b>Bounds.</b> Between two rewrites, the state grows or history is compacted by a 32nd of the quota. The files
- * exceed the quota by less than that, or by a quarter during a rewrite.
+ * exceed the quota by less than that, or during a rewrite by a quarter and what the memtables hold.
  */
 public final class DeadSpace {
     private static final double FIRST_SHARE = 0.85;
@@ -49,14 +50,14 @@ public final class DeadSpace {
             smallestBytes = sizes.totalBytes();
             rewriting = rewrite.get();
         }
-        return Math.max(0, sizes.totalBytes() - Math.min(sizes.freeableBytes(), quotaBytes / MOST_UNCOUNTED_PART));
+        return Math.max(0, sizes.fileBytes() - Math.min(sizes.freeableBytes(), quotaBytes / MOST_UNCOUNTED_PART));
     }
 
     private boolean isDue(StateSizes sizes, long spareBytes) {
         long total = sizes.totalBytes();
         long step = Math.max(1, quotaBytes / STEPS_PER_QUOTA);
         if (total >= quotaBytes) {
-            return sizes.freeableBytes() >= step;
+            return sizes.freeableBytes() + sizes.memoryBytes() >= step;
         }
         // Writes still work, so a rewrite must not risk the alarm for a full disk.
         return total >= FIRST_SHARE * quotaBytes

@@ -16,7 +16,7 @@ class DeadSpaceTest {
     });
 
     private long counted(long total, long removed, long spare) {
-        return space.counted(() -> new StateSizes(total, total, removed, 0), spare);
+        return space.counted(() -> new StateSizes(total, 0, total, removed, 0), spare);
     }
 
     @Test
@@ -32,6 +32,13 @@ class DeadSpaceTest {
     void compactedHistory_duringARewrite_isLeftOutUpToAQuarter() {
         assertThat(counted(1050, 100, 5000)).isEqualTo(950);
         assertThat(counted(1300, 900, 5000)).isEqualTo(1050);
+        assertThat(rewrites).hasSize(1);
+    }
+
+    @Test
+    void memtables_farAboveTheQuota_areFlushedAndDoNotCount() {
+        assertThat(space.counted(() -> new StateSizes(750, 3000, 750, 0, 0), 5000))
+                .isEqualTo(750);
         assertThat(rewrites).hasSize(1);
     }
 

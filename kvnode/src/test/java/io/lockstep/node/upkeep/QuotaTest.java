@@ -65,7 +65,7 @@ class QuotaTest {
     }
 
     private static int fill(Channel channel) {
-        for (int written = 0; written < 200; written++) {
+        for (int written = 0; written < 700; written++) {
             try {
                 put(channel, "key" + written, VALUE_BYTES);
             } catch (StatusRuntimeException full) {
@@ -206,7 +206,7 @@ class QuotaTest {
             maintenance(channel).defragment(DefragmentRequest.getDefaultInstance());
             var zeros = PutRequest.newBuilder().setValue(ByteString.copyFrom(new byte[30_000]));
 
-            // In memory they take 3 MB: above the quota, but by less than a rewrite may exceed it, however slow it is.
+            // They fit by their size, but take 4.5 MB in memory.
             for (int key = 0; key < 50; key++) {
                 kv(channel).put(zeros.setKey(ByteString.copyFromUtf8("z" + key)).build());
             }

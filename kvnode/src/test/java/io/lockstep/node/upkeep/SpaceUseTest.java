@@ -20,7 +20,7 @@ class SpaceUseTest {
             90  | 0   | 10   | BY_HAND      | has used 90 % of the space that its disk allows .*: enlarge the disk.*
             """)
     void warning_namesWhatHelps(long total, long history, long spare, SpaceUse.Compaction compaction, String pattern) {
-        assertThat(new SpaceUse(new StateSizes(total, total, 0, 0), 1000, spare, 7).warning(history, compaction))
+        assertThat(new SpaceUse(new StateSizes(total, 0, total, 0, 0), 1000, spare, 7).warning(history, compaction))
                 .matches(pattern);
     }
 }
