@@ -114,19 +114,19 @@ record ReplacedMember(RecoverCommand command, KvClient client, RunningCluster ru
     }
 
     private void carryOut(Succession plan, RejoinMark mark, Place place) throws IOException {
+        Optional<LocalSite> local =
+                command.localSite().filter(unused -> command.settings().isEmpty());
         boolean isNew = Files.notExists(place.directory());
         Runnable removal = () -> plan.removed()
                 .forEach(member ->
                         await(client.cluster().remove(member.getID()), "removal of " + Succession.nameOf(member)));
         new LostDisk(place.directory()).clear(mark, removal).ifPresent(old -> say("The old data is in " + old));
         await(client.cluster().add(List.of(plan.peerUrl()), mark.learner()), "addition of the new member");
-        if (isNew && System.getProperty("user.name").equals("root")) {
+        if (isNew && local.isEmpty() && System.getProperty("user.name").equals("root")) {
             say(place.directory() + " is new, and belongs to root. The package's service takes it over by itself;"
                     + " for any other user, run \"chown -R USER " + ShellWord.of(place.directory()) + "\".");
         }
-        String start = command.localSite()
-                .filter(unused -> command.settings().isEmpty())
-                .map(site -> "run " + site.command("start " + place.name()))
+        String start = local.map(site -> "run " + site.command("start " + place.name()))
                 .orElse("start the node, with its usual settings");
         say("Now " + start + ". It gets the data from the others.");
     }
