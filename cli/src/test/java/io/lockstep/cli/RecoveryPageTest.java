@@ -134,9 +134,11 @@ final class RecoveryPageTest {
         page.run("join the recovery", n2);
         assertThat(value(n2, "k")).isEqualTo("last\n");
         assertThat(page.attempt("replace the member", n3, "y\n").out()).contains("another cluster id", "add --lost n3");
-        loseDisk(n3);
-        replace(n3);
+        String settings = n3.file("/etc/lockstep/lockstep.yaml").toString();
+        n3.done("recover", "--config-file", settings, "--endpoints", "10.0.0.1:2379", "--lost", "n3", "--yes");
+        n3.start();
         n1.awaitMembers(3);
+        assertThat(value(n3, "k")).isEqualTo("last\n");
 
         List<Machine> left = cluster.subList(0, 3);
         n1.done("snapshot", "save", "backup.db");
