@@ -2,7 +2,9 @@ package io.lockstep.node;
 
 import io.lockstep.node.clock.UpkeepClock;
 import io.lockstep.node.config.NodeConfig;
+import io.lockstep.node.wiring.CatchUpAtStart;
 import io.lockstep.node.wiring.Node;
+import io.lockstep.node.wiring.NodeHost;
 import io.lockstep.node.wiring.PeerCut;
 import java.time.Duration;
 
@@ -18,7 +20,8 @@ public final class ShiftedClock implements UpkeepClock {
     /** Like {@link KvNode#start(NodeConfig, FatalHandler)}, with this clock. */
     public KvNode start(NodeConfig config, FatalHandler fatal) {
         try {
-            return new KvNode(Node.start(config, fatal::onFatal, level -> {}, new PeerCut(), this));
+            var host = new NodeHost(fatal::onFatal, level -> {}, new PeerCut(), this, CatchUpAtStart.NONE);
+            return new KvNode(Node.start(config, host));
         } catch (Node.NotStarted e) {
             throw new NodeStartException(e.getMessage(), e.getCause());
         }

@@ -1,9 +1,12 @@
 package io.lockstep.node;
 
 import io.grpc.Channel;
+import io.lockstep.node.clock.UpkeepClock;
 import io.lockstep.node.config.ConfigException;
 import io.lockstep.node.config.NodeConfig;
+import io.lockstep.node.wiring.CatchUpAtStart;
 import io.lockstep.node.wiring.Node;
+import io.lockstep.node.wiring.NodeHost;
 import io.lockstep.node.wiring.PeerCut;
 import java.net.InetSocketAddress;
 import java.util.List;
@@ -49,7 +52,9 @@ public final class KvNode implements AutoCloseable {
 
     private static KvNode startBehind(PeerCut cut, NodeConfig config, FatalHandler fatal) {
         try {
-            return new KvNode(Node.start(config, fatal::onFatal, KvNode::refuseLogLevel, cut));
+            var host =
+                    new NodeHost(fatal::onFatal, KvNode::refuseLogLevel, cut, UpkeepClock.SYSTEM, CatchUpAtStart.NONE);
+            return new KvNode(Node.start(config, host));
         } catch (Node.NotStarted e) {
             throw new NodeStartException(String.valueOf(e.getMessage()), Objects.requireNonNull(e.getCause()));
         }

@@ -8,9 +8,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.protobuf.ByteString;
 import io.lockstep.api.KVGrpc;
 import io.lockstep.api.RangeRequest;
+import io.lockstep.node.clock.UpkeepClock;
 import io.lockstep.node.config.Recovery;
 import io.lockstep.node.wiring.CatchUpAtStart;
 import io.lockstep.node.wiring.Node;
+import io.lockstep.node.wiring.NodeHost;
 import io.lockstep.node.wiring.PeerCut;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Tag;
@@ -47,8 +49,8 @@ class CatchUpAtStartTest {
                 .setKey(ByteString.copyFromUtf8("last"))
                 .setSerializable(true)
                 .build();
-        try (Node node = Node.start(
-                nodes.settings("c", "a", "b", "c").build(), (what, cause) -> {}, level -> {}, new PeerCut(), catchUp)) {
+        var host = new NodeHost((what, cause) -> {}, level -> {}, new PeerCut(), UpkeepClock.SYSTEM, catchUp);
+        try (Node node = Node.start(nodes.settings("c", "a", "b", "c").build(), host)) {
             return KVGrpc.newBlockingStub(node.channel()).range(stale).getCount() == 1;
         }
     }

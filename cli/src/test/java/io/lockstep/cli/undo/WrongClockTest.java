@@ -9,7 +9,9 @@ import io.lockstep.client.KvClient;
 import io.lockstep.node.clock.UpkeepClock;
 import io.lockstep.node.config.NodeFlags;
 import io.lockstep.node.ports.SparePorts;
+import io.lockstep.node.wiring.CatchUpAtStart;
 import io.lockstep.node.wiring.Node;
+import io.lockstep.node.wiring.NodeHost;
 import io.lockstep.node.wiring.PeerCut;
 import io.lockstep.proto.history.RevisionAtRequest;
 import java.nio.file.Path;
@@ -67,7 +69,8 @@ final class WrongClockTest {
                             .collect(Collectors.joining(",", "--initial-cluster=", "")));
             NodeFlags flags = CommandLine.populateCommand(
                     new NodeFlags(), Stream.concat(own, Stream.of(more)).toArray(String[]::new));
-            nodes.add(Node.start(flags.toConfig(), (what, cause) -> {}, level -> {}, new PeerCut(), clock(i)));
+            var host = new NodeHost((what, cause) -> {}, level -> {}, new PeerCut(), clock(i), CatchUpAtStart.NONE);
+            nodes.add(Node.start(flags.toConfig(), host));
         }
     }
 

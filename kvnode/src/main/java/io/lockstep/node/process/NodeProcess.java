@@ -1,5 +1,6 @@
 package io.lockstep.node.process;
 
+import io.lockstep.node.clock.UpkeepClock;
 import io.lockstep.node.config.ConfigException;
 import io.lockstep.node.config.NodeConfig;
 import io.lockstep.node.config.NodeFlags;
@@ -12,6 +13,7 @@ import io.lockstep.node.version.ApiLevel;
 import io.lockstep.node.version.Version;
 import io.lockstep.node.wiring.CatchUpAtStart;
 import io.lockstep.node.wiring.Node;
+import io.lockstep.node.wiring.NodeHost;
 import io.lockstep.node.wiring.PeerCut;
 import java.util.List;
 import java.util.Map;
@@ -169,7 +171,9 @@ public class NodeProcess implements Callable<Integer> {
     private static Node start(NodeConfig config, FatalListener fatal) throws Node.NotStarted {
         PeerCut cut = new PeerCut();
         Optional<FaultFollower> faults = FaultFollower.beforeStart(config, cut);
-        Node node = Node.start(config, fatal, LogConfigurator::changeLevel, cut, CatchUpAtStart.OF_A_PROCESS);
+        var host =
+                new NodeHost(fatal, LogConfigurator::changeLevel, cut, UpkeepClock.SYSTEM, CatchUpAtStart.OF_A_PROCESS);
+        Node node = Node.start(config, host);
         faults.ifPresent(follower -> follower.follow(node));
         return node;
     }

@@ -15,7 +15,7 @@ import java.util.concurrent.locks.LockSupport;
  */
 public record CatchUpAtStart(Duration forLeader, Duration forLog) {
     public static final CatchUpAtStart OF_A_PROCESS = new CatchUpAtStart(Duration.ofMillis(500), Duration.ofSeconds(5));
-    static final CatchUpAtStart NONE = new CatchUpAtStart(Duration.ZERO, Duration.ZERO);
+    public static final CatchUpAtStart NONE = new CatchUpAtStart(Duration.ZERO, Duration.ZERO);
 
     private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
 

@@ -3,7 +3,6 @@ package io.lockstep.node.wiring;
 import com.google.common.base.Throwables;
 import io.grpc.Channel;
 import io.lockstep.node.apply.StateOpenException;
-import io.lockstep.node.clock.UpkeepClock;
 import io.lockstep.node.config.HostPort;
 import io.lockstep.node.config.NodeConfig;
 import io.lockstep.node.loops.DaemonThreads;
@@ -23,7 +22,6 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Semaphore;
-import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -40,12 +38,8 @@ public final class Node implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger("io.lockstep.node.KvNode");
 
     private final OpenParts parts = new OpenParts();
-    private final PeerCut cut;
     private final NodeConfig config;
-    private final FatalListener fatal;
-    private final Consumer<String> logLevel;
-    private final UpkeepClock clock;
-    private final CatchUpAtStart catchUp;
+    private final NodeHost host;
     /** Written under the lock by the starting thread, and by {@link #rejoin}; read by callers' threads. */
     private volatile Running running;
     /** The thread of {@link #rejoin}, which holds the lock while it waits. The closing thread interrupts it. */
@@ -61,20 +55,9 @@ public final class Node implements AutoCloseable {
     private record Running(
             NodeStorage storage, NodeReplication replication, NodeBackground background, ClientSide clients) {}
 
-    private Node(
-            NodeConfig config,
-            FatalListener fatal,
-            Consumer<String> logLevel,
-            PeerCut cut,
-            UpkeepClock clock,
-            CatchUpAtStart catchUp)
-            throws IOException, RaftStartException {
+    private Node(NodeConfig config, NodeHost host) throws IOException, RaftStartException {
         this.config = config;
-        this.fatal = fatal;
-        this.logLevel = logLevel;
-        this.cut = cut;
-        this.clock = clock;
-        this.catchUp = catchUp;
+        this.host = host;
         try {
             running = open(false);
         } catch (Throwable e) {
@@ -89,11 +72,12 @@ public final class Node implements AutoCloseable {
     /** @param isLost whether this node has found its cluster running without it */
     private Running open(boolean isLost) throws IOException, RaftStartException {
         FatalListener listener = (what, cause) -> onFatal(what, cause, isLost);
-        NodeSetup setup = new NodeSetup(config, listener, logLevel, cut, clock, new PrometheusRegistry(), parts);
+        NodeSetup setup = new NodeSetup(
+                config, listener, host.logLevel(), host.cut(), host.clock(), new PrometheusRegistry(), parts);
         NodeStorage storage = new NodeStorage(setup, isLost);
         NodeReplication replication = new NodeReplication(setup, storage);
         NodeBackground background = new NodeBackground(setup, storage, replication);
-        catchUp.await(storage, replication);
+        host.catchUp().await(storage, replication);
         ClientSide clients = new ClientSide(setup, storage, replication, background);
         if (!failed) { // Operators look for the reason in the last line of the log.
             announce(storage, clients);
@@ -119,7 +103,7 @@ public final class Node implements AutoCloseable {
             lost.release();
         } else {
             failed = true;
-            fatal.onFatal(what, cause);
+            host.fatal().onFatal(what, cause);
         }
     }
 
@@ -137,7 +121,7 @@ public final class Node implements AutoCloseable {
             Thread.currentThread().interrupt();
         } catch (IOException | RaftStartException | RuntimeException e) {
             if (!Thread.currentThread().isInterrupted()) {
-                fatal.onFatal(Reason.of(e), e);
+                host.fatal().onFatal(Reason.of(e), e);
             }
         }
     }
@@ -158,42 +142,10 @@ public final class Node implements AutoCloseable {
         }
     }
 
-    /**
-     * Starts a node and returns once its ports are open.
-     *
-     * @param fatal is notified once if the node later can't continue
-     * @param logLevel changes the level of the process's log
-     * @param cut the simulated faults of the node's links, in effect from its first message
-     */
-    public static Node start(NodeConfig config, FatalListener fatal, Consumer<String> logLevel, PeerCut cut)
-            throws NotStarted {
-        return start(config, fatal, logLevel, cut, UpkeepClock.SYSTEM);
-    }
-
-    /** Starts a node whose upkeep follows a test's clock. */
-    public static Node start(
-            NodeConfig config, FatalListener fatal, Consumer<String> logLevel, PeerCut cut, UpkeepClock clock)
-            throws NotStarted {
-        return start(config, fatal, logLevel, cut, clock, CatchUpAtStart.NONE);
-    }
-
-    /** Starts a node that catches up before it opens its client port, which may block for seconds. */
-    public static Node start(
-            NodeConfig config, FatalListener fatal, Consumer<String> logLevel, PeerCut cut, CatchUpAtStart catchUp)
-            throws NotStarted {
-        return start(config, fatal, logLevel, cut, UpkeepClock.SYSTEM, catchUp);
-    }
-
-    private static Node start(
-            NodeConfig config,
-            FatalListener fatal,
-            Consumer<String> logLevel,
-            PeerCut cut,
-            UpkeepClock clock,
-            CatchUpAtStart catchUp)
-            throws NotStarted {
+    /** Starts a node and returns once its ports are open. */
+    public static Node start(NodeConfig config, NodeHost host) throws NotStarted {
         try {
-            return new Node(config, fatal, logLevel, cut, clock, catchUp);
+            return new Node(config, host);
         } catch (FileSystemException | UncheckedIOException e) {
             throw new NotStarted(Reason.of(e), e);
         } catch (IOException | RaftStartException | StateOpenException | StorageException e) {
@@ -210,7 +162,7 @@ public final class Node implements AutoCloseable {
     }
 
     public PeerCut cut() {
-        return cut;
+        return host.cut();
     }
 
     public long memberId() {

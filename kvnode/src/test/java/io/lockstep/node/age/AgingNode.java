@@ -5,7 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.lockstep.node.config.NodeConfig;
 import io.lockstep.node.config.NodeFlags;
 import io.lockstep.node.ports.SparePorts;
+import io.lockstep.node.wiring.CatchUpAtStart;
 import io.lockstep.node.wiring.Node;
+import io.lockstep.node.wiring.NodeHost;
 import io.lockstep.node.wiring.PeerCut;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -55,7 +57,13 @@ final class AgingNode implements AutoCloseable {
 
     void startAgain() throws Exception {
         jobs.clear();
-        node = Node.start(config, (what, cause) -> fatals.add(what), level -> {}, new PeerCut(), calendar.clock(jobs));
+        var host = new NodeHost(
+                (what, cause) -> fatals.add(what),
+                level -> {},
+                new PeerCut(),
+                calendar.clock(jobs),
+                CatchUpAtStart.NONE);
+        node = Node.start(config, host);
     }
 
     void catchUp() {
