@@ -243,7 +243,7 @@ class ImportRulesTest {
                 .filteredOn(name -> !name.matches("(clock|recover|restore|archive.read)\\..*"))
                 .isSubsetOf("identity.ClusterOfOne", "ports.NodeTls", "raft.Twins", "read.Clocks");
         assertThat(usersOf(".*UpkeepClock.SYSTEM"))
-                .containsOnly("clock.UpkeepClock", "wiring.Node", "apply.ReplicatedState");
+                .containsOnly("clock.UpkeepClock", "KvNode", "process.NodeProcess", "apply.ReplicatedState");
     }
 
     /** A new job gets its ticks from NodeBackground. Apart from the state's, these timers serve Raft and connections. */
