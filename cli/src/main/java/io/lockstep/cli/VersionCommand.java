@@ -1,11 +1,8 @@
 package io.lockstep.cli;
 
 import io.lockstep.cli.command.Console;
+import io.lockstep.cli.command.OwnVersion;
 import io.lockstep.cli.usage.CommandFailed;
-import java.io.IOException;
-import java.io.InputStream;
-import java.io.UncheckedIOException;
-import java.nio.charset.StandardCharsets;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 
@@ -24,16 +21,8 @@ final class VersionCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        console.say("kv version: " + number());
+        console.say("kv version: " + OwnVersion.text());
         console.say("API version: " + API);
         return CommandFailed.DONE;
-    }
-
-    static String number() {
-        try (InputStream in = VersionCommand.class.getResourceAsStream("version.txt")) {
-            return in == null ? "unknown" : new String(in.readAllBytes(), StandardCharsets.UTF_8).strip();
-        } catch (IOException unreadable) {
-            throw new UncheckedIOException(unreadable);
-        }
     }
 }

@@ -5,6 +5,7 @@ import io.lockstep.api.StatusResponse;
 import io.lockstep.cli.command.ClientCommand;
 import io.lockstep.cli.command.Console;
 import io.lockstep.cli.command.Members;
+import io.lockstep.cli.command.OwnVersion;
 import io.lockstep.cli.command.Waiting;
 import io.lockstep.cli.output.Text;
 import io.lockstep.cli.usage.CommandFailed;
@@ -33,7 +34,8 @@ final class UpgradeFinishCommand extends ClientCommand {
 
     @Override
     public int run(KvClient client, Text out) {
-        requireOneRelease(client);
+        List<Optional<StatusResponse>> statuses = statuses(client);
+        requireOneRelease(statuses);
         try {
             Waiting.on(client.sites().finishUpgrade());
         } catch (ClientException failed) {
@@ -44,17 +46,21 @@ final class UpgradeFinishCommand extends ClientCommand {
             throw failed;
         }
         out.line("the upgrade is finished: members can't go back to an older release");
+        UpgradeNote.olderThan(OwnVersion.text(), statuses).ifPresent(console()::note);
         return CommandFailed.DONE;
     }
 
-    /** A member of an older release would report success, because the cluster uses the highest level that it knows. */
-    private static void requireOneRelease(KvClient client) {
+    private static List<Optional<StatusResponse>> statuses(KvClient client) {
         List<CompletableFuture<Optional<StatusResponse>>> asked = Members.of(client).values().stream()
                 .map(member ->
                         client.maintenance().status(member).handle((status, failure) -> Optional.ofNullable(status)))
                 .toList();
-        Optional<String> older =
-                UpgradeNote.olderMembers(asked.stream().map(Waiting::on).toList());
+        return asked.stream().map(Waiting::on).toList();
+    }
+
+    /** A member of an older release would report success, because the cluster uses the highest level that it knows. */
+    private static void requireOneRelease(List<Optional<StatusResponse>> statuses) {
+        Optional<String> older = UpgradeNote.olderMembers(statuses);
         if (older.isPresent()) {
             throw new CommandFailed(
                     "the request needs newer software on every member: upgrade " + older.get() + " first");

@@ -1,9 +1,11 @@
 package io.lockstep.cli.admin;
 
 import io.lockstep.api.StatusResponse;
+import java.lang.module.ModuleDescriptor.Version;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /** The line below a status table that reports an unfinished upgrade. */
 public final class UpgradeNote {
@@ -28,6 +30,21 @@ public final class UpgradeNote {
     /** Names the members of an older release, if members of both releases have answered. */
     static Optional<String> olderMembers(List<Optional<StatusResponse>> statuses) {
         return newerThanOthers(withLevel(statuses)).map(StatusResponse::getMembersBehind);
+    }
+
+    /** Returns a note if a member is older than this command line: its new package may only lack a restart. */
+    static Optional<String> olderThan(String own, List<Optional<StatusResponse>> statuses) {
+        return withLevel(statuses).stream()
+                .map(StatusResponse::getLockstepVersion)
+                .filter(theirs -> isOlder(theirs, own))
+                .findFirst()
+                .map(theirs -> "but a member still runs " + theirs + ", and this kv is " + own
+                        + ": to upgrade to that, restart each member with it, and then run this command again");
+    }
+
+    private static boolean isOlder(String version, String other) {
+        return Stream.of(version, other).allMatch(text -> text.matches("\\d{1,9}(\\.\\d{1,9}){2}(-SNAPSHOT)?"))
+                && Version.parse(version).compareTo(Version.parse(other)) < 0;
     }
 
     private static List<StatusResponse> withLevel(List<Optional<StatusResponse>> statuses) {

@@ -40,6 +40,16 @@ class UpgradeNoteTest {
         assertThat(UpgradeNote.olderMembers(statuses)).isEmpty();
     }
 
+    @Test
+    void finish_whileAllMembersAreOlderThanTheCommandLine_saysSo() {
+        assertThat(UpgradeNote.olderThan("0.10.0", all(member("0.3.0-SNAPSHOT", 3, 3)))
+                        .orElseThrow())
+                .contains("still runs 0.3.0-SNAPSHOT, and this kv is 0.10.0");
+        for (String own : List.of("0.5.0", "0.4.0", "unknown")) {
+            assertThat(UpgradeNote.olderThan(own, all(member("0.5.0", 4, 4)))).isEmpty();
+        }
+    }
+
     private static StatusResponse.Builder member(String version, int level, int known) {
         return StatusResponse.newBuilder()
                 .setLockstepVersion(version)
