@@ -74,6 +74,14 @@ public final class Health implements AutoCloseable {
                 .reduce(Double::sum);
     }
 
+    /** Adds entries that change no key to the log, through this node. Stops at the first one that fails. */
+    public void padLog(int node, int entries) {
+        int added = 0;
+        while (added < entries && probes.get(node - 1).acknowledgesWrite()) {
+            added++;
+        }
+    }
+
     /** Waits until every node knows a leader. Returns an empty string, or the nodes that don't. */
     public String awaitReady(Duration timeout) {
         return await(timeout, this::isReady, node -> false, "without a leader or without an answer");

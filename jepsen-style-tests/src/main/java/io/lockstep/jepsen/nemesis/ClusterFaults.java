@@ -334,8 +334,10 @@ final class ClusterFaults {
     }
 
     private static class Away implements Fault {
-        /** This timeout is long because some workloads write little. */
+        /** This timeout is long because etcd must get thousands of entries. */
         private static final Duration TIMEOUT = Duration.ofSeconds(90);
+        /** Entries for each attempt. So few leave the members time to take their snapshots. */
+        private static final int PADDING = 20;
 
         private final Cluster cluster;
         private final int node;
@@ -356,20 +358,22 @@ final class ClusterFaults {
             return apart.begin();
         }
 
-        /** Waits until the others have written so much that they must have truncated their logs. */
+        /**
+         * Lasts until the others have so many new entries that they must have truncated their logs. It adds entries
+         * itself, because clients that wait for the absent member write little.
+         */
         @Override
         public final String last(long millis) throws IOException {
             long behind =
                     cluster.health().status(node).map(NodeStatus::logIndex).orElse(0L);
             Pause.millis(millis);
-            return within(
-                    TIMEOUT,
-                    "too little was written for a snapshot",
-                    () -> cluster.health()
-                            .leader()
-                            .flatMap(cluster.health()::status)
-                            .filter(status -> status.logIndex() >= behind + snapshots.entries())
-                            .isPresent());
+            return within(TIMEOUT, "too little was written for a snapshot", () -> {
+                Optional<Integer> leader = cluster.health().leader();
+                leader.ifPresent(other -> cluster.health().padLog(other, PADDING));
+                return leader.flatMap(cluster.health()::status)
+                        .filter(status -> status.logIndex() >= behind + snapshots.entries())
+                        .isPresent();
+            });
         }
 
         @Override

@@ -9,9 +9,11 @@ import io.lockstep.harness.server.ServerKind;
 import io.lockstep.jepsen.client.Driver;
 import io.lockstep.jepsen.matrix.Cell;
 import io.lockstep.jepsen.matrix.Matrix;
+import io.lockstep.jepsen.nemesis.FaultKind;
 import io.lockstep.jepsen.nemesis.FaultRecord;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Tag;
@@ -48,6 +50,24 @@ final class RealFaultsTest {
     @Test
     void lockstep_aloneUnderPowerCuts_losesNothing() throws IOException {
         check(new Cell("set", "power-all", 10, 111, 1, Driver.STUBS, false, ""), lockstep());
+    }
+
+    /** These clients would need many minutes for the entries after which a member gets a snapshot. */
+    @Test
+    void awayFollower_clientsWriteLittle_stillGetsASnapshot() throws IOException {
+        TestOptions options = new TestOptions(
+                "set",
+                FaultKind.parse("away-follower"),
+                Duration.ofSeconds(8),
+                119,
+                3,
+                4,
+                Driver.STUBS,
+                lockstep(),
+                false,
+                RESULTS);
+        Outcomes outcomes = TestRun.run(options, line -> {});
+        assertThat(outcomes.faults()).as(Report.of(outcomes)).isNotEmpty().allMatch(FaultRecord::effective);
     }
 
     static List<Cell> controls() {
