@@ -2,6 +2,7 @@ package io.lockstep.jepsen.nemesis;
 
 import io.lockstep.harness.cluster.Backup;
 import io.lockstep.harness.cluster.Cluster;
+import io.lockstep.harness.cluster.Sharing;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.List;
@@ -17,9 +18,17 @@ final class OperatorFaults {
 
     private OperatorFaults() {}
 
-    /** All members die. The cluster is restored from the data directory with the highest revision. */
+    /**
+     * All members die. The cluster is restored from the data directory with the highest revision. If it shares prefixes,
+     * the operator then turns its links on.
+     */
     static Fault restored(Cluster cluster, List<Integer> nodes) {
-        return Fault.of(() -> cluster.kill(nodes), () -> restore(cluster, Backup.newestOfStopped(cluster), List.of()));
+        return Fault.of(() -> cluster.kill(nodes), () -> {
+            String problems = restore(cluster, Backup.newestOfStopped(cluster), List.of());
+            return cluster.shares()
+                    ? problems + Sharing.heal(Sharing.of(cluster).first(), Nemesis.RECOVERY)
+                    : problems;
+        });
     }
 
     /**

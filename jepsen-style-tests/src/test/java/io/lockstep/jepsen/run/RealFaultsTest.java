@@ -70,6 +70,11 @@ final class RealFaultsTest {
         assertThat(outcomes.faults()).as(Report.of(outcomes)).isNotEmpty().allMatch(FaultRecord::effective);
     }
 
+    @Test
+    void clusterRestored_siteSharesPrefixes_convergesWithItsPeer() throws IOException {
+        check(new Cell("shared", "cluster-restored", 15, 120, 1, Driver.STUBS, false, ""), lockstep());
+    }
+
     static List<Cell> controls() {
         return Matrix.CONTROLS;
     }
