@@ -334,9 +334,9 @@ final class ClusterFaults {
     }
 
     private static class Away implements Fault {
-        /** This timeout is long because etcd must get thousands of entries. */
+        /** This timeout is long because an etcd member must miss thousands of entries. */
         private static final Duration TIMEOUT = Duration.ofSeconds(90);
-        /** Entries for each attempt. So few leave the members time to take their snapshots. */
+        /** How many entries to add between two pauses. The members need time to take their snapshots. */
         private static final int PADDING = 20;
 
         private final Cluster cluster;

@@ -52,7 +52,7 @@ final class RealFaultsTest {
         check(new Cell("set", "power-all", 10, 111, 1, Driver.STUBS, false, ""), lockstep());
     }
 
-    /** These clients would need many minutes for the entries after which a member gets a snapshot. */
+    /** The clients write so little that the fault must fill the log itself. */
     @Test
     void awayFollower_clientsWriteLittle_stillGetsASnapshot() throws IOException {
         TestOptions options = new TestOptions(
