@@ -2,6 +2,7 @@ package io.lockstep.node.raft.log;
 
 import com.google.common.primitives.Bytes;
 import com.google.common.primitives.Longs;
+import io.lockstep.proto.failure.Reason;
 import io.lockstep.proto.file.Posix;
 import java.io.IOException;
 import java.io.RandomAccessFile;
@@ -13,6 +14,8 @@ import java.nio.file.Path;
 import java.util.function.LongUnaryOperator;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Remembers the last durable entry of the log, and the last applied one, in a file of its own.
@@ -33,6 +36,7 @@ import org.jspecify.annotations.Nullable;
  * term (16 bits). The apply thread writes that word, and the log thread the others.
  */
 final class LogMark implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(LogMark.class);
     private static final int SIZE = 24;
     private static final int TERM_AT = 8;
     private static final int APPLIED_AT = 16;
@@ -131,15 +135,15 @@ final class LogMark implements AutoCloseable {
         }
     }
 
+    /** Only warns of a failed disk: a low mark is safe, and the caller still has the log's files to close. */
     @Override
-    public void close() {
-        sync();
-        if (unmapped != null) {
-            onOpenFile(() -> {
-                closed = true;
-                unmapped.close();
-            });
+    public synchronized void close() {
+        try (unmapped) {
+            sync();
+        } catch (IOException | UncheckedIOException e) {
+            LOG.warn("the mark of the log can't be synced: {}; check the disk", Reason.of(e));
         }
+        closed = true;
     }
 
     private interface FileStep {
