@@ -135,7 +135,7 @@ final class LogMark implements AutoCloseable {
         }
     }
 
-    /** Only warns of a failed disk: a low mark is safe, and the caller still has the log's files to close. */
+    /** If the sync fails, this only logs a warning. A low mark is safe, and the caller must still close the log. */
     @Override
     public synchronized void close() {
         try (unmapped) {
