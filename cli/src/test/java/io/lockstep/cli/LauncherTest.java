@@ -95,6 +95,15 @@ final class LauncherTest {
     }
 
     @Test
+    void node_userUnlocksOptionsToo_oursAreStillUnlockedFirst() throws Exception {
+        String unlock = "-XX:+UnlockDiagnosticVMOptions";
+        write(home.resolve("conf/node.jvm"), unlock + "\n-XX:Tier0ProfileDelayFactor=1\n");
+
+        assertThat(run(Map.of("LOCKSTEP_JVM_OPTIONS", unlock + " -XX:+DebugNonSafepoints"), "node"))
+                .containsSubsequence(unlock, "-XX:Tier0ProfileDelayFactor=1", "-XX:+DebugNonSafepoints");
+    }
+
+    @Test
     void anyCommand_collectorOfTheUser_replacesOurs() throws Exception {
         Map<String, String> other = Map.of("JAVA_TOOL_OPTIONS", "-XX:+UseG1GC");
         assertThat(run(other, "get", "a")).contains("get", "a").doesNotContain("-XX:+UseSerialGC");
