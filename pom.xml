@@ -415,7 +415,8 @@
           </execution>
         </executions>
       </plugin>
-      <!-- Tests keep their data in memory, where there is enough: synchronising files is a third of their work, and says nothing. -->
+      <!-- Tests keep their data in memory, where there is enough: synchronising files is a third of their work, and says nothing.
+           target/tmp links to a folder of the module's own, so that emptying it can't delete other programs' files. -->
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-antrun-plugin</artifactId>
@@ -427,14 +428,26 @@
               <goal>run</goal>
             </goals>
             <configuration>
-              <target>
-                <condition property="tests.folder" value="/dev/shm" else="${java.io.tmpdir}">
-                  <and>
-                    <available file="/dev/shm" type="dir"/>
-                    <hasfreespace partition="/dev/shm" needed="3G"/>
-                  </and>
+              <target xmlns:unless="ant:unless">
+                <property name="link" location="${project.build.directory}/tmp"/>
+                <condition property="nothing.to.do">
+                  <or>
+                    <istrue value="${skipTests}"/>
+                    <istrue value="${maven.test.skip}"/>
+                    <available file="${link}/.lockstep-tests"/>
+                  </or>
                 </condition>
-                <symlink link="${project.build.directory}/tmp" resource="${tests.folder}" overwrite="true"/>
+                <sequential unless:set="nothing.to.do">
+                  <condition property="shared" value="/dev/shm" else="${java.io.tmpdir}">
+                    <and>
+                      <available file="/dev/shm" type="dir"/>
+                      <hasfreespace partition="/dev/shm" needed="3G"/>
+                    </and>
+                  </condition>
+                  <tempfile property="folder" destdir="${shared}" prefix="lockstep-tests-"/>
+                  <touch file="${folder}/.lockstep-tests" mkdirs="true" verbose="false"/>
+                  <symlink link="${link}" resource="${folder}" overwrite="true"/>
+                </sequential>
               </target>
             </configuration>
           </execution>
