@@ -91,6 +91,14 @@ final class ReleasedProgramsTest {
 
     @ParameterizedTest
     @EnumSource
+    void classPath_ofARelease_hasOneProtobuf(Release release) throws IOException {
+        assertThat(Release.urls(release.classPath()))
+                .filteredOn(jar -> jar.getPath().matches(".*/protobuf-java-[0-9.]+jar"))
+                .hasSize(1);
+    }
+
+    @ParameterizedTest
+    @EnumSource
     void sources_withTodaysClient_stillCompile(Release release, @TempDir Path classes) throws IOException {
         PROGRAMS.get(release).compileWithTodaysClient(classes);
 
