@@ -33,7 +33,7 @@ import java.util.zip.ZipEntry;
 import java.util.zip.ZipOutputStream;
 
 /**
- * Makes what {@link StoredDataTest} opens: data as a release stores it. Each release that has a new feature level gets a sample, by this
+ * Makes what {@link StoredDataTest} opens: data as a release stores it. Each release gets a sample, by this
  * program with that release first on the class path:
  * {@code java -cp $(.ci/released COMMIT):... io.lockstep.node.StoredSample FILE.zip.gz}.
  */

@@ -30,6 +30,11 @@ import javassist.bytecode.SignatureAttribute;
 final class ApiSample {
     /** What applications use. Other packages may change, also those below these, such as {@code client.internal}. */
     private static final List<String> PACKAGES = List.of(
+            "io/lockstep/api",
+            "io/lockstep/api/auth",
+            "io/lockstep/api/election",
+            "io/lockstep/api/lock",
+            "io/lockstep/api/mvcc",
             "io/lockstep/client",
             "io/lockstep/client/jackson",
             "io/lockstep/client/jackson3",
@@ -39,7 +44,8 @@ final class ApiSample {
             "io/lockstep/node/config",
             "io/lockstep/node/embedded",
             "io/lockstep/node/error",
-            "io/lockstep/node/junit");
+            "io/lockstep/node/junit",
+            "io/lockstep/spring");
 
     private static final Set<String> ATTRIBUTES = Set.of(
             AnnotationDefaultAttribute.tag,
