@@ -14,9 +14,10 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Holds reads back until this node's state is new enough for them. This is the shell around {@link ReadRounds}, and
- * owns its lock. Any thread may call, and no method blocks. If a read starts a round, its own thread asks the round's
- * questions. Reads complete on their callers' executors, in one task per executor and round.
+ * Holds reads back until this node's state is new enough for them. This is the shell around {@link ReadRounds} and
+ * {@link SiteAwareReadRounds}, and owns their lock. Any thread may call, and no method blocks. If a read starts a
+ * round, its own thread asks the round's questions. Reads complete on their callers' executors, in one task per
+ * executor and round.
  */
 public final class ReadGate implements ReadBarrier, AutoCloseable {
     private final Questions questions;
@@ -24,7 +25,7 @@ public final class ReadGate implements ReadBarrier, AutoCloseable {
     private final StalenessBound bound;
 
     /** Any thread may use the rounds while it holds their lock. */
-    private final ReadRounds rounds;
+    private final SiteAwareReadRounds rounds;
 
     /** Used by the thread that starts the node, and after that only by the apply thread. */
     private SiteRecord site = SiteRecord.getDefaultInstance();
@@ -56,7 +57,7 @@ public final class ReadGate implements ReadBarrier, AutoCloseable {
         this.questions = questions;
         this.callerExecutor = callerExecutor;
         this.bound = bound;
-        this.rounds = new ReadRounds(limits, System.nanoTime());
+        this.rounds = new SiteAwareReadRounds(limits, System.nanoTime());
     }
 
     @Override
@@ -146,7 +147,7 @@ public final class ReadGate implements ReadBarrier, AutoCloseable {
      *
      * @return a new round whose questions the caller must ask, or null if none has started
      */
-    private Round.@Nullable Asking step(long nowNanos, Consumer<ReadRounds> change) {
+    private Round.@Nullable Asking step(long nowNanos, Consumer<SiteAwareReadRounds> change) {
         List<Round> opened;
         List<WaitingRead> refused;
         Round.Asking begun = null;

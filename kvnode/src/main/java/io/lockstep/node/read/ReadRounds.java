@@ -3,14 +3,10 @@ package io.lockstep.node.read;
 import io.lockstep.node.error.KvError;
 import io.lockstep.node.error.KvException;
 import io.lockstep.node.error.LeaderPatience;
-import io.lockstep.node.error.SiteRefusal;
-import io.lockstep.proto.site.SiteRecord;
-import io.lockstep.proto.site.SiteRecord.Role;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -30,39 +26,20 @@ import org.jspecify.annotations.Nullable;
  * sees another leader is abandoned: its reads join the next round, and its answer is ignored if it still comes. An
  * answer must never serve a later question (etcd #20418).
  *
- * <p>A <em>standby</em> gets its writes from the source site, which acknowledges them. So its rounds also ask the
- * source for its newest revision, and reads of keys wait until this node has both the index and the revision. Reads of
- * cluster-local state, such as the members, need only the index. The next round does not wait for the source, which may
- * be far away or down.
- *
- * <p>The site record decides whether a round asks the source, but this node's copy of it may lag. An example: this site
- * yields to another one, which then acknowledges a write. A read arrives here while the yield is committed but not
- * applied. Its round does not ask the other site, although the write is missing here. But the round's index includes
- * the yield, so the node sees the new record before it releases the read. {@link #siteChanged} then moves all reads of
- * keys to the next round, which asks the new leading site. So a read is always answered under the same record as its
- * round began with.
- *
  * <p>A read with a minimum revision also ends as soon as the state has that revision. If the state still lacks it when
  * the read's round ends, no client can have seen such a revision, and the read is rejected.
  *
- * <p>This class has no threads and no clock. {@link ReadGate} is its shell, and lets one thread call at a time.
+ * <p>This class has no threads and no clock. {@link ReadGate} is its shell, and lets one thread call at a time. A
+ * subclass may make reads wait for more than the commit index; nothing here depends on that.
  */
-final class ReadRounds {
+class ReadRounds {
     private final ReadLimits limits;
     private final LeaderPatience leaderPatience;
-    /** Decides how long reads wait for the source, which counts as lost from the first unanswered question. */
-    private LeaderPatience sourcePatience;
-
-    private Role role = Role.LEADS;
-    /** The error for reads of keys while this site is superseded; otherwise null. */
-    private KvException.@Nullable Failed refusal;
 
     /** Reads that the next round serves. */
     private List<WaitingRead> next = new ArrayList<>();
 
     private Round.@Nullable Asking inFlight;
-    /** At a standby: rounds that the source has not answered, oldest first, with the times of their questions. */
-    private final Map<Round, Long> atSource = new LinkedHashMap<>();
     /** Rounds that wait for their index to be applied. They then wait in {@link #unpublished} for their revision. */
     private final Threshold<Round> unapplied = new Threshold<>();
 
@@ -72,9 +49,6 @@ final class ReadRounds {
     private boolean probing;
     private boolean stopped;
     private long begunNanos;
-    /** The start time of the latest round that can refresh the staleness bound. */
-    private long proofBegunNanos;
-
     private long pausedUntilNanos;
     private boolean leaderKnown;
 
@@ -87,16 +61,8 @@ final class ReadRounds {
     ReadRounds(ReadLimits limits, long nowNanos) {
         this.limits = limits;
         this.leaderPatience = new LeaderPatience(limits.electionTimeout(), nowNanos);
-        this.sourcePatience = withSource(nowNanos);
         begunNanos = nowNanos;
-        proofBegunNanos = nowNanos;
         pausedUntilNanos = nowNanos;
-    }
-
-    private LeaderPatience withSource(long nowNanos) {
-        LeaderPatience patience = new LeaderPatience(limits.electionTimeout(), nowNanos);
-        patience.observe(true, nowNanos);
-        return patience;
     }
 
     /** Adds a read to the next round. */
@@ -117,20 +83,23 @@ final class ReadRounds {
     }
 
     private boolean admit(WaitingRead read) {
-        if (stopped || waiting >= limits.maxWaiting()) {
-            return refuse(read, new KvException.Failed(stopped ? KvError.STOPPED : KvError.TOO_MANY_REQUESTS));
-        }
-        if (refusal != null && read.isOfKeys()) {
-            return refuse(read, refusal);
+        KvException refusal = reasonToRefuse(read);
+        if (refusal != null) {
+            read.end(0, refusal);
+            read.giveAnswer(); // no callback is attached yet, so the executor is not needed
+            return false;
         }
         waiting++;
         return true;
     }
 
-    private static boolean refuse(WaitingRead read, KvException why) {
-        read.end(0, why);
-        read.giveAnswer(); // no callback is attached yet, so the executor is not needed
-        return false;
+    /** Returns the error for a read that may not even begin to wait, or null. */
+    @Nullable
+    KvException reasonToRefuse(WaitingRead read) {
+        if (stopped || waiting >= limits.maxWaiting()) {
+            return new KvException.Failed(stopped ? KvError.STOPPED : KvError.TOO_MANY_REQUESTS);
+        }
+        return null;
     }
 
     private void await(WaitingRead read, Position needed) {
@@ -151,10 +120,7 @@ final class ReadRounds {
 
     /** Starts a round. Its questions must be asked after this call, so that all its reads arrived before them. */
     Round.Asking begin(long nowNanos, StalenessBound.Mark mark) {
-        Round.Asking round = role == Role.LEADS ? new Round.OfKeys(next, mark) : beginAtStandby(nowNanos, mark);
-        if (role != Role.FOLLOWS || round.ofSource() != null) {
-            proofBegunNanos = nowNanos;
-        }
+        Round.Asking round = newRound(next, mark, nowNanos);
         next = new ArrayList<>();
         inFlight = round;
         probing = false;
@@ -163,37 +129,31 @@ final class ReadRounds {
         return round;
     }
 
-    private Round.OfCluster beginAtStandby(long nowNanos, StalenessBound.Mark mark) {
-        List<WaitingRead> ofKeys = new ArrayList<>();
-        List<WaitingRead> ofCluster = new ArrayList<>();
-        next.forEach(read -> (read.isOfKeys() ? ofKeys : ofCluster).add(read));
-        if (role != Role.FOLLOWS || (ofKeys.isEmpty() && !probing)) {
-            return new Round.OfCluster(ofCluster, mark, null);
-        }
-        Round.OfKeys ofSource = new Round.OfKeys(ofKeys, mark);
-        atSource.put(ofSource, nowNanos);
-        return new Round.OfCluster(ofCluster, mark, ofSource);
+    /** Creates the round that {@link #begin} starts. */
+    Round.Asking newRound(List<WaitingRead> reads, StalenessBound.Mark mark, long nowNanos) {
+        return new Round.OfKeys(reads, mark);
     }
 
-    /**
-     * Records the answer to a round's questions: its reads now wait until this node reaches {@code needed}.
-     *
-     * @param round a round returned by {@link #begin}, or the part of it that also asked the source
-     */
+    /** Records the answer to a round's question: its reads now wait until this node reaches {@code needed}. */
     void answered(Round round, Position needed, long nowNanos) {
         if (round == inFlight) {
             inFlight = null;
             if (round.hasReads()) {
                 // The pause makes a busy node run fewer rounds, each with more reads.
-                pausedUntilNanos = nowNanos + limits.pause().toNanos();
+                pause(nowNanos);
             }
-        } else if (atSource.remove(round) != null) {
-            sourcePatience.observe(true, nowNanos);
-        } else {
-            return;
+            awaitPosition(round, needed);
         }
+    }
+
+    final void awaitPosition(Round round, Position needed) {
         round.needed = needed;
         unapplied.add(needed.appliedIndex(), round);
+    }
+
+    /** Delays the next round. */
+    final void pause(long nowNanos) {
+        pausedUntilNanos = nowNanos + limits.pause().toNanos();
     }
 
     /** Ends the pause between rounds, because a round's reads have all been answered. */
@@ -205,30 +165,7 @@ final class ReadRounds {
         failedTotal++;
         if (round == inFlight) {
             abandon(nowNanos + limits.pause().toNanos());
-        } else if (atSource.remove(round) != null) {
-            sourcePatience.observe(false, nowNanos);
-            pausedUntilNanos = nowNanos + limits.pause().toNanos();
-            next.addAll(round.reads);
         }
-    }
-
-    /**
-     * Handles a new site record, before any read is released against the state that holds it. All reads of keys join
-     * the next round, even those whose position is known, because they may have asked the wrong site.
-     */
-    void siteChanged(SiteRecord site, long nowNanos) {
-        role = site.getRole();
-        sourcePatience = withSource(nowNanos);
-        abandon(nowNanos);
-        atSource.keySet().forEach(round -> next.addAll(round.reads));
-        atSource.clear();
-        for (Threshold<Round> rounds : List.of(unapplied, unpublished)) {
-            rounds.forEach(round -> next.addAll(round instanceof Round.OfKeys ? round.reads : List.of()));
-            rounds.removeIf(round -> round instanceof Round.OfKeys);
-        }
-        KvException.Failed refused = role == Role.SUPERSEDED ? SiteRefusal.of(site) : null;
-        refusal = refused;
-        end(next, read -> read.isOfKeys() ? refused : null);
     }
 
     /** Abandons the round in flight after a leadership change, instead of waiting for the old leader's answer. */
@@ -236,16 +173,25 @@ final class ReadRounds {
         abandon(nowNanos);
     }
 
-    private void abandon(long pauseUntilNanos) {
+    /** Abandons the round in flight, if there is one. The next round starts at the given time or later. */
+    final void abandon(long pauseUntilNanos) {
         pausedUntilNanos = pauseUntilNanos;
         if (inFlight != null) {
-            next.addAll(inFlight.reads);
-            Round ofSource = inFlight.ofSource();
-            if (ofSource != null) {
-                atSource.remove(ofSource);
-                next.addAll(ofSource.reads);
-            }
+            requeue(inFlight);
             inFlight = null;
+        }
+    }
+
+    /** Moves the reads of a round to the next round. */
+    void requeue(Round round) {
+        next.addAll(round.reads);
+    }
+
+    /** Abandons the matching rounds among those that already know their position. */
+    final void requeueAnswered(Predicate<Round> isObsolete) {
+        for (Threshold<Round> rounds : List.of(unapplied, unpublished)) {
+            rounds.forEach(round -> next.addAll(isObsolete.test(round) ? round.reads : List.of()));
+            rounds.removeIf(isObsolete);
         }
     }
 
@@ -276,73 +222,64 @@ final class ReadRounds {
     void tick(long nowNanos, boolean hasLeader) {
         leaderPatience.observe(hasLeader, nowNanos);
         leaderKnown = hasLeader;
-        if (inFlight != null && nowNanos - begunNanos > limits.roundPatience().toNanos()) {
-            abandon(nowNanos);
-        }
-        long lateNanos = nowNanos - limits.sourcePatience().toNanos();
-        List<Round> late = atSource.entrySet().stream()
-                .filter(asked -> asked.getValue() - lateNanos < 0 && !isInFlight(asked.getKey()))
-                .map(Map.Entry::getKey)
-                .toList();
-        late.forEach(round -> failed(round, nowNanos));
-        end(missing -> read -> reasonToEnd(read, missing, nowNanos));
-        // A standby may hear its source for days without catching up. Rounds without reads only refresh the staleness
-        // bound, and the oldest ones are reached first.
+        abandonOverdueRounds(nowNanos);
+        failOverdueReads(nowNanos);
+        // A node may get answers for days without catching up. Rounds without reads only refresh the staleness bound,
+        // and the oldest ones are reached first.
         unpublished.removeBeyond(limits.maxUnapplied(), round -> round.reads.isEmpty());
     }
 
-    /** What a read waits for. */
-    private enum Missing {
-        INDEX,
-        SOURCE,
-        STATE
+    void abandonOverdueRounds(long nowNanos) {
+        if (inFlight != null && nowNanos - begunNanos > limits.roundPatience().toNanos()) {
+            abandon(nowNanos);
+        }
     }
 
-    private @Nullable KvException reasonToEnd(WaitingRead read, Missing missing, long nowNanos) {
-        if (missing == Missing.INDEX && isOver(leaderPatience, read, nowNanos)) {
-            return new KvException.Failed(KvError.NO_LEADER);
-        }
-        boolean needsSource = missing != Missing.STATE && role == Role.FOLLOWS && read.isOfKeys();
-        if (needsSource && isOver(sourcePatience, read, nowNanos)) {
-            return new KvException.Failed(KvError.SOURCE_UNREACHABLE);
-        }
-        return nowNanos - read.deadlineNanos >= 0 || read.answer.isDone()
-                ? new KvException.Failed(missing == Missing.SOURCE ? KvError.SOURCE_UNREACHABLE : KvError.TIMEOUT)
-                : null;
+    void failOverdueReads(long nowNanos) {
+        failUnanswered(read -> reasonToFailUnanswered(read, nowNanos));
+        failAnswered(read -> read.isOverdue(nowNanos) ? new KvException.Failed(KvError.TIMEOUT) : null);
     }
 
-    private static boolean isOver(LeaderPatience patience, WaitingRead read, long nowNanos) {
-        return patience.isOver(read.arrivedNanos, read.deadlineNanos, nowNanos);
+    /** Returns the error for a read that still lacks its index and must stop waiting now, or null. */
+    final @Nullable KvException reasonToFailUnanswered(WaitingRead read, long nowNanos) {
+        KvError unavailable = unavailableError(read, nowNanos);
+        if (unavailable != null) {
+            return new KvException.Failed(unavailable);
+        }
+        return read.isOverdue(nowNanos) ? new KvException.Failed(KvError.TIMEOUT) : null;
+    }
+
+    /** Returns the error for a read that has waited too long for a server that could answer its round, or null. */
+    @Nullable
+    KvError unavailableError(WaitingRead read, long nowNanos) {
+        return leaderPatience.isOver(read.arrivedNanos, read.deadlineNanos, nowNanos) ? KvError.NO_LEADER : null;
     }
 
     /** Ends all reads, and refuses every later one. */
     void stop() {
         stopped = true;
-        end(missing -> read -> new KvException.Failed(KvError.STOPPED));
+        failUnanswered(read -> new KvException.Failed(KvError.STOPPED));
+        failAnswered(read -> new KvException.Failed(KvError.STOPPED));
     }
 
-    /** Fails each waiting read for which {@code reason} returns an error. */
-    private void end(Function<Missing, Function<WaitingRead, @Nullable KvException>> reason) {
-        Function<WaitingRead, @Nullable KvException> withoutIndex = reason.apply(Missing.INDEX);
-        end(next, withoutIndex);
+    /** Applies {@link #fail} to the reads that still lack their index. */
+    final void failUnanswered(Function<WaitingRead, @Nullable KvException> reason) {
+        fail(next, reason);
         if (inFlight != null) {
-            end(inFlight.reads, withoutIndex);
+            fail(inFlight.reads, reason);
         }
-        for (Round round : atSource.keySet()) {
-            end(round.reads, isInFlight(round) ? withoutIndex : reason.apply(Missing.SOURCE));
-        }
+    }
+
+    /** Applies {@link #fail} to the reads that only wait for this node to reach their position. */
+    private void failAnswered(Function<WaitingRead, @Nullable KvException> reason) {
         for (Threshold<Round> rounds : List.of(unapplied, unpublished)) {
-            rounds.forEach(round -> end(round.reads, reason.apply(Missing.STATE)));
+            rounds.forEach(round -> fail(round.reads, reason));
             rounds.removeIf(round -> round instanceof Round.Known && round.reads.isEmpty());
         }
     }
 
-    /** Whether the round that {@code ofSource} is part of is still waiting for the commit index. */
-    private boolean isInFlight(Round ofSource) {
-        return inFlight != null && inFlight.ofSource() == ofSource;
-    }
-
-    private void end(List<WaitingRead> reads, Function<WaitingRead, @Nullable KvException> reason) {
+    /** Fails each read for which {@code reason} returns an error, and removes all ended reads from the list. */
+    final void fail(List<WaitingRead> reads, Function<WaitingRead, @Nullable KvException> reason) {
         reads.removeIf(read -> {
             KvException why = read.hasEnded() ? null : reason.apply(read);
             if (why != null) {
@@ -381,8 +318,13 @@ final class ReadRounds {
         return taken;
     }
 
-    long proofBegunNanos() {
-        return proofBegunNanos;
+    final Round.@Nullable Asking inFlight() {
+        return inFlight;
+    }
+
+    /** Whether {@link #probe} has requested the next round. */
+    final boolean isProbing() {
+        return probing;
     }
 
     long begunTotal() {

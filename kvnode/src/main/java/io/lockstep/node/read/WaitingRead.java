@@ -36,6 +36,11 @@ final class WaitingRead {
         return minRevision != OF_CLUSTER;
     }
 
+    /** Whether the deadline has passed, or the caller has stopped waiting. */
+    boolean isOverdue(long nowNanos) {
+        return nowNanos - deadlineNanos >= 0 || answer.isDone();
+    }
+
     boolean hasEnded() {
         return ended;
     }

@@ -14,7 +14,7 @@ final class SimulatedReads {
     static final ReadLimits LIMITS =
             new ReadLimits(100, 5, Duration.ofSeconds(1), Duration.ofMillis(1_500), Duration.ofMillis(10));
 
-    final ReadRounds rounds;
+    final SiteAwareReadRounds rounds;
     /** In the order in which they began; the newest may be in flight. */
     final List<Round.Asking> begun = new ArrayList<>();
 
@@ -29,7 +29,7 @@ final class SimulatedReads {
     }
 
     SimulatedReads(ReadLimits limits) {
-        rounds = new ReadRounds(limits, nowNanos);
+        rounds = new SiteAwareReadRounds(limits, nowNanos);
         pass(20);
     }
 
