@@ -14,9 +14,10 @@ import java.util.function.ObjLongConsumer;
 import java.util.function.ToLongFunction;
 
 /**
- * Tracks when this member applied each lease's grant or last renewal, on its own monotonic clock. So a new leader may
- * expire a lease late, by as much as it lagged, but never early. A lease that is loaded after a restart or from a
- * snapshot gets its full TTL again, unless this member has already seen the same renewal; see {@link #backdate}.
+ * Tracks when each lease expires: one TTL after this member applied its grant or last renewal, on its own monotonic
+ * clock. So a new leader may expire a lease late, by as much as it lagged, but never early. A lease that is loaded
+ * after a restart or from a snapshot gets its full TTL again, unless this member has already seen the same renewal; see
+ * {@link #backdate}.
  *
  * <p>Not thread-safe; the caller passes in the time. There is one entry per lease, so the replicated lease table bounds
  * the size.

@@ -11,9 +11,9 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Packs keep-alives into commands. The first is sent at once. Those that arrive while a command is in flight share the
- * next command, which is sent when the previous outcome is known or the pack is full. A pack waits at most 50 ms for
- * that, so that one lost message does not hold up all renewals.
+ * Groups keep-alives into batches, each of which becomes one command. The first keep-alive is sent at once. Those that
+ * arrive while a command is in flight share the next one, which is sent when the previous outcome is known or the batch
+ * is full. A batch waits at most 50 ms, so that one lost message does not hold up all renewals.
  *
  * <p>This class has no threads and no clock. {@link Renewals} is its shell, and lets one thread call at a time.
  */
@@ -22,7 +22,7 @@ final class RenewalPacks {
     private static final int MAX_PER_COMMAND = 5_000;
     private static final int MAX_WAITING = 100_000;
 
-    /** How long a pack may take from its first keep-alive to its result, retries included. */
+    /** How long a batch may take from its first keep-alive to its result, retries included. */
     private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(5);
 
     private final Deque<Pack> packs = new ArrayDeque<>();
@@ -64,7 +64,7 @@ final class RenewalPacks {
         return caller;
     }
 
-    /** Returns the pack to send now, or null if none is due. Report its outcome to {@link #answered}. */
+    /** Returns the batch to send now, or null if none is due. Report its outcome to {@link #answered}. */
     @Nullable
     Pack next(long nowNanos) {
         Pack first = packs.peekFirst();
@@ -80,10 +80,10 @@ final class RenewalPacks {
     }
 
     /**
-     * Records the outcome of a pack. A pack that was refused with {@code TOO_MANY_REQUESTS} certainly had no effect,
+     * Records the outcome of a batch. A batch that was refused with {@code TOO_MANY_REQUESTS} certainly had no effect,
      * and is retried until its deadline.
      *
-     * @return true if the outcome is final, false if the pack will be retried
+     * @return true if the outcome is final, false if the batch will be retried
      */
     boolean answered(Pack pack, @Nullable Throwable failure, long nowNanos) {
         inFlight--;

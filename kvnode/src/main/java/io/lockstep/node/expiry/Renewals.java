@@ -12,8 +12,9 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Handles the keep-alives of this member's clients. This is the shell around {@link RenewalPacks}, and owns its lock. A
- * keep-alive is answered once this node has applied its renewal. After an unknown outcome a client may simply retry.
+ * Proposes the lease keep-alives of this member's clients in batches. This is the shell around {@link RenewalPacks},
+ * and owns its lock. A keep-alive is answered once this node has applied its renewal. After an unknown outcome a client
+ * may simply retry.
  */
 public final class Renewals {
     private final LeaseLog log;
@@ -43,7 +44,7 @@ public final class Renewals {
         return answer;
     }
 
-    /** Sends the next pack if it is due. Called on every clock tick, and after each keep-alive and each outcome. */
+    /** Sends the next batch if it is due. Called on every clock tick, and after each keep-alive and each outcome. */
     public void onTick(long nowNanos) {
         Pack ready;
         synchronized (packs) {

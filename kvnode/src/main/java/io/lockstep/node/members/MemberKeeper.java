@@ -17,7 +17,10 @@ import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Changes Raft's configuration as {@link MemberPlan} decides, one change at a time, while this member leads. */
+/**
+ * Reconciles Raft's configuration with the replicated member list while this member leads. It makes the changes that
+ * {@link MemberPlan} chooses, one at a time.
+ */
 public final class MemberKeeper implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(MemberKeeper.class);
     private static final long LOOK_MILLIS = 50;
@@ -34,7 +37,7 @@ public final class MemberKeeper implements AutoCloseable {
     /** If a new member has received no data for this long, the leader offers it a snapshot again. */
     private static final long OFFER_NANOS = TimeUnit.SECONDS.toNanos(5);
 
-    /** What the keeper needs from the node. Any thread may call these methods, and they must not block. */
+    /** What the reconciler needs from the node. Any thread may call these methods, and they must not block. */
     public interface Cluster {
         long self();
 
@@ -67,7 +70,7 @@ public final class MemberKeeper implements AutoCloseable {
 
     private final Cluster cluster;
     private final ScheduledExecutorService thread;
-    /** When each new member was last offered a snapshot. Only the keeper's thread uses this field and the next one. */
+    /** When each new member was last offered a snapshot. Only this class's thread uses this field and the next one. */
     private final Map<Long, Long> offeredNanos = new HashMap<>();
 
     private CompletableFuture<?> underway = CompletableFuture.completedFuture(null);

@@ -14,7 +14,7 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * The commands of one log entry, or of one request to the leader. They stay in queue order, because a caller may send a
- * second write as soon as its first is accepted. An empty batch announces a new leader's term.
+ * second write as soon as its first is accepted. A new leader appends an empty batch to announce its term.
  */
 final class Batch {
     /** First byte of every log entry; {@code CommandBatch} follows. */

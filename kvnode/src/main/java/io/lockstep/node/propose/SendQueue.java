@@ -155,7 +155,7 @@ final class SendQueue {
     }
 
     /**
-     * Whether the oldest command has waited long enough for others to share its entry. Without this limit, a few
+     * Whether the oldest command has lingered long enough for others to share its entry. Without this limit, a few
      * commands behind a slow entry would wait until they are refused.
      */
     private boolean hasWaitedForCompany(long nowNanos) {

@@ -4,14 +4,15 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 
 /**
- * Shows the watchdog whether a thread is in the middle of a step of its work, and whether it is still the same step.
- * One thread at a time does the work. Recording a step needs no clock and no lock.
+ * Tracks the steps of one kind of work, such as log writes, so that the watchdog can detect a stall. It shows whether a
+ * step is in progress, and whether it is still the same step. One thread at a time does the work. Recording a step
+ * needs no clock and no lock.
  */
 public final class Activity {
     /** Written by the working thread, read by the watchdog. */
     private final AtomicLong mark = new AtomicLong();
 
-    /** Written by the working thread before the mark, read by the watchdog after it. */
+    /** Written by the working thread before the step counter, read by the watchdog after it. */
     private long threadId;
 
     /** Whether a value of {@link #mark} stands for a step in progress. */

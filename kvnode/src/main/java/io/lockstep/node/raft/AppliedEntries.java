@@ -6,17 +6,17 @@ import java.io.UncheckedIOException;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Brings the state back to where it was before a crash, without the other members.
+ * Replays the log at startup, up to the last entry that this member had applied. That needs no other member.
  *
  * <p><b>Problem.</b> The state on disk is as old as its last flush, which may be an hour ago. The log has the later
  * entries, but JRaft applies them only when a leader says that they are committed. Without a majority, stale reads
  * would lack that hour.
  *
- * <p><b>Rule.</b> The log notes the last applied entry, and the note is synced every two seconds. A start applies the
- * log up to there, before JRaft runs.
+ * <p><b>Rule.</b> The log records the last applied entry in its watermark file, which is synced every two seconds. At
+ * startup, this class applies the log up to that entry before JRaft runs.
  *
  * <p><b>Why it is safe.</b> An applied entry is committed. If the log has an entry with its index and term, it also has
- * the same entries before it. A note that is lost or old only leaves more for the leader to confirm.
+ * the same entries before it. If the record is lost or old, the leader only has to confirm more entries.
  */
 final class AppliedEntries {
     static final int SYNC_SECONDS = 2;
@@ -49,11 +49,11 @@ final class AppliedEntries {
             }
             state.endOfReplay();
         } catch (RuntimeException e) {
-            throw new RaftStartException("the log can't be applied again up to entry " + last + ": " + Reason.of(e), e);
+            throw new RaftStartException("the log can't be replayed up to entry " + last + ": " + Reason.of(e), e);
         }
     }
 
-    /** Syncs the note in the background, if it has changed. Does not block. */
+    /** Syncs the recorded applied index in the background, if it has changed. Does not block. */
     void syncSoon() {
         RaftNode node = context.life().running();
         if (node != null && syncing.isDone() && context.state().appliedIndex() != syncedIndex) {
@@ -66,7 +66,7 @@ final class AppliedEntries {
         try {
             log.syncApplied();
         } catch (UncheckedIOException e) {
-            context.life().onFatal("the mark of the log can't be synced: " + Reason.of(e) + "; check the disk", e);
+            context.life().onFatal("the log's watermark file can't be synced: " + Reason.of(e) + "; check the disk", e);
         }
     }
 }

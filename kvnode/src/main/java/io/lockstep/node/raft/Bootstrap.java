@@ -24,27 +24,28 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Decides whether a founder with a new data directory may start to vote.
+ * The nonce exchange by which the initial members (the <i>founders</i>) bootstrap a cluster. It decides whether a
+ * founder with a new data directory may start to vote.
  *
  * <p><b>Problem.</b> A member whose disk was wiped looks like one that was never started. Under its old identity it
  * would vote again in terms in which it has voted, and count as a copy of entries that it has lost. With two such
  * members out of three, the cluster can lose acknowledged writes.
  *
- * <p><b>Rule.</b> Each data directory gets a random nonce. A member with an empty directory asks every other founder.
- * The answer depends on the founder that is asked:
+ * <p><b>Rule.</b> Each data directory gets a random nonce. A member with an empty directory sends it to every other
+ * founder. The answer depends on the founder that receives it:
  *
  * <ul>
- *   <li>One that has not bootstrapped either stores the asker's nonce on disk, and then answers with its own.
- *   <li>One that has bootstrapped stores nothing, and answers with the nonce that it knows for the asker.
+ * <li>If it has not bootstrapped yet, it stores the sender's nonce on disk, and then answers with its own.
+ * <li>If it has bootstrapped, it stores nothing, and answers with the nonce that it knows for the sender.
  * </ul>
  *
- * <p>The asker bootstraps once every founder knows it by its present nonce: it marks this on disk and starts to vote.
- * If a founder that has bootstrapped knows another nonce or none, this disk is not the one that took part, and the
- * member never starts with it.
+ * <p>The sender bootstraps once every founder knows its current nonce: it records this on disk and starts to vote. If a
+ * founder that has bootstrapped knows another nonce or none, this disk is not the one that took part, and the member
+ * never starts with it.
  *
- * <p><b>Why no founder is left out.</b> A member bootstraps only after it has exchanged nonces with all others. So
- * those that have not bootstrapped yet find that it knows them. Nonces survive restarts, so founders may start and stop
- * in any order meanwhile.
+ * <p><b>Why no founder is left out.</b> A member bootstraps only after it has exchanged nonces with all others. So it
+ * knows the nonces of those that have not bootstrapped yet. Nonces survive restarts, so founders may start and stop in
+ * any order meanwhile.
  */
 final class Bootstrap {
     /** The name of the bootstrap call. It must not change, because members of all releases send it. */
@@ -161,7 +162,7 @@ final class Bootstrap {
     /**
      * Asks the other founders until this member may vote. Blocks, so it needs a thread of its own.
      *
-     * @return null once this member may vote; otherwise the reason why it is refused for good
+     * @return null once this member may vote; otherwise the reason why it is permanently refused
      */
     @Nullable
     String run(PeerMessenger messenger) throws InterruptedException, IOException {
@@ -189,7 +190,7 @@ final class Bootstrap {
             save(record.toBuilder().setFounded(true).build());
         }
         LOG.info(
-                "all founders were seen: cluster {} is bootstrapped",
+                "all initial members have answered: cluster {} is bootstrapped",
                 Long.toHexString(config.cluster().id()));
         return null;
     }
@@ -208,7 +209,7 @@ final class Bootstrap {
         if (!new Holdings(config.directory()).isRestored()) {
             return config.title() + " has an empty data directory" + before + REMEDY;
         }
-        return config.title() + " was restored or recovered anew" + before + "a backup or a recovery's file serves"
+        return config.title() + " was restored or recovered again" + before + "a backup or a recovery file can be used"
                 + " only for a cluster's first start. Move " + config.directory() + " away, and "
                 + (config.cluster().replacesLost()
                         ? "start the node again, which then replaces the member"
@@ -230,7 +231,7 @@ final class Bootstrap {
                     .get();
             return FoundingReply.parseFrom(reply);
         } catch (ExecutionException | InvalidProtocolBufferException e) {
-            LOG.debug("founder {} does not answer yet", member.idText(), e);
+            LOG.debug("initial member {} has not answered yet", member.idText(), e);
             return null;
         }
     }

@@ -12,12 +12,12 @@ import org.jspecify.annotations.Nullable;
 /**
  * Sends the leader's commit index to the other members as soon as it advances.
  *
- * <p><b>Problem.</b> By itself, a follower learns that an entry is committed from the next entry, and only after it has
- * synchronised that one to disk, or from the next heartbeat. At low load, this is most of the time until a write can be
- * read there.
+ * <p><b>Problem.</b> Without this, a follower learns that an entry is committed from the next heartbeat, or from the
+ * next entry once it has synced that one to disk. At low load, that wait is most of the time until a write can be read
+ * on the follower.
  *
- * <p><b>Rule.</b> A notice gets no response, and is dropped if the member reads too slowly. A lost one is not sent
- * again, because entries and heartbeats carry the commit index too.
+ * <p><b>Rule.</b> A notification gets no response, and is dropped if the member reads too slowly. A lost one is not
+ * resent, because entries and heartbeats carry the commit index too.
  *
  * <p><b>Why it is safe.</b> The message names the leader's term, and JRaft handles it like a heartbeat of that term:
  * {@link SelfRequests#learnCommitted}. So an old message can't commit anything.
@@ -32,8 +32,8 @@ final class CommitNews {
     private final Log log;
 
     /**
-     * The newest commit notice that the log has not accepted yet. Written by event loops and by the threads that
-     * receive entries.
+     * The newest notification that the log has not accepted yet. Written by event loops and by the threads that receive
+     * entries.
      */
     private final AtomicReference<@Nullable Committed> heard = new AtomicReference<>();
 
@@ -76,7 +76,7 @@ final class CommitNews {
         }
     }
 
-    /** Handles a commit notice from the leader. Called by an event loop of the peer port. */
+    /** Handles a notification from the leader. Called by an event loop of the peer port. */
     CompletableFuture<ByteString> hear(ByteString payload) {
         try {
             hear(Committed.parseFrom(payload));
@@ -96,7 +96,7 @@ final class CommitNews {
         entriesCame();
     }
 
-    /** Retries the pending commit notice, because the log may hold its entry by now. */
+    /** Retries the pending notification, because the log may hold its entry by now. */
     void entriesCame() {
         Committed news = heard.get();
         if (news != null && log.learnCommitted(news.getTerm(), news.getIndex())) {

@@ -13,12 +13,12 @@ import org.jspecify.annotations.Nullable;
 /**
  * JRaft's options, with a faster way to compute the same checksums of log entries.
  *
- * <p>JRaft computes a CRC-64 byte by byte, once on the leader and twice on each follower. With large values that took
- * a quarter of all CPU time. It has no setting for another implementation, but keeps one for each thread, and asks
- * {@link #isEnableLogEntryChecksum} on that thread before each use. So that is where ours is put in.
+ * <p>JRaft computes a CRC-64 byte by byte, once on the leader and twice on each follower. With large values that costs
+ * a quarter of all CPU time. JRaft has no setting for another implementation. But it keeps an instance for each thread,
+ * and calls {@link #isEnableLogEntryChecksum} on that thread before each use. So that method installs ours.
  *
  * <p>A follower verifies each entry that arrives, and then computes the same checksum again to append it. So the
- * checksums of the last large arrays are remembered. That is safe because nothing changes the data of an entry.
+ * checksums of the last large arrays are cached. That is safe because nothing changes the data of an entry.
  */
 final class FastChecksums extends RaftOptions {
     private static final ThreadLocal<CRC64> OF_JRAFT = ofJRaft();

@@ -15,16 +15,16 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
 
 /**
- * The first start of a founder, on a thread of its own: bootstraps the cluster, starts JRaft's node, and holds the
- * first election.
+ * Runs the first start of an initial member (a <i>founder</i>) on a thread of its own: bootstraps the cluster, starts
+ * JRaft's node, and holds the first election.
  *
- * <p>Founders start together, so their election timeouts end together too. They would sit out a whole timeout, and then
- * often split the vote. Instead, the founder with the lowest id starts an election as soon as the others can vote. This
- * only saves time: if it fails, the usual timeouts start an election.
+ * <p>Founders start together, so their election timeouts end together too. They would wait for a whole timeout, and
+ * then often split the vote. Instead, the founder with the lowest id starts an election as soon as the others can vote.
+ * This only saves time: if it fails, the usual timeouts start an election.
  *
- * <p>A founder that has lost its disk gets here if no other member answered when it started. If it is to be replaced,
- * a second thread keeps asking them. The bootstrap alone would not find out, because the settings may give another
- * cluster id by now, and then the others refuse its calls.
+ * <p>This class also runs for a founder that has lost its disk, if no other member answered at its start. If that
+ * founder is to be replaced, a second thread keeps probing the others. {@link Bootstrap} alone would not detect the
+ * loss: the settings may give another cluster id by now, and then the others refuse its calls.
  */
 final class FirstStart implements AutoCloseable {
     private static final String CAN_VOTE = "voting";
@@ -76,7 +76,7 @@ final class FirstStart implements AutoCloseable {
         try {
             for (Thread.sleep(PROBE_MILLIS); !bootstrap.isDone(); Thread.sleep(PROBE_MILLIS)) {
                 if (members.ask(config.directory()).stream().anyMatch(JoinReply::getRunning) && !bootstrap.isDone()) {
-                    refused(config.title() + " has an empty data directory, but its cluster runs");
+                    refused(config.title() + " has an empty data directory, but its cluster is already running");
                     return;
                 }
             }

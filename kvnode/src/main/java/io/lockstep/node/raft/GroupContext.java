@@ -18,7 +18,8 @@ record GroupContext(
         Executor background) {
     /**
      * Stops this member, and makes every later start fail for the same reason. A restart alone must not undo the
-     * decision, because the member that it came from may be away by then. Writes a file; any thread.
+     * decision, because the peer that supplied the evidence may be down by then. Writes a file; any thread may call
+     * this.
      */
     void stopForGood(String why) {
         try {

@@ -29,7 +29,7 @@ final class GroupExecutor extends ThreadPoolExecutor {
         allowCoreThreadTimeOut(true);
     }
 
-    /** JRaft keeps this executor for good, so it can't be shut down. Without nodes, its idle threads end at once. */
+    /** JRaft never releases this executor, so it can't be shut down. Without nodes, its idle threads end at once. */
     void setHasNodes(boolean hasNodes) {
         setKeepAliveTime(hasNodes ? SECONDS.toNanos(IDLE_SECONDS) : 1, NANOSECONDS);
     }

@@ -8,8 +8,9 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The leader and the member list, as last seen by the apply thread. That thread writes and all others read. The writing
- * methods are synchronized because the thread that starts the node writes the member list once, at a time when the
- * apply thread may already run. A stalled member can't keep the view current, so while it stands aside it shows no leader.
+ * methods are synchronized because the thread that starts the node writes the member list once, when the apply thread
+ * may already run. A stalled member can't keep the view current, so it shows no leader while it abstains (see
+ * {@link StallRules}).
  */
 final class GroupView {
     private static final Logger LOG = LoggerFactory.getLogger(GroupView.class);

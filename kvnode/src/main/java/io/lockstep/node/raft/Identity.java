@@ -17,17 +17,17 @@ import java.util.Optional;
 import java.util.Properties;
 
 /**
- * The FORMAT file of a data directory: whose data it is, and which versions can read it.
+ * Reads and writes the FORMAT file, which says which member owns a data directory and which versions can read it.
  *
- * <p><b>Problem.</b> A directory may belong to another member, or have lost a part that was on a disk of its own. A
+ * <p><b>Problem.</b> A directory may belong to another member, or have lost a part that was on a separate disk. A
  * member that starts with it may vote twice in a term, or count as a copy of entries that it doesn't have.
  *
  * <p><b>Rule.</b> The first start writes the record of {@link Bootstrap}, then this file, and only then anything else.
- * Later starts require both, and this member's own ids.
+ * Later starts require both, with this member's own ids.
  *
  * <p><b>Why this is enough.</b> A crash can leave the record without the file, and then there is no Raft data yet. So a
  * file without the record means that the Raft data is lost, and Raft data without the file means that somebody removed
- * it.
+ * the file.
  */
 public final class Identity {
     private static final int FORMAT = 1;
@@ -108,9 +108,10 @@ public final class Identity {
     }
 
     /**
-     * Notes that the directory's member has forced a new cluster, which ends any {@link #refusal} of the old member.
+     * Records that the directory's member has forced a new cluster, which clears any {@link #refusal} of the old
+     * member.
      *
-     * @param formerPeers one host and port a line
+     * @param formerPeers one host and port per line
      */
     public static void forced(Path directory, byte[] formerPeers) throws IOException {
         Files.deleteIfExists(DataEntry.REFUSED.in(directory));
@@ -122,7 +123,7 @@ public final class Identity {
         DurableFiles.write(DataEntry.REFUSED.in(directory), why.getBytes(StandardCharsets.UTF_8));
     }
 
-    /** Returns why the directory's member has stopped for good, as one line for a person; empty if it has not. */
+    /** Returns why the directory's member has stopped permanently, as one line for an operator; empty if it has not. */
     public static Optional<String> refusal(Path directory) throws IOException {
         Path file = DataEntry.REFUSED.in(directory);
         return Files.exists(file) ? Optional.of(Files.readString(file)) : Optional.empty();
@@ -152,7 +153,7 @@ public final class Identity {
     }
 
     private static RaftStartException damaged(Path file) {
-        return RaftStartException.forGood(file + " is damaged: put a sound copy back. " + StartChecks.RESTORE);
+        return RaftStartException.forGood(file + " is damaged: restore an intact copy of it. " + StartChecks.RESTORE);
     }
 
     private static void check(RaftConfig config, Path file) throws IOException, RaftStartException {
@@ -175,7 +176,7 @@ public final class Identity {
                 Integer.toString(config.me().address().incarnation()));
         if (!Bootstrap.isRecorded(config)) {
             throw RaftStartException.forGood("the data directory " + config.directory() + " has lost "
-                    + config.raftDirectory() + ", and with it what this member voted and acknowledged. "
+                    + config.raftDirectory() + ", and with it this member's votes and acknowledged entries. "
                     + StartChecks.RESTORE);
         }
     }

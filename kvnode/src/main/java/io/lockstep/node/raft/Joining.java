@@ -19,18 +19,18 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * How a node with an empty data directory becomes a member of a running cluster.
+ * Joins a running cluster, on behalf of a node with an empty data directory.
  *
- * <p><b>Problem.</b> The node knows only its peer address, under which it was added. It must learn its id, its
- * incarnation, the cluster's id and the other members. And a member whose disk was wiped looks the same, but must not
- * vote under an identity whose log it has lost.
+ * <p><b>Problem.</b> The node knows only the peer address under which it was added. It must learn its id, its
+ * incarnation, the cluster's id and the other members. A member whose disk was wiped looks the same, but must not vote
+ * under an identity whose log it has lost.
  *
- * <p><b>Rule.</b> The node draws a nonce, stores it, and sends it to the members that it knows of. The cluster notes
- * the nonce in its log before it answers, and from then on accepts no other nonce for this member. If the answer is
- * lost, the node asks again with the same nonce.
+ * <p><b>Rule.</b> The node generates a nonce, stores it, and sends it to the members that it knows of. The cluster
+ * records the nonce in its log before it answers, and from then on accepts no other nonce for this member. If the
+ * answer is lost, the node asks again with the same nonce.
  *
  * <p>A node may also ask to replace the member that had its address. The cluster first names that member, and the node
- * stores it before it asks again: see {@code members.Replacement}.
+ * stores it before it asks again: see {@code Replacement}.
  */
 public final class Joining {
     private static final Logger LOG = LoggerFactory.getLogger(Joining.class);
@@ -85,7 +85,7 @@ public final class Joining {
     public static JoinReply join(Path directory, Asker asker, Duration patience)
             throws IOException, RaftStartException {
         if (asker.others().isEmpty()) {
-            throw notAsked("--initial-cluster names nobody but this node");
+            throw notAsked("--initial-cluster lists no member other than this node");
         }
         Joining joining = new Joining(directory, asker);
         joining.save(joining.record);
@@ -98,7 +98,7 @@ public final class Joining {
         }
         JoinReply welcome = joining.record.getWelcome();
         LOG.info(
-                "joins cluster {} as member {}",
+                "joining cluster {} as member {}",
                 Long.toHexString(welcome.getClusterId()),
                 Long.toHexString(welcome.getMemberId()));
         return welcome;
@@ -120,7 +120,7 @@ public final class Joining {
             boolean speaksForAll = !asker.request().getReplace() || reply.getReplacesLost();
             if (!reply.getTryAgain()
                     && (speaksForAll || ++refusals == asker.others().size())) {
-                throw new RaftStartException("the cluster does not take this node in (says " + member.hostPort() + "): "
+                throw new RaftStartException("the cluster refuses to let this node join (says " + member.hostPort() + "): "
                         + reply.getRefusal());
             }
             if (!reply.getRefusal().equals(reasons.put(member, reply.getRefusal()))) {

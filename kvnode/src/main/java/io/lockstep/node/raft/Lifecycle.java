@@ -81,7 +81,7 @@ final class Lifecycle implements FatalListener {
         try {
             DaemonThreads.newThread(this::stopNode, "raft-fatal-stop").start();
         } catch (OutOfMemoryError noThread) {
-            LOG.error("{} has no thread left to stop with", name); // the owner must hear of the error all the same
+            LOG.error("{} can't create the thread that stops Raft", name); // the owner must still be notified
         }
         try {
             owner.onFatal(what, cause);

@@ -10,16 +10,19 @@ import java.util.concurrent.locks.LockSupport;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Finishes the move of an old log to segments, for which an idle cluster has too few appends. */
+/**
+ * Finishes the migration of a RocksDB log to segments on a background thread. Each append also migrates a piece, but an
+ * idle cluster has too few appends.
+ */
 public final class LogMover implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(LogMover.class);
 
-    /** Lets a waiting append have the log between two steps. */
+    /** The pause between two steps, in which a waiting append can lock the log. */
     private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
 
     private final RaftGroup group;
 
-    /** Has a thread only during the move, and ignores the ticks meanwhile. */
+    /** Has a thread only during the migration, and ignores the ticks meanwhile. */
     private final ExecutorService thread = new ThreadPoolExecutor(
             0,
             1,
@@ -44,7 +47,7 @@ public final class LogMover implements AutoCloseable {
         }
     }
 
-    /** Returns a text to follow the member's name while the move is under way or has failed; otherwise an empty one. */
+    /** Returns a status to print after the member's name while the migration runs or has failed; otherwise "". */
     public String note() {
         return group.storage().map(GuardedLogStorage::moveNote).orElse("");
     }

@@ -1,11 +1,11 @@
 package io.lockstep.node.raft;
 
 /**
- * Judges how one kind of work progresses, by sampling its {@link Activity} on each tick.
+ * Rates the progress of one kind of work, from healthy to hung, by sampling its {@link Activity} on each tick.
  *
  * <p>Time is counted in ticks, so a pause of the whole process counts as one tick, however long it lasts. A step
  * <i>waits</i> during a tick if its thread uses no CPU. A step that has computed for some time may wait for as long
- * again: after it has written gigabytes, it has to synchronise them.
+ * again: after it has written gigabytes, it has to sync them.
  *
  * <p>This class has no clock or I/O.
  */

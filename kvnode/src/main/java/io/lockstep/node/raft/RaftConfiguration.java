@@ -16,11 +16,11 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * JRaft's configuration: who votes and who only gets the log.
+ * Reads and changes JRaft's configuration of voters and learners, and caches the voters.
  *
- * <p>Every round of linearizable reads must know who votes, and JRaft reveals that only under its lock, which may be
- * held while a vote is written to disk. So the voters are cached. That is safe within one term and while no change is
- * in progress, because all changes of a term go through this object: JRaft makes none by itself.
+ * <p>Every round of linearizable reads must know the voters. JRaft reveals them only under its lock, which it may hold
+ * while it writes a vote to disk. The cache is valid within one term and while no change is in progress, because all
+ * changes of a term go through this object: JRaft makes none by itself.
  */
 final class RaftConfiguration {
     private final NodeImpl jraft;

@@ -119,7 +119,7 @@ public final class RaftGroup implements AutoCloseable {
             return Bootstrap.open(config);
         } catch (IOException e) {
             throw new RaftStartException(
-                    "the founding record below " + config.raftDirectory() + " can't be read: " + Reason.of(e)
+                    "the bootstrap record in " + config.raftDirectory() + " can't be read: " + Reason.of(e)
                             + "; check the disk",
                     e);
         }
@@ -183,11 +183,11 @@ public final class RaftGroup implements AutoCloseable {
     }
 
     /**
-     * Gets the commit index, and has a majority confirm that this member still leads. Works on the leader only.
+     * Gets the commit index, and asks a majority to confirm that this member still leads. Works on the leader only.
      *
      * @return the read index: a member that has applied it holds every write that was acknowledged before the call. The
-     *     future fails with {@link KvException.Failed}. It may complete on an event loop of the client port or on a
-     *     thread of the peer port, so callbacks must not block.
+     * future fails with {@link KvException.Failed}. It may complete on an event loop of the client port or on a thread
+     * of the peer port, so callbacks must not block.
      */
     public CompletableFuture<Long> readIndex() {
         RaftNode node = life.running();
@@ -299,7 +299,7 @@ public final class RaftGroup implements AutoCloseable {
         return snapshots;
     }
 
-    /** Sets the handler for requests to join the cluster. The group answers {@link Probes} itself. */
+    /** Sets the handler for requests to join the cluster. The group itself answers those of {@link Probes}. */
     public void answerJoins(Function<JoinRequest, CompletableFuture<JoinReply>> handler) {
         transport.answerJoins(request ->
                 request.getProbe() ? CompletableFuture.completedFuture(answerProbe(request)) : handler.apply(request));

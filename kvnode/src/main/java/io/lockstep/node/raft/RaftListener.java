@@ -20,7 +20,7 @@ public interface RaftListener {
 
     /**
      * This member has stalled or recovered. {@link RaftGroup#leadership} may have changed with that, because a member
-     * that stands aside knows no leader. Called by the watchdog.
+     * that abstains knows no leader. Called by the watchdog.
      *
      * @param trouble why this member can't do its work; empty if it can
      */

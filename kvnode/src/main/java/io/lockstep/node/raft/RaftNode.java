@@ -16,7 +16,7 @@ import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** JRaft's node, from its start to its stop. */
+/** A started JRaft node, together with its log and vote storage and the classes that operate on it. */
 final class RaftNode {
     private static final Logger LOG = LoggerFactory.getLogger(RaftNode.class);
 

@@ -66,7 +66,7 @@ final class ReadIndex {
     }
 
     /**
-     * Has a majority of the voters confirm that this member leads.
+     * Asks a majority of the voters to confirm that this member leads.
      *
      * @param voters the voters of the newest configuration in the log, committed or not; empty if this member does not
      *     lead

@@ -26,7 +26,7 @@ final class ReplicationWatchdog {
      * The progress of replication to one peer.
      *
      * @param votes whether the peer is a voter, and so may become leader
-     * @param reachable whether the peer is connected and has accepted the greeting
+     * @param reachable whether the peer is connected and has accepted the handshake
      * @param lastActivityNanos when the peer was last sent entries, a probe or a snapshot, or became reachable
      */
     record PeerProgress(long memberId, boolean votes, boolean reachable, long matchedIndex, long lastActivityNanos) {}

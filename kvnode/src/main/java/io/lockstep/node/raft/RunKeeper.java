@@ -29,8 +29,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The shell around {@link Runs}: keeps the file, exchanges reports with the other members, and stops this member. No
- * write waits for any of this.
+ * Stops this member if its peers prove that its disk was rolled back. This is the shell around {@link Runs}: it stores
+ * that history in a file, and exchanges progress reports with the other members. No write waits for any of this. The
+ * file and the wire format call a boot a "run", and its id a "mark".
  */
 final class RunKeeper implements Witness {
     /** The name of the call that carries a report. Releases before 0.4.0 answer it with STOPPED. */
@@ -52,14 +53,14 @@ final class RunKeeper implements Witness {
     private final AtomicBoolean isSaving = new AtomicBoolean();
     /** Set by event loops, cleared by the watchdog. */
     private final AtomicBoolean hasNews = new AtomicBoolean();
-    /** Null until the current run is on disk. Written by the thread that starts JRaft, read by all others. */
+    /** Null until the current boot is on disk. Written by the thread that starts JRaft, read by all others. */
     private volatile @Nullable Runs runs;
-    /** A peer that remembers a run of a member that is still bootstrapping. Written by event loops. */
+    /** A peer that remembers an earlier boot of this member while it is still bootstrapping. Written by event loops. */
     private volatile @Nullable PeerMember earlyWitness;
-    /** Whether a peer has connected to this run. Written by event loops, read by the watchdog. */
+    /** Whether a peer has connected since this boot. Written by event loops, read by the watchdog. */
     private volatile boolean wasReached;
 
-    /** @param bootstraps whether this member must talk to the others before it can begin its first run */
+    /** @param bootstraps whether this member must talk to the others before it can record its first boot */
     RunKeeper(GroupContext context, boolean bootstraps) throws RaftStartException {
         this.context = context;
         this.bootstraps = bootstraps;
@@ -76,7 +77,7 @@ final class RunKeeper implements Witness {
             }
             byte[] all = Files.readAllBytes(file);
             byte[] record = Arrays.copyOf(all, Math.max(0, all.length - Integer.BYTES));
-            // A flipped bit must not accuse a sound member.
+            // A flipped bit must not make a healthy member look rolled back.
             if (Arrays.equals(all, withChecksum(record))) {
                 return RunRecord.parseFrom(record);
             }
@@ -96,7 +97,7 @@ final class RunKeeper implements Witness {
         DurableFiles.write(file, withChecksum(record.putAllPeers(peers).build().toByteArray()));
     }
 
-    /** Begins a run with what the disk holds. Must return before JRaft gets a message. */
+    /** Records a new boot, with the term and the last index on disk. Must return before JRaft gets a message. */
     void begin(long term, long lastIndex) throws RaftStartException {
         PeerMember witness = earlyWitness;
         if (witness != null) {
@@ -122,8 +123,8 @@ final class RunKeeper implements Witness {
     }
 
     /**
-     * Whether this run may have promised anything. A node gets entries and requests for votes only on streams that the
-     * others open, and without those its log grows only if it leads.
+     * Whether this member may have voted or stored an entry since this boot. A node gets entries and vote requests only
+     * on streams that the others open, and without those its log grows only if it leads.
      */
     private boolean takesPart(Runs own) {
         RaftNode node = context.life().node();
@@ -238,7 +239,7 @@ final class RunKeeper implements Witness {
 
     private String parted(PeerMember peer, String lacks) {
         return context.config().title() + " has another history than the member at "
-                + peer.address().hostPort() + ", which was set back or restored again: that disk lacks " + lacks
+                + peer.address().hostPort() + ", which was rolled back or restored again: that disk lacks " + lacks
                 + ADVICE;
     }
 }

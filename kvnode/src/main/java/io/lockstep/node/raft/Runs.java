@@ -6,28 +6,31 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * Proves that a member's disk was set back, or belongs to another history. Pure.
+ * The latest boots of a member. They prove that its disk was rolled back, or belongs to another history. This class has
+ * no clock or I/O.
  *
- * <p><b>Problem.</b> An older copy of a data directory is sound in itself, but has forgotten votes and entries that
- * the others rely on. And two restores of one file have the same ids, terms and indexes, but other entries.
+ * <p><b>Problem.</b> An older copy of a data directory is consistent in itself, but lacks votes and entries that the
+ * others rely on. And two restores of one file have the same ids, terms and indexes, but different entries.
  *
- * <p><b>Rule.</b> Each start of a member begins a run. The member draws a random mark for it, and stores the mark with
- * the term and the end of the log that it finds. While it runs, it reports its mark, its term and its applied index to
- * the others, which store the newest report. When two members connect, each checks what the other one remembers of it.
- * Its disk must know that mark, and must have had that term and that entry when the run was over.
+ * <p><b>Rule.</b> At each boot, the member generates a random boot id. It stores the id with the term and the last
+ * index that it finds on disk. While it runs, it reports its boot id, its term and its applied index to the others,
+ * which store the newest report. When two members connect, each checks what the other remembers of it. Its disk must
+ * know that boot id, and must have had that term and that entry when that boot ended.
  *
- * <p><b>Why no sound disk fails.</b> A member reports only what is durable. Its term never falls, and an applied entry
- * is committed, so no leader removes it. The check uses what the next start found, so catching up hides no loss. A
- * run is reported only once it can have voted or stored an entry. So a clone that runs at another address, where no
- * member reaches it, leaves no mark that the original lacks.
+ * <p><b>Why a healthy disk always passes.</b> A member reports only what is durable. Its term never decreases, and an
+ * applied entry is committed, so no leader removes it. The check uses what the next boot found, so catching up hides no
+ * loss. A boot is reported only once the member can have voted or stored an entry in it. So a clone that runs at
+ * another address, where no member reaches it, leaves no boot id that the original lacks.
  *
- * @param starts what the disk held at the start of the newest runs, oldest first
+ * <p>In {@link Progress}, a boot's number is called "run", and its id "mark".
+ *
+ * @param starts what the disk held at each of the latest boots, oldest first
  */
 public record Runs(List<Progress> starts) {
-    /** A peer that has missed more starts than this proves nothing. */
+    /** A peer that has missed more boots than this proves nothing. */
     static final int MAX_RUNS = 100;
 
-    /** Returns these runs and a new one. */
+    /** Returns this history with one more boot. */
     Runs begin(long mark, long term, long index) {
         Progress start = Progress.newBuilder()
                 .setRun(starts.isEmpty() ? 1 : newest().getRun() + 1)
@@ -47,7 +50,7 @@ public record Runs(List<Progress> starts) {
     /**
      * Says what this disk lacks of the progress that a peer remembers; empty if nothing.
      *
-     * @param now the progress of the current run, which is the newest
+     * @param now the progress of the current boot, which is the newest
      */
     String lacks(Progress remembered, Progress now) {
         long position = remembered.getRun() - starts.get(0).getRun();
@@ -67,7 +70,7 @@ public record Runs(List<Progress> starts) {
     /**
      * Like {@link #lacks}, for a stopped member whose log ends at this index. Its newest term is not checked.
      *
-     * @return empty also if the member has no runs, because it ran an older release
+     * @return empty also if the member has recorded no boots, because it ran an older release
      */
     public static String stoppedLacks(RunRecord own, long lastIndex, Progress remembered) {
         Progress now = Progress.newBuilder()
@@ -77,12 +80,12 @@ public record Runs(List<Progress> starts) {
         return own.getStartsCount() == 0 ? "" : new Runs(own.getStartsList()).lacks(remembered, now);
     }
 
-    /** One of two members that have compared their runs. */
+    /** One of two members that have compared their boot histories. */
     record Side(boolean lacks, boolean hasLeader) {
         /**
          * Whether this member must stop. One stray member must never stop a working cluster, so if only one of the two
-         * has a leader, the other one stops. Otherwise the one stops that lacks something. If both do, they have two
-         * histories, and keep apart until one of them has a leader.
+         * has a leader, the other one stops. Otherwise the member whose disk lacks something stops. If both lack
+         * something, their histories have diverged, and they stay disconnected until one of them has a leader.
          */
         boolean yieldsTo(Side other) {
             return hasLeader == other.hasLeader ? lacks && !other.lacks : other.hasLeader && (lacks || other.lacks);

@@ -14,7 +14,10 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Sends this member's own JRaft node requests that look like a peer's, for actions that JRaft has no method for. */
+/**
+ * Injects requests into this member's own JRaft node as if a peer had sent them. That triggers actions for which JRaft
+ * has no method.
+ */
 final class SelfRequests {
     private static final Logger LOG = LoggerFactory.getLogger(SelfRequests.class);
 
@@ -89,7 +92,8 @@ final class SelfRequests {
             return false; // JRaft holds its lock meanwhile, and the caller may be an event loop of the client port
         }
         try {
-            // Drop an outdated notice: JRaft would treat it as a heartbeat from a leader that may have been replaced.
+            // Drop an outdated notification: JRaft would treat it as a heartbeat from a leader that may have been
+            // replaced.
             if (term.getAsLong() > newsTerm || jraft.getLastCommittedIndex() >= index) {
                 return true;
             }
@@ -112,7 +116,7 @@ final class SelfRequests {
                             instanceof RpcRequests.AppendEntriesResponse answer
                     && answer.getSuccess();
         } catch (RuntimeException e) {
-            LOG.debug("JRaft was not told the commit index: it is stopping, or will learn it with the next entry", e);
+            LOG.debug("JRaft did not accept the commit index: it is stopping, or will learn it with the next entry", e);
             return false;
         }
     }

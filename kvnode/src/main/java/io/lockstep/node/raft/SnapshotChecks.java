@@ -11,12 +11,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Verifies the contents of the snapshots that are sent. Most snapshots never are, so they are not verified when they
- * are saved.
+ * Verifies the contents of the snapshots that are sent or received. Most snapshots are never sent, so they are not
+ * verified when they are saved.
  *
  * <p>The receiver refuses a damaged snapshot, but would then get the same one again and again. So the leader verifies
  * it too, while it sends. If it is damaged, the leader verifies its state, which shares most files with it. A leader
- * with a damaged state hands over ({@link StallWatchdog}), and one with a sound state saves a new snapshot.
+ * with a damaged state transfers leadership ({@link StallWatchdog}), and one with an intact state saves a new snapshot.
  */
 final class SnapshotChecks implements VerifyingSnapshotStorage.Contents {
     private static final Logger LOG = LoggerFactory.getLogger(SnapshotChecks.class);
@@ -47,7 +47,7 @@ final class SnapshotChecks implements VerifyingSnapshotStorage.Contents {
                 try {
                     verifySent(snapshot);
                 } catch (IOException | RuntimeException e) {
-                    LOG.warn("no other snapshot is saved: {}", e.getMessage());
+                    LOG.warn("the snapshot can't be replaced with a new one: {}", e.getMessage());
                 } finally {
                     verifying.set(false);
                 }

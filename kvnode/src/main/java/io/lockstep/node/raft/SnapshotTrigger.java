@@ -21,7 +21,7 @@ final class SnapshotTrigger {
     private final Runnable request;
     /** Set by the apply thread, cleared by the thread that saved the snapshot. */
     private volatile boolean requested;
-    /** Set by the upkeep thread, cleared by the apply thread. */
+    /** Set by the maintenance thread, cleared by the apply thread. */
     private volatile boolean hurried;
     /** Apply thread only, like the fields below. */
     private long bytes;

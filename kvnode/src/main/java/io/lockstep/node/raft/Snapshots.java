@@ -18,12 +18,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The snapshots of this member: saved on request or once the log has grown enough, and installed when the leader sends
- * one.
+ * Saves and installs this member's Raft snapshots. It saves one on request or once the log has grown enough, and
+ * installs one when the leader sends it.
  *
  * <p>Saving a snapshot takes three steps. A background thread flushes the state, so that little is left for the next
  * step. The apply thread makes a checkpoint, which mostly links files. A background thread then computes checksums and
- * synchronises the files.
+ * syncs the files.
  */
 public final class Snapshots {
     private static final Logger LOG = LoggerFactory.getLogger(Snapshots.class);

@@ -11,7 +11,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
-/** Asks other members whether their work progresses, and answers the same question. */
+/** Asks other members whether they are healthy, which means that their work progresses. Also answers that question. */
 final class SoundPeers {
     static final String KIND = "pace";
 
@@ -40,7 +40,7 @@ final class SoundPeers {
     }
 
     /**
-     * Records that this member is sound, and forgets the others' answers, which it will not refresh while it is sound.
+     * Records that this member is healthy. Drops the others' answers, because a healthy member does not refresh them.
      */
     void selfIsSound() {
         if (!selfIsSound) {
@@ -49,7 +49,7 @@ final class SoundPeers {
         }
     }
 
-    /** Notes that this member is slow, and asks the others again. Returns those whose latest answer was "sound". */
+    /** Records that this member is slow, and asks the others again. Returns those that last reported being healthy. */
     List<Long> selfIsSlow(List<Long> others) {
         selfIsSound = false;
         Map<Long, Boolean> latest = answers;
@@ -68,7 +68,7 @@ final class SoundPeers {
                 .toList();
     }
 
-    /** Releases before 0.3.0 answer that they have no handler. Such a member at least responds, so it counts as sound. */
+    /** Releases before 0.3.0 answer that they have no handler. Such a member responds, so it counts as healthy. */
     private static boolean isOfAnOlderRelease(@Nullable Throwable failure) {
         return failure instanceof KvException.Failed failed && failed.error() == KvError.STOPPED;
     }

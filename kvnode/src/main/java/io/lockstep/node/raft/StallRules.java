@@ -5,18 +5,19 @@ import java.time.Duration;
 import java.util.Map;
 
 /**
- * Decides whether this member can do its work, and what it does if it can't.
+ * Decides whether this member is stalled, and whether it then gives up leadership.
  *
  * <p><b>Problem.</b> Heartbeats need neither the disk nor the apply thread. A leader on which one of them hangs keeps
  * leading, and the whole cluster waits for it: no write is answered, and no lease expires.
  *
  * <p><b>Rule.</b> A member is <i>stalled</i> if some work is overdue while the other voters could do better, or if some
- * work hangs ({@link Pace}). A stalled leader hands over to a sound voter. If the sound voters are a majority, a stalled
- * member also <i>stands aside</i>: it sends no heartbeats and asks for no votes, and its clients hear that it has no
- * leader. That needs neither its disk nor its apply thread. It takes part again once its work progresses.
+ * work hangs ({@link Pace}). A stalled leader transfers leadership to a healthy voter. If the healthy voters are a
+ * majority, a stalled member also <i>abstains</i>: it sends no heartbeats, asks for no votes, and answers its clients
+ * that it has no leader. That needs neither its disk nor its apply thread. It takes part again once its work
+ * progresses.
  *
- * <p><b>Why it does no harm.</b> To Raft, all this is a transfer of leadership and lost messages. A member only gives
- * way to members that have just said that they are sound. So nothing changes if it is alone, if the others need it for a
+ * <p><b>Why it does no harm.</b> To Raft, all this is a transfer of leadership and lost messages. A member yields only
+ * to members that have just reported being healthy. So nothing changes if it is alone, if the others need it for a
  * majority, or if all disks are slow.
  *
  * <p>This class has no clock or I/O.
@@ -47,7 +48,7 @@ final class StallRules {
 
     /**
      * @param count the number of voters, including this member if it votes
-     * @param sound how many other voters have just said that they are sound
+     * @param sound how many other voters have just reported being healthy
      */
     record Voters(int count, int sound) {}
 

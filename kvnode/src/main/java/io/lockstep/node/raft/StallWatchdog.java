@@ -148,7 +148,7 @@ final class StallWatchdog {
                 changed.trouble(),
                 config.directory(),
                 changed.handsOver()
-                        ? "It does not lead until that is over"
-                        : "It keeps its role, because no majority of sound members can take over");
+                        ? "It will not lead until it has recovered"
+                        : "It keeps its role, because there is no majority of healthy members to take over");
     }
 }

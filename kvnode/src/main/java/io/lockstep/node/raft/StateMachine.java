@@ -17,7 +17,7 @@ public interface StateMachine {
     /** Makes the applied entries visible. Called at the end of each batch of committed entries. */
     void endOfBatch();
 
-    /** Ends the entries that the starting thread has applied again. Afterwards the apply thread takes over. */
+    /** Ends the replay of the log by the starting thread. All later entries come from the apply thread. */
     default void endOfReplay() {
         endOfBatch();
     }

@@ -24,8 +24,8 @@ import java.util.stream.Stream;
  * Applies a stopped member's snapshot and log to its state, without starting a Raft group.
  *
  * <p>A member can't know which entries at the end of its log were committed: the leader acknowledges a write before the
- * followers hear of that. So all of them are applied. An entry that was not committed is a write whose client got no
- * answer, or was told that the outcome is unknown.
+ * followers learn of the commit. So all of them are applied. An uncommitted entry is a write whose client got no
+ * answer, or an unknown outcome.
  */
 public final class StoppedLog {
     /** The last entry of a log. Raft compares two logs by its term first, and only then by its index. */
@@ -54,12 +54,12 @@ public final class StoppedLog {
         }
     }
 
-    /** Whether the member has ever opened a log, which leaves a mark next to it. */
+    /** Whether the member has ever opened a log, which leaves the watermark file next to it. */
     public boolean wasWritten() {
         return DataEntry.LOG_MARK.isIn(directory);
     }
 
-    /** Returns the member's runs; empty if their file is damaged. The data is then still worth saving. */
+    /** Returns the member's boot history; empty if its file is damaged. The data is then still worth saving. */
     public static Optional<RunRecord> runsIn(Path directory) {
         try {
             return Optional.of(RunKeeper.read(DataEntry.RUNS.in(directory)));
@@ -82,7 +82,7 @@ public final class StoppedLog {
         return Math.max(snapshotIndex, state.appliedIndex());
     }
 
-    /** Returns 0 if the snapshot does not say, since the state may be sound without it. */
+    /** Returns 0 if the snapshot's metadata is unreadable, since the state may be usable without it. */
     private static long termOf(Path snapshot) {
         LocalSnapshotMetaTable table = new LocalSnapshotMetaTable(new RaftOptions());
         Path file = snapshot.resolve(Snapshot.JRAFT_SNAPSHOT_META_FILE);

@@ -13,7 +13,8 @@ final class SystemProperties {
             "com.google.protobuf.use_unsafe_pre22_gencode", "true",
             // A recycled buffer may still be in flight to a peer when the next request is written into it.
             "jraft.recyclers.maxCapacityPerThread", "0",
-            // A rejected closure ends the heartbeats to a peer for good (JRaft #1274), so these pools must not fill up.
+            // A rejected closure permanently ends the heartbeats to a peer (JRaft #1274), so these pools must not fill
+            // up.
             "jraft.rpc.closure.threadpool.size.max", "1024",
             "jraft.internal.closure.threadpool.size.max", "1024");
 

@@ -11,13 +11,14 @@ import java.time.temporal.ChronoUnit;
 import java.util.List;
 
 /**
- * Stops one of two members that have each forced a new cluster out of the same one.
+ * Ends the split brain that arises when two members of one cluster each force a new cluster. It stops one of them.
  *
- * <p><b>Problem.</b> A member that is being forced asks the others first, but can't see one that is down, or is being
- * forced at the same moment. Both clusters then accept writes under one cluster id, and neither calls the other.
+ * <p><b>Problem.</b> A member probes the others before it forces a new cluster. But it can't see one that is down, or
+ * that is forcing one at the same moment. Both clusters then accept writes under one cluster id, and neither contacts
+ * the other.
  *
- * <p><b>Rule.</b> As long as a forced member is alone, it keeps asking the addresses of its former peers. If it finds
- * another forced member that has run for longer, or whose cluster has grown, it stops for good.
+ * <p><b>Rule.</b> As long as a forced member is alone, it keeps probing the addresses of its former peers. It stops
+ * permanently if it finds another forced member that has run for longer, or whose cluster has grown.
  */
 final class Twins implements AutoCloseable {
 
@@ -83,8 +84,8 @@ final class Twins implements AutoCloseable {
                 && !context.view().members().gone().contains(other.getMemberId());
         if (isTwin && other.getForcedSinceMicros() < standing().getForcedSinceMicros()) {
             context.stopForGood(context.config().title() + " and the member at " + address.hostPort()
-                    + " have both forced a new cluster, and that one continues: move this data directory away, and"
-                    + " add this member to that cluster");
+                    + " have both forced a new cluster (split brain). The other member keeps running: move this data"
+                    + " directory away, and add this member to the other's cluster");
         }
     }
 

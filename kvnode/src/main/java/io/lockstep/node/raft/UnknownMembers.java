@@ -1,14 +1,15 @@
 package io.lockstep.node.raft;
 
 /**
- * Decides whether to answer a node that claims to be a member and is not in the member list.
+ * Decides whether to accept a node that claims to be a member but is not in the member list.
  *
- * <p>The claim may be true: after a crash, the list on disk may be older than the log. So the node is let in as long as
- * the log names other members, and the list is read again once the log is replayed.
+ * <p>The claim may be true: after a crash, the list on disk may be older than the log. So the node is accepted as long
+ * as the log names other members, and the list is read again once the log is replayed.
  *
- * <p>But a single-member cluster cannot gain a member without this node. If an unknown member connects to its leader,
- * which knows everybody it has ever added, this node has lost its disk and bootstrapped a second time, or its disk was
- * set back to when it was alone. Two clusters with one identity would then answer clients, so this node stops.
+ * <p>But a single-member cluster cannot gain a member without this node, and its leader knows every member that it has
+ * ever added. If an unknown member connects to that leader, there are two explanations. Either this node has lost its
+ * disk and bootstrapped a second time, or its disk was rolled back to when it was alone. Two clusters with one identity
+ * would then answer clients (a split brain), so this node stops.
  */
 final class UnknownMembers {
     private final GroupContext context;
@@ -32,7 +33,7 @@ final class UnknownMembers {
             RaftConfig config = context.config();
             context.stopForGood(config.title() + " has bootstrapped the cluster "
                     + Long.toHexString(config.cluster().id())
-                    + " a second time, or its disk was set back to when it was alone: " + guest.idText() + " at "
+                    + " a second time, or its disk was rolled back to when it was alone: " + guest.idText() + " at "
                     + guest.address().hostPort() + " is a member that it does not know; " + Bootstrap.REMEDY);
         }
         return false;

@@ -15,9 +15,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The threads of the watchdogs. One checks once a second for a silent leader, and acts on the verdicts of {@link
- * ReplicationWatchdog}; it may wait for JRaft's lock. The other one runs the {@link StallWatchdog}, which must not wait.
- * Both also drive the {@link RunKeeper}, and the second one {@link AppliedEntries}.
+ * Runs the watchdogs on two timer threads. The first checks once a second for a silent leader, and acts on the verdicts
+ * of {@link ReplicationWatchdog}; it may wait for JRaft's lock. The second runs the {@link StallWatchdog}, which must
+ * not wait. Both also drive the {@link RunKeeper}, and the second syncs the applied index for {@link AppliedEntries}.
  */
 final class WatchdogThread implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(WatchdogThread.class);
@@ -54,7 +54,7 @@ final class WatchdogThread implements AutoCloseable {
         Runnable tick = DaemonThreads.loggingFailure(LOG, "a check for a stall failed", this::tick);
         var unusedToo = stallTimer.scheduleWithFixedDelay(tick, 0, Pace.TICK_MILLIS, TimeUnit.MILLISECONDS);
         Runnable sync = DaemonThreads.loggingFailure(
-                LOG, "the log's mark was not synced", new AppliedEntries(context)::syncSoon);
+                LOG, "the log's watermark file was not synced", new AppliedEntries(context)::syncSoon);
         var unusedAsWell = stallTimer.scheduleWithFixedDelay(sync, 1, AppliedEntries.SYNC_SECONDS, TimeUnit.SECONDS);
     }
 

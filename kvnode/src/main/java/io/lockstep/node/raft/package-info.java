@@ -1,5 +1,6 @@
 /**
- * The only importer of JRaft: the group, its transport, the guard around its log, membership and snapshots.
+ * Raft consensus: the group, its transport, its log, membership changes and snapshots. Only this package and its
+ * subpackages import JRaft. Other packages use {@link io.lockstep.node.raft.RaftGroup}, from any thread.
  */
 @NullMarked
 package io.lockstep.node.raft;

@@ -3,8 +3,8 @@ package io.lockstep.node.read;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Gives reads the staleness bound, and keeps it fresh when there are no linearizable reads to do so. Starts a read
- * round every 100 ms if a client has asked for the bound in the last 30 s, and otherwise every second.
+ * Provides the staleness bound to reads, and refreshes it when no linearizable reads do so. It starts a read round
+ * every 100 ms if a client has asked for the bound in the last 30 s, and otherwise every second.
  */
 public final class BoundProbe implements Staleness {
     private static final long WANTED_NANOS = TimeUnit.SECONDS.toNanos(30);

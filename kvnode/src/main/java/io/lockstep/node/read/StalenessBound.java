@@ -45,8 +45,8 @@ public class StalenessBound {
         private final long nanos = clocks.nanoTime();
 
         /**
-         * The age of this mark, rounded up and allowing for clock drift; {@link #UNPROVEN} if the machine has slept or
-         * the leading site has changed since.
+         * The age of this timestamp, rounded up and allowing for clock drift; {@link #UNPROVEN} if the machine has
+         * slept or the leading site has changed since.
          */
         public long ageMillis() {
             double nanosPassed = (clocks.nanoTime() - nanos) * (1 + maxClockDrift);
@@ -59,12 +59,12 @@ public class StalenessBound {
         }
     }
 
-    /** Notes the current time. Call this before asking a round's questions. */
+    /** Returns the current time. Call this before asking a round's questions. */
     public Mark mark() {
         return new Mark();
     }
 
-    /** Records that the published view includes every write that was acknowledged before the mark. */
+    /** Records that the published view includes every write that was acknowledged before the timestamp. */
     public void prove(Mark begun) {
         if (!begun.isAfter(proven)) {
             return;
@@ -76,7 +76,7 @@ public class StalenessBound {
         }
     }
 
-    /** Invalidates all marks when the leading site changes, because they say nothing about that site's writes. */
+    /** Invalidates all timestamps when the leading site changes, because they say nothing about that site's writes. */
     void forget() {
         watch.forget();
     }

@@ -1,13 +1,13 @@
 package io.lockstep.node.read;
 
 /**
- * Notices that the machine slept. The monotonic clock stands still during sleep, so times that were noted before are
- * worthless after it.
+ * Detects that the machine was suspended. The monotonic clock stands still during sleep, so earlier timestamps are
+ * invalid afterwards.
  *
- * <p>After sleep the uptime has moved further than the monotonic clock. To read the uptime costs a file access. So each
- * call first compares the wall clock, which moves during sleep as well, and reads the uptime only if that has jumped.
- * {@link #examine} always reads the uptime. It is called now and then, in case somebody set the wall clock back by
- * exactly the time of sleep.
+ * <p>After sleep the uptime has moved further than the monotonic clock. Reading the uptime costs a file access. So each
+ * call first compares the wall clock, which also moves during sleep, and reads the uptime only if that has jumped.
+ * {@link #examine} always reads the uptime. It is called periodically, in case somebody has turned the wall clock back
+ * by exactly the time of sleep.
  */
 final class SuspendWatch {
     /** Time synchronisation moves the wall clock by less than this between two examinations. */

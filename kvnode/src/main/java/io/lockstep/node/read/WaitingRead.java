@@ -55,7 +55,7 @@ final class WaitingRead {
         failure = why;
     }
 
-    /** Tells the caller how the read has ended. */
+    /** Notifies the caller of the outcome. */
     void giveAnswer() {
         if (failure == null) {
             answer.complete(index);

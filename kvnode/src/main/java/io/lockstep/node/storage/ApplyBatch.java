@@ -158,13 +158,13 @@ public final class ApplyBatch implements Reader {
         return bytes;
     }
 
-    /** Accepts the current command's changes. Further changes belong to the next command. */
+    /** Commits the current command's changes to this batch. Further changes belong to the next command. */
     public void keepCommand() {
         undo.clear();
         commandBytes = 0;
     }
 
-    /** Undoes the current command's changes. */
+    /** Rolls back the current command's changes. */
     public void dropCommand() {
         while (!undo.isEmpty()) {
             Undo last = undo.pop();

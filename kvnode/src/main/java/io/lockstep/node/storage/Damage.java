@@ -10,8 +10,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Remembers that a database's files are damaged. A mark in its directory makes the next start verify them, so a restart
- * hides nothing, and a read that failed only once is forgiven.
+ * Records that a database's files are damaged, in memory and in a marker file in its directory. The marker makes the
+ * next start verify the files. So a restart hides no damage, but it clears a read error that was only transient.
  */
 public final class Damage {
     private static final Logger LOG = LoggerFactory.getLogger(Damage.class);

@@ -13,30 +13,31 @@ import org.rocksdb.RocksIterator;
 import org.rocksdb.Slice;
 
 /**
- * Lets scans jump over stretches of keys whose rows were all deleted.
+ * Tracks the key ranges that hold only tombstones, so that scans can jump over them.
  *
- * <p><b>Problem.</b> RocksDB keeps a marker for each deleted row until a compaction drops it, and a scan steps over
- * every one of them. In a queue, a scan for the first item steps over the markers of all items that were ever removed.
+ * <p><b>Problem.</b> RocksDB keeps a tombstone for each deleted row until a compaction drops it, and a scan steps over
+ * every one of them. In a queue, a scan for the first item steps over the tombstones of all items that were ever
+ * removed.
  *
- * <p><b>Rule.</b> A {@link Stretch} is a range of keys without any row. After each 1,024 deletions the writing thread
- * looks for the nearest rows before and after the key that it has just deleted. If there are enough markers in between,
- * that range becomes a stretch. A put into a stretch cuts it in two before the row becomes visible; once the row is
- * deleted again, the halves are joined.
+ * <p><b>Rule.</b> An {@link Stretch} is a range of keys without any row. After every 1,024 deletions, the writing
+ * thread looks for the nearest rows before and after the key that it has just deleted. If there are enough tombstones
+ * in between, it records that range. A put into a range splits it in two before the row becomes visible; once the row
+ * is deleted again, the halves are joined.
  *
- * <p><b>Why it is safe.</b> A snapshot still has the rows that were deleted after it was taken. So each stretch records
+ * <p><b>Why it is safe.</b> A snapshot still has the rows that were deleted after it was taken. So each range records
  * the write since which it is empty, and only snapshots of that write or a later one may jump over it. These snapshots
- * have no row in the stretch, because every later put has cut the stretch. Halves that are joined count as empty only
+ * have no row in the range, because every later put has split the range. Halves that are joined count as empty only
  * since the deletion that joined them.
  *
  * <p><b>Example.</b> A queue had the items q1 to q5, and all but q5 were taken, the last one by write 90:
  *
  * <pre>
- *   write 90 deletes q4   stretch [q1, q5) since 90   a scan from q1 jumps to q5
- *   write 91 puts q3      stretches [q1, q3) and (q3, q5) since 90
- *   write 92 deletes q3   stretch [q1, q5) since 92   a snapshot of write 91 does not use it, and finds q3
+ *   write 90 deletes q4   range [q1, q5) since 90   a scan from q1 jumps to q5
+ *   write 91 puts q3      ranges [q1, q3) and (q3, q5) since 90
+ *   write 92 deletes q3   range [q1, q5) since 92   a snapshot of write 91 does not use it, and finds q3
  * </pre>
  *
- * <p>One thread writes and looks for stretches, any thread scans.
+ * <p>One thread writes and looks for ranges; any thread scans.
  */
 final class DeletedStretches {
     private static final int DELETIONS_PER_LOOK = 1024;
@@ -44,7 +45,7 @@ final class DeletedStretches {
     private static final int MIN_MARKERS = 128;
 
     private static final int MAX_STRETCHES = 256;
-    /** After this many puts into a stretch, its keys count as being in use again, and the stretch is dropped. */
+    /** After this many puts into a range, its keys count as being in use again, and the range is dropped. */
     private static final int MAX_CUTS = 6;
 
     private static final byte[] FIRST_KEY = new byte[0];
@@ -53,7 +54,7 @@ final class DeletedStretches {
      * A range {@code [from, to)} that contains no row.
      *
      * @param write the write since which the range is empty; older snapshots may still have rows in it
-     * @param cuts how many rows that still exist have split the original stretch
+     * @param cuts how many rows that still exist have split the original range
      */
     record Stretch(byte[] from, byte[] to, long write, int cuts) {
         boolean holds(byte[] key) {
@@ -64,7 +65,7 @@ final class DeletedStretches {
     private final RocksDB rocks;
     private final ColumnFamilyHandle family;
     private int deletionsSinceLook;
-    /** The stretches in key order; no two touch. The writing thread replaces the list, and scanning threads read it. */
+    /** The ranges in key order; no two touch. The writing thread replaces the list, and scanning threads read it. */
     private volatile List<Stretch> stretches = List.of();
 
     DeletedStretches(RocksDB rocks, ColumnFamilyHandle family) {
@@ -72,7 +73,7 @@ final class DeletedStretches {
         this.family = family;
     }
 
-    /** Returns the first stretch that contains or follows the key, and that a snapshot of this write may jump over. */
+    /** Returns the first range that contains or follows the key, and that a snapshot of this write may jump over. */
     @Nullable
     Stretch next(byte[] key, long asOfWrite) {
         List<Stretch> all = stretches;
@@ -84,7 +85,7 @@ final class DeletedStretches {
         return null;
     }
 
-    /** Returns the index of the first stretch that ends after the key. */
+    /** Returns the index of the first range that ends after the key. */
     private static int firstEndingAfter(List<Stretch> all, byte[] key) {
         int low = 0;
         int high = all.size();
@@ -99,7 +100,7 @@ final class DeletedStretches {
         return low;
     }
 
-    /** Splits the stretch that contains the key. Must be called before any reader can see the new row. */
+    /** Splits the range that contains the key. Must be called before any reader can see the new row. */
     void beforePut(byte[] key) {
         List<Stretch> all = stretches;
         int place = firstEndingAfter(all, key);
@@ -154,7 +155,7 @@ final class DeletedStretches {
     }
 
     /**
-     * Joins the halves of a stretch when the row that split it is deleted, such as an item that was put back into a
+     * Joins the halves of a range when the row that split it is deleted, such as an item that was put back into a
      * queue for a while.
      */
     private void join(byte[] key, long write) {
@@ -207,7 +208,7 @@ final class DeletedStretches {
     }
 
     /**
-     * Returns the last row at or before the key. The search stops at the end of the preceding stretch, which has the
+     * Returns the last row at or before the key. The search stops at the end of the preceding range, which has the
      * index {@code place - 1}.
      */
     private byte @Nullable [] before(byte[] key, List<Stretch> all, int place) throws RocksDBException {
@@ -219,7 +220,7 @@ final class DeletedStretches {
         }
     }
 
-    /** Returns the first row at or after the key, searching no further than the stretch at index {@code place}. */
+    /** Returns the first row at or after the key, searching no further than the range at index {@code place}. */
     private byte @Nullable [] after(byte[] key, List<Stretch> all, int place) throws RocksDBException {
         if (place == all.size()) {
             try (RocksIterator rows = rocks.newIterator(family)) {
@@ -253,7 +254,7 @@ final class DeletedStretches {
         stretches = next;
     }
 
-    /** Returns the index of the oldest stretch, whose tombstones RocksDB has most likely dropped by now. */
+    /** Returns the index of the oldest range, whose tombstones RocksDB has most likely dropped by now. */
     private static int oldest(List<Stretch> all) {
         int oldest = 0;
         for (int i = 1; i < all.size(); i++) {

@@ -4,7 +4,7 @@ import io.lockstep.node.storage.DeletedStretches.Stretch;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
-/** A cursor that jumps over {@link DeletedStretches}. It reads up to the next stretch, and reopens behind it. */
+/** A cursor that jumps over {@link DeletedStretches}. It reads up to the next such range, and reopens after it. */
 final class DetourCursor implements Cursor {
     interface Opener {
         Cursor open(byte[] from, byte @Nullable [] to);

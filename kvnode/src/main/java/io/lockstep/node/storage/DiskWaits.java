@@ -3,7 +3,7 @@ package io.lockstep.node.storage;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * Tells whether look-ups of rows often wait for the disk. A read from the file cache takes a tenth of
+ * Detects whether row look-ups often wait for the disk. A read from the file cache takes a tenth of
  * {@link #SLOW_NANOS}, but it may be preempted. So more than one look-up in eight must be slow, and those that the row
  * cache answers count too.
  */

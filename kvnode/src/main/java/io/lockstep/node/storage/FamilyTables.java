@@ -12,7 +12,7 @@ import org.rocksdb.RocksDBException;
 import org.rocksdb.SstFileMetaData;
 import org.rocksdb.Status;
 
-/** The table files of one family. The caller keeps the database open. */
+/** Counts, measures and compacts the SST files (tables) of one column family. The caller keeps the database open. */
 record FamilyTables(RocksDB rocks, ColumnFamilyHandle family) {
     int count() throws RocksDBException {
         int tables = 0;

@@ -11,11 +11,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs the merges that we ask RocksDB for, and cancels one before it fills the disk.
+ * Runs RocksDB's manual compactions, and cancels one before it fills the disk. This package calls RocksDB's compactions
+ * <i>merges</i>, to distinguish them from the compaction of history.
  *
  * <p>A merge writes its new tables before it deletes the old ones. If the disk gets full, RocksDB refuses all later
- * writes, and the node stops. Nobody knows beforehand how much space a merge needs, and one of mostly deleted rows must
- * be able to run on a nearly full disk. So a thread watches the disk meanwhile. A cancelled merge leaves nothing behind.
+ * writes, and the node stops. The space that a merge needs is not known in advance, and a merge of mostly deleted rows
+ * must be able to run on a nearly full disk. So a thread watches the disk meanwhile. A cancelled merge leaves nothing
+ * behind.
  */
 final class ManualMerges {
     private static final Logger LOG = LoggerFactory.getLogger(ManualMerges.class);

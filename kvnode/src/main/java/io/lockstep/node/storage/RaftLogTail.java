@@ -25,24 +25,24 @@ import org.rocksdb.RocksIterator;
 import org.rocksdb.StringAppendOperator;
 
 /**
- * Removes the append that a power cut interrupted from the Raft log.
+ * Repairs a Raft log in RocksDB after a power cut, by removing the torn append at the end of its write-ahead log.
  *
  * <p>The disk may have stored any of that append's pages: the file ends early, or it has its full length with zeros or
  * old data in between. RocksDB treats the second case as corruption and refuses to open the log.
  *
- * <p>The append was never acknowledged. One thread appends to the log, and synchronises each write before
- * it reports the entries and before it makes the next write. So only the last write can be unsynchronised, and a
- * damaged write is that last write if
+ * <p>The append was never acknowledged. One thread appends to the log, and syncs each write before it reports the
+ * entries and before it makes the next write. So only the last write can be unsynced, and a damaged write is that last
+ * write if
  *
  * <ul>
- *   <li>it is in the newest file: RocksDB begins a new file between two writes, never inside one;
- *   <li>no later write follows it, which would prove that it was synchronised;
- *   <li>the log without it still has every entry that {@code log.mark} proves to have been synchronised.
+ * <li>it is in the newest file: RocksDB begins a new file between two writes, never inside one;
+ * <li>no later write follows it, which would prove that it was synced;
+ * <li>the log without it still has every entry up to the sync watermark in {@code log.mark}.
  * </ul>
  *
- * <p>In all other cases the file stays as it is, and the log must not be opened. After a power cut the mark may be too
- * low. So the log is also compared with the state and the snapshot once it is open. Only the removal of old entries is
- * written without synchronisation. Losing it with the append is harmless, because it is repeated at each start.
+ * <p>In all other cases the file stays as it is, and the log must not be opened. After a power cut the watermark may be
+ * too low. So the log is also compared with the state and the snapshot once it is open. Only the removal of old entries
+ * is written without a sync. Losing it with the append is harmless, because it is repeated at each start.
  */
 public final class RaftLogTail {
     private static final Pattern WAL = Pattern.compile("\\d+\\.log");

@@ -14,7 +14,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Brings the current versions of several keys into the row cache at the same time.
+ * Prefetches the current versions of several keys into the row cache, in parallel.
  *
  * <p><b>Problem.</b> A put reads the version that it replaces. Beyond the file cache, the apply thread would wait for
  * the disk once for each put, although a disk serves many reads at once.

@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
  * the row that it replaces, and a search of RocksDB costs more than all the rest of the put.
  *
  * <p>Writes are numbered, so that a reader gets only what its snapshot has. The rows are spread over several
- * {@link RowRing}s, so that threads rarely wait for each other.
+ * shards ({@link RowRing}), so that threads rarely wait for each other.
  */
 final class RecentRows {
     private static final int RING_BITS = 4;

@@ -5,10 +5,10 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One part of {@link RecentRows}. Rows are copied into one array, and new ones overwrite the oldest. A key that is
- * written again keeps its space if the value fits. So there is no object for each row, which the garbage collector
- * would have to move. The array starts small, and is replaced by a larger one when it is full, unless nearly all
- * its rows have been deleted since. Otherwise a short queue would fill the largest array in time.
+ * One shard of {@link RecentRows}. Rows are copied into a ring buffer, where new ones overwrite the oldest. A key that
+ * is written again keeps its space if the value fits. So there is no object for each row, which the garbage collector
+ * would have to move. The array starts small, and is replaced by a larger one when it is full. It does not grow if
+ * nearly all its rows have been deleted, or a short queue would eventually fill the largest array.
  *
  * <p>A key hashes to a bucket, which points to a few rows and remembers the last write that touched it. Its rows are
  * valid for a snapshot that includes this write, because none of them has changed since.

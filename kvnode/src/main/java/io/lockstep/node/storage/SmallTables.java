@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Chooses small tables of a family to join. It has no state, and does no I/O.
+ * Picks small SST files (tables) of a column family to join into one. It has no state, and does no I/O.
  *
  * <p><b>Problem.</b> Each flush leaves a table, however small. If it overlaps no other, as with history or rising keys,
  * RocksDB moves it down as it is. So the number of tables would grow with time.

@@ -6,7 +6,7 @@ import org.rocksdb.ReadTier;
 
 /** The database at one moment. Any thread may read it. Its owner closes it once, after the last read. */
 public final class Snapshot implements Reader, AutoCloseable {
-    /** The most tombstones that a hurried cursor skips, which takes less than half a millisecond. */
+    /** The most tombstones that a cursor with a deadline skips, which takes less than half a millisecond. */
     private static final long HURRIED_DELETIONS = 4096;
 
     private final Database database;

@@ -5,6 +5,6 @@ public final class WalkTooLongException extends RuntimeException {
     private static final long serialVersionUID = 1;
 
     WalkTooLongException() {
-        super("the walk would take too long", null, false, false);
+        super("the scan would take too long", null, false, false);
     }
 }

@@ -23,7 +23,9 @@ public final class AgeFile implements AgeNotes {
     private final Path file;
     private final BooleanSupplier mayWrite;
     private final Executor thread;
-    /** The note to write next. The clock thread sets it, and the writing thread takes it: one task waits at most. */
+    /**
+     * The ages to write next. The clock thread sets them, and the writing thread takes them: one task waits at most.
+     */
     private final AtomicReference<long @Nullable []> next = new AtomicReference<>();
     /** What the file holds. After {@link #read}, only the writing thread uses it. */
     private long[] stored = {};
@@ -42,7 +44,7 @@ public final class AgeFile implements AgeNotes {
                 stored = decode(Files.readAllBytes(file));
             }
         } catch (IOException e) {
-            LOG.warn("{} can't be read, so its ages count from now: {}", file, Reason.of(e));
+            LOG.warn("{} can't be read, so the ages of its revisions or leases restart from zero: {}", file, Reason.of(e));
         }
         return stored;
     }
@@ -62,7 +64,10 @@ public final class AgeFile implements AgeNotes {
             }
         } catch (IOException e) {
             if (!Thread.currentThread().isInterrupted()) {
-                LOG.warn("{} can't be written, so a restart will delay what is due: {}", file, Reason.of(e));
+                LOG.warn(
+                        "{} can't be written, so a restart will delay automatic compaction or lease expiry: {}",
+                        file,
+                        Reason.of(e));
             }
         }
     }

@@ -23,7 +23,7 @@ public final class AutoCompaction {
     private static final Logger LOG = LoggerFactory.getLogger(AutoCompaction.class);
     private static final long PROPOSAL_NANOS = TimeUnit.SECONDS.toNanos(5);
 
-    /** Tells whether this node leads, what its newest revision is, and the time of upkeep. */
+    /** Supplies whether this node leads, its newest revision, and the time on the maintenance clock. */
     public record Sight(BooleanSupplier leads, LongSupplier revision, LongSupplier nanoTime) {}
 
     /** Proposes a compaction up to a revision. The future fails if the command is rejected. */

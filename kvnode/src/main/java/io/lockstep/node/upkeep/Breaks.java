@@ -5,8 +5,9 @@ import io.lockstep.node.error.KvException;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Throttles long background work to a quarter of a core, by pausing when the work calls it. It stops pausing after 20
- * s, because the work holds a view of the state, which keeps replaced rows on disk.
+ * Throttles long background work to a quarter of a core. The work calls {@link #run} regularly, which sleeps when a
+ * pause is due. Throttling ends after 20 s, because the work holds a view of the state, which keeps replaced rows on
+ * disk.
  */
 final class Breaks implements Runnable {
     private static final long WORK_NANOS = TimeUnit.MILLISECONDS.toNanos(5);

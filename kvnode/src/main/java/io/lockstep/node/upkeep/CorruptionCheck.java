@@ -211,7 +211,12 @@ public final class CorruptionCheck {
                     question.revision());
             return CompletableFuture.completedFuture(outcome);
         }
-        LOG.error("members {} have a state that differs from the others' at {}: {}", corrupt, question, hashes);
+        LOG.error(
+                "the state of members {} differs from the others' at revision {} (compact revision {}); hashes by member: {}",
+                corrupt,
+                question.revision(),
+                question.compactRevision(),
+                hashes);
         List<CompletableFuture<?>> alarms = new ArrayList<>();
         corrupt.forEach(member -> alarms.add(cluster.accuse(member)));
         return CompletableFuture.allOf(alarms.toArray(new CompletableFuture<?>[0]))

@@ -6,7 +6,7 @@ import java.util.concurrent.Future;
 import java.util.function.Supplier;
 
 /**
- * Keeps data that nobody can read from filling the quota.
+ * Reclaims the space of data that nobody can read any more, before it fills the quota.
  *
  * <p><b>Problem.</b> The files hold compacted history and overwritten rows until a merge, and merges wait until they
  * free about as much as they rewrite. A state with half of the quota in live data could be refused writes.
@@ -26,7 +26,7 @@ public final class DeadSpace {
     private final long quotaBytes;
     private final Supplier<Future<?>> rewrite;
 
-    /** Guarded by this, like the next field: the upkeep thread measures, and so does one that has defragmented. */
+    /** Guarded by this, like the next field: the maintenance thread measures, and so does one that has defragmented. */
     private Future<?> rewriting = CompletableFuture.completedFuture(null);
     /** The smallest size since the last rewrite began; 0 before the first. */
     private long smallestBytes;

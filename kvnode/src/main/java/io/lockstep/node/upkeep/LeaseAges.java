@@ -8,11 +8,11 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.LongStream;
 
 /**
- * Carries the ages of long leases across restarts. Otherwise a lease of a month would never expire in a cluster that is
- * restarted every week. The clock thread calls it.
+ * Saves the ages of long leases, and restores them after a restart. Otherwise a lease of a month would never expire in
+ * a cluster that is restarted every week. The clock thread calls it.
  *
- * <p>An age belongs to one renewal of one grant, in one epoch of a site that leads: a site that begins to lead restarts
- * all leases without counting a renewal.
+ * <p>An age is valid only for one renewal of one grant, and for one epoch of a leading site. The epoch matters because
+ * a site that begins to lead restarts the TTL of all leases without counting a renewal.
  */
 public final class LeaseAges {
     /** A shorter lease gets its full TTL after a restart, which gives its holder time to reconnect. */
@@ -20,7 +20,7 @@ public final class LeaseAges {
 
     private static final long PERIOD_NANOS = TimeUnit.MINUTES.toNanos(10);
 
-    /** Many leases are noted less often, which bounds the bytes written in a day. */
+    /** With many leases, the ages are saved less often, which bounds the bytes written in a day. */
     private static final long NANOS_PER_LEASE = TimeUnit.SECONDS.toNanos(1);
 
     /** The epoch, the four numbers of the lease, and its age. */
@@ -31,7 +31,10 @@ public final class LeaseAges {
     private final long startNanos;
     private final Rounds rounds = new Rounds();
     private long periodNanos = PERIOD_NANOS;
-    /** The former process's note, until the first round. By then the log has brought back the newest leases too. */
+    /**
+     * The ages that the former process saved. Kept until the first save, by when the log has restored the newest
+     * leases.
+     */
     private long[] inherited;
 
     public LeaseAges(LeaseClock leases, AgeNotes notes, SiteRecord site, long nowNanos) {

@@ -6,12 +6,15 @@ import java.util.Deque;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.LongStream;
 
-/** Knows from samples which revision is at least a period old, also after a restart. One thread passes in the time. */
+/**
+ * Samples the revision over time, to find the newest one that is at least a retention period old. The samples survive a
+ * restart. One thread calls it and passes in the time.
+ */
 final class RevisionAges {
     /** Bounds the samples of a period. */
     private static final int MAX_SAMPLES = 10_000;
 
-    /** A restart forgets the time since the last note. */
+    /** Bounds how often the samples are saved. A restart loses the time since the last save. */
     private static final int MAX_NOTES_PER_PERIOD = 100;
 
     private static final long MIN_NOTE_NANOS = TimeUnit.SECONDS.toNanos(1);
@@ -36,14 +39,14 @@ final class RevisionAges {
         }
     }
 
-    /** Takes a sample and writes the note, if they are due. */
+    /** Takes a sample and saves the samples, if either is due. */
     void observe(long nowNanos, long revision) {
         Sample last = samples.peekLast();
         if (last == null || (revision > last.revision() && nowNanos - last.nanos() >= spacingNanos)) {
             samples.addLast(new Sample(revision, nowNanos));
         }
         if (noting.isDue(nowNanos, Longs.max(MIN_NOTE_NANOS, spacingNanos, periodNanos / MAX_NOTES_PER_PERIOD))) {
-            // Ages stop at the period, so that the note of an idle store stops changing.
+            // Ages stop at the period, so that the file of an idle store stops changing.
             notes.write(samples.stream()
                     .flatMapToLong(
                             each -> LongStream.of(each.revision(), Math.min(periodNanos, nowNanos - each.nanos())))
@@ -51,7 +54,9 @@ final class RevisionAges {
         }
     }
 
-    /** Forgets revisions that the store does not have. If it was set back, other changes will get their numbers. */
+    /**
+     * Drops the revisions that the store does not have. If it was rolled back, other changes will reuse their numbers.
+     */
     void forgetAfter(long revision) {
         while (!samples.isEmpty() && samples.getLast().revision() > revision) {
             samples.removeLast();

@@ -3,8 +3,8 @@ package io.lockstep.node.upkeep;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The schedule of a periodic job that must also run in a process that lives shorter than the period. The first round
- * comes 10 s after the first call, and the pauses double until they reach the period.
+ * The schedule of a periodic job that must also run in a process that lives shorter than the period. The first run is
+ * due 10 s after the first call, and the intervals double until they reach the period.
  */
 final class Rounds {
     static final long FIRST_NANOS = TimeUnit.SECONDS.toNanos(10);
@@ -13,7 +13,7 @@ final class Rounds {
     private long startNanos;
     private long lastNanos;
 
-    /** Returns whether a round is due, and if so counts it as done. */
+    /** Returns whether a run is due, and if so counts it as done. */
     boolean isDue(long nowNanos, long periodNanos) {
         if (!started) {
             started = true;

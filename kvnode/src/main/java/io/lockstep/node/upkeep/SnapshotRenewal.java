@@ -7,9 +7,10 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
- * Asks for a Raft snapshot before the log's limits do, which under a light load may take years. One reason is a snapshot
- * that is much larger than the state: its links keep tables on disk that merges have replaced. The other is a log that
- * has outgrown the state: an absent member is then served as well by a snapshot.
+ * Requests a Raft snapshot before the log reaches its limits, which under a light load may take years. There are two
+ * reasons to do so. The newest snapshot may be much larger than the state, because its hard links keep tables on disk
+ * that merges have replaced. Or the log may have outgrown the state, so that a snapshot serves a lagging member just as
+ * well.
  */
 public final class SnapshotRenewal {
     private static final long LOOK_NANOS = TimeUnit.MINUTES.toNanos(1);
@@ -18,7 +19,7 @@ public final class SnapshotRenewal {
 
     private static final long SPARE_LOG_BYTES = 8 << 20;
 
-    /** The log counts only this often, so that a heavy load gets hardly more snapshots. */
+    /** A long log triggers a snapshot at most this often, so that a heavy load gets hardly more snapshots. */
     private static final long LOG_NANOS = TimeUnit.HOURS.toNanos(1);
 
     public record Size(long files, long bytes) {}

@@ -33,7 +33,7 @@ public record SpaceUse(StateSizes sizes, long quotaBytes, long spareBytes, long 
         return 100 * sizes.totalBytes() / limitBytes();
     }
 
-    /** Returns the warning, to follow a member's name; empty if there is no reason for one. */
+    /** Returns the warning to print after a member's name; empty if there is no reason for one. */
     String warning(long historyBytes, Compaction compaction) {
         long total = sizes.totalBytes();
         boolean pilesUp = compaction != Compaction.BY_RETENTION && historyBytes >= total / 5;

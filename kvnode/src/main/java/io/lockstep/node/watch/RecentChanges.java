@@ -5,7 +5,7 @@ import java.util.Deque;
 import java.util.function.Consumer;
 
 /**
- * Buffers the changes that are applied while history is read, so that watchers can catch up with a busy store. The
+ * Buffers the changes that are applied during a {@link CatchUp}, so that watchers can catch up with a busy store. The
  * buffer lives only as long as the read, or every garbage collection would copy thousands of useless events. Watch
  * thread only.
  */

@@ -5,7 +5,7 @@ import io.lockstep.api.WatchResponse;
 /** Receives the responses of one stream. The watch thread calls it, so it must not block. */
 public interface WatchOutlet {
     /**
-     * Returns whether events may be sent now. After false, the outlet calls {@link WatchStream#onReady} once they may.
+     * Returns whether events may be sent now. After false, the sink calls {@link WatchStream#onReady} once they may.
      */
     boolean isReady();
 

@@ -21,7 +21,7 @@ public final class WatchStream {
     private final AtomicBoolean readySignalled = new AtomicBoolean();
 
     final Map<Long, Watcher> watchers = new HashMap<>();
-    /** The watchers that wait until the outlet is ready again. */
+    /** The watchers that wait until the sink is ready again. */
     final Set<Watcher> blocked = new LinkedHashSet<>();
 
     private long nextId;
@@ -50,7 +50,7 @@ public final class WatchStream {
         return hub.submit(core -> core.progress(this));
     }
 
-    /** Signals that the outlet accepts events again. */
+    /** Signals that the sink accepts events again. */
     public void onReady() {
         if (readySignalled.compareAndSet(false, true)) {
             hub.submit(core -> {

@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.function.LongUnaryOperator;
 
 /**
- * The last entry that is durable in this member's log, for the apply thread to wait for.
+ * Tracks the last entry that is durable in this member's log, and lets the apply thread wait for an entry.
  *
  * <p><b>Problem.</b> Other members may commit an entry before it is on this member's disk. If it were applied at once,
  * the state could get ahead of the log, and after a crash that looks like a log that has lost its tail.

@@ -16,10 +16,11 @@ import java.util.stream.Stream;
 
 /**
  * Reads the entries whose data release 0.3.0 kept in plain files next to the log's RocksDB. RocksDB has a <i>stub</i>
- * with the entry's id, its checksum and its place.
+ * with the entry's id, its checksum and the location of its data.
  *
- * <p>A file's name has its number and the index of its first entry. The log ended just before that index then, so no
- * earlier file has a living entry from there on. JRaft's log thread deletes files, and any thread reads.
+ * <p>A file's name has its number and the index of its first entry. The log ended just before that index when the file
+ * was created, so no earlier file has a valid entry from that index on. JRaft's log thread deletes files, and any
+ * thread reads.
  */
 final class LargeEntries {
     private static final Pattern NAME = Pattern.compile("(\\d{1,18})-(\\d{1,18})\\.entries");

@@ -15,10 +15,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The log's directory, in whichever format it has. A new log starts in RocksDB, because its cluster may have members of
- * an older release, and moves to segments as soon as that is allowed. {@link StoredLog} describes the methods.
+ * Stores the log in whichever format its directory has, and migrates it from RocksDB to segments as soon as that is
+ * allowed. A new log starts in RocksDB, because its cluster may have members of an older release. {@link StoredLog}
+ * describes the methods.
  *
- * <p>JRaft's log thread changes the log, and another thread continues the move between its appends; hence the lock.
+ * <p>JRaft's log thread changes the log, and another thread continues the migration between its appends; hence the
+ * lock.
  */
 final class LogFiles {
     private static final Logger LOG = LoggerFactory.getLogger(LogFiles.class);
@@ -56,7 +58,7 @@ final class LogFiles {
         try {
             found = mark.term() == 0 ? null : log.read(mark.index());
         } catch (DamagedLogException unreadable) {
-            return; // StartChecks decides whether the member needs it
+            return; // a later check decides whether the member needs this entry
         }
         if (found != null && found.getId().getTerm() != mark.term()) {
             throw new DamagedLogException("entry " + mark.index() + " in " + directory + " is of term "
@@ -83,7 +85,7 @@ final class LogFiles {
         allowsSegments = allowed;
     }
 
-    /** Finishes a move that a crash has interrupted. Call it only when the log has passed {@link StartChecks}. */
+    /** Finishes a migration that a crash has interrupted. Call it only when the log has passed {@link StartChecks}. */
     void removeLeftovers() throws IOException {
         if (log instanceof SegmentLog) {
             RocksLog.delete(directory);

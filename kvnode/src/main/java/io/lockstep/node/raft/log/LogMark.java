@@ -18,19 +18,19 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Remembers the last durable entry of the log, and the last applied one, in a file of its own.
+ * The sync watermark: the last durable entry of the log. Its file, {@code log.mark}, also holds the last applied entry.
  *
  * <p><b>Problem.</b> If the end of the log is cut off at a record boundary, or its last record is damaged, the rest
- * looks like a sound but shorter log. RocksDB can't tell. If the lost part had replaced entries, those return, and the
- * log is not even shorter. Only their terms differ.
+ * looks like an intact but shorter log. RocksDB can't detect that. If the lost part had replaced entries, those return,
+ * and the log is not even shorter. Only their terms differ.
  *
- * <p><b>Rule.</b> The mark is raised after an append is synchronised. The mark itself is not synchronised, so after a
- * power cut it may be too low, but never too high. A low mark only weakens the check. Before the log is shortened on
- * purpose, the mark is lowered, and that is synchronised.
+ * <p><b>Rule.</b> The watermark is raised after an append is synced. The watermark itself is not synced, so after a
+ * power cut it may be too low, but never too high. A low watermark only weakens the check. Before the log is truncated
+ * on purpose, the watermark is lowered and synced.
  *
- * <p>One aligned word holds the index (48 bits) and its checksum (16 bits), so a half-written mark is never read.
- * A second word holds the term and a checksum (32 bits each). That covers the index too, because releases before 0.5.0
- * write only the first word. A term that does not fit the index is unknown.
+ * <p>One aligned word holds the index (48 bits) and its checksum (16 bits), so a half-written watermark is never read.
+ * A second word holds the term and a checksum (32 bits each). That checksum covers the index too, because releases
+ * before 0.5.0 write only the first word. If it does not match, the term is unknown.
  *
  * <p>A third word has the last applied entry, for {@link #applied}: its index (48 bits), and a checksum of index and
  * term (16 bits). The apply thread writes that word, and the log thread the others.
@@ -71,21 +71,21 @@ final class LogMark implements AutoCloseable {
         }
     }
 
-    /** Returns the marked index; 0 if nothing was marked, or if the mark is damaged. */
+    /** Returns the watermark's index; 0 if none was written, or if it is damaged. */
     long index() {
         long word = memory.getLong(0);
         long index = word >>> 16;
         return word == wordOf(index) ? index : 0;
     }
 
-    /** Returns the term of the marked entry; 0 if it is unknown. */
+    /** Returns the term of the watermark's entry; 0 if it is unknown. */
     long term() {
         long word = memory.getLong(TERM_AT);
         long term = word >>> Integer.SIZE;
         return word == wordOf(index(), term) ? term : 0;
     }
 
-    /** Raises the mark. Call it only after the log is durable up to the index. */
+    /** Raises the watermark. Call it only after the log is durable up to the index. */
     void raise(long index, long term) {
         memory.putLong(0, wordOf(index)).putLong(TERM_AT, wordOf(index, term));
         writeUnmapped();
@@ -97,7 +97,7 @@ final class LogMark implements AutoCloseable {
         writeUnmapped();
     }
 
-    /** Returns the noted index; 0 if the note is damaged, or if the log has another entry there, or none. */
+    /** Returns the applied index; 0 if its word is damaged, or if the log has another entry there, or none. */
     long applied(LongUnaryOperator termInLog) {
         long word = memory.getLong(APPLIED_AT);
         long index = word >>> 16;
@@ -118,7 +118,7 @@ final class LogMark implements AutoCloseable {
         return Longs.toByteArray(memory.getLong(offset));
     }
 
-    /** Lowers the mark durably. Call it before removing the entries after the index. */
+    /** Lowers the watermark durably. Call it before removing the entries after the index. */
     void lower(long index) {
         if (index < index()) {
             raise(index, 0);
@@ -135,13 +135,13 @@ final class LogMark implements AutoCloseable {
         }
     }
 
-    /** If the sync fails, this only logs a warning. A low mark is safe, and the caller must still close the log. */
+    /** Only logs a warning if the sync fails. A low watermark is safe, and the caller must still close the log. */
     @Override
     public synchronized void close() {
         try (unmapped) {
             sync();
         } catch (IOException | UncheckedIOException e) {
-            LOG.warn("the mark of the log can't be synced: {}; check the disk", Reason.of(e));
+            LOG.warn("the log's watermark file can't be synced: {}; check the disk", Reason.of(e));
         }
         closed = true;
     }
@@ -156,7 +156,7 @@ final class LogMark implements AutoCloseable {
                 step.run();
             }
         } catch (IOException e) {
-            throw new UncheckedIOException("the mark of the log can't be written", e);
+            throw new UncheckedIOException("the log's watermark file can't be written", e);
         }
     }
 

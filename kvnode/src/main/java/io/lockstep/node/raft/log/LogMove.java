@@ -12,12 +12,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Copies a {@link RocksLog} to segments in the same directory, piece by piece, so that the member keeps
+ * Migrates a {@link RocksLog} to segments in the same directory. It copies piece by piece, so that the member keeps
  * serving. Its caller holds the lock of {@link LogFiles}.
  *
  * <p><b>Why it is safe.</b> RocksDB has all entries until the copy is complete, and a start ignores the segments as
- * long as {@link RocksLog#isIn}. After a crash or a cut of the log, the copy restarts. If it fails, for lack of space
- * perhaps, the member continues with RocksDB until its next start.
+ * long as {@link RocksLog#isIn} is true. After a crash or a truncation of the log, the copy restarts. If it fails, for
+ * example for lack of space, the member continues with RocksDB until its next start.
  */
 final class LogMove {
     private static final Logger LOG = LoggerFactory.getLogger(LogMove.class);
@@ -43,7 +43,7 @@ final class LogMove {
         return ended;
     }
 
-    /** Returns a text to follow the member's name while the copy is under way or has failed; otherwise an empty one. */
+    /** Returns a status to print after the member's name while the migration runs or has failed; otherwise "". */
     String note() {
         return note;
     }

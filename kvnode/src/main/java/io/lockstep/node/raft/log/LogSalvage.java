@@ -13,10 +13,12 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads what a damaged {@link SegmentLog} can still add to a state, which after a crash may lack an hour of writes.
+ * Salvages the entries of a damaged {@link SegmentLog} that a state lacks. After a crash, that may be an hour of
+ * writes.
  *
- * <p>Damage before the state's last entry is passed over. The records after it don't show their index by their position,
- * but JRaft's checksum covers it. The first needed entry that is missing ends the reading, so the result has no hole.
+ * <p>Damage before the state's last entry is skipped. The position of a record after the damage does not reveal its
+ * index, but JRaft's checksum covers the index. Reading ends at the first needed entry that is missing, so the result
+ * has no gap.
  */
 public final class LogSalvage {
     private final Consumer<LogEntry> found;

@@ -68,7 +68,7 @@ final class RocksLog implements StoredLog {
         return Files.exists(directory.resolve(CURRENT));
     }
 
-    /** Deletes a closed log. Its first step makes {@link #isIn} false for good; call it again after a crash. */
+    /** Deletes a closed log. Its first step durably makes {@link #isIn} false; call it again after a crash. */
     static void delete(Path directory) throws IOException {
         Files.deleteIfExists(directory.resolve(CURRENT));
         Posix.sync(directory);

@@ -1,7 +1,7 @@
 package io.lockstep.node.raft.log;
 
 /**
- * The evidence from the state and the snapshots of how long the log must be.
+ * The indexes that the state and the newest snapshot have reached, which show how long the log must be.
  *
  * @param stateAppliedIndex the last entry in the durable state
  * @param snapshotIndex the last entry in the newest snapshot, 0 for none

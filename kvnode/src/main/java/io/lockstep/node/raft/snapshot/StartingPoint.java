@@ -9,7 +9,7 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Makes JRaft start from the state on disk instead of the newest snapshot.
+ * A pseudo-snapshot at the applied index. It makes JRaft start from the state on disk instead of the newest snapshot.
  *
  * <p><b>Problem.</b> JRaft has no applied index. It assumes that the state is as old as the newest snapshot and reads
  * every later entry again, up to 500,000 of them, although most are applied already. That takes seconds at each start.
@@ -19,10 +19,10 @@ import org.jspecify.annotations.Nullable;
  *
  * <p><b>Why it is safe.</b> It has no files and is never sent to another member: for that JRaft opens the storage
  * again, and gets the real snapshot. All entries after the real snapshot are still there, because
- * {@code GuardedLogStorage} never cuts the log beyond it. Two things differ from a real snapshot. The first snapshot
- * after a start cuts the log up to the starting point, less the truncation lag, and not up to the snapshot before. And
- * a snapshot that is requested before anything was applied succeeds without files, because JRaft finds nothing new to
- * save.
+ * {@code GuardedLogStorage} never truncates the log beyond it. Two things differ from a real snapshot. The first
+ * snapshot after a start truncates the log up to this one, less the truncation lag, and not up to the real one before.
+ * And a snapshot that is requested before anything was applied succeeds without files, because JRaft finds nothing new
+ * to save.
  */
 public final class StartingPoint extends SnapshotReader {
     /** Finds the metadata that a snapshot of the applied index would have, given the newest snapshot on disk. */

@@ -3,7 +3,7 @@ package io.lockstep.node.raft.transport;
 import com.alipay.sofa.jraft.rpc.RpcRequests;
 import com.google.protobuf.Message;
 
-/** Decides which of JRaft's messages are held back while this member is stalled, so that it does not lead. */
+/** Decides which of JRaft's messages are dropped or refused while this member is stalled, so that it does not lead. */
 public final class Abstention {
     /** The watchdog writes this field and the next. The threads that send and receive JRaft's messages read them. */
     private volatile boolean fromElections;

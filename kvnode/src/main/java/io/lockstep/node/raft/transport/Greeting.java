@@ -11,7 +11,8 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The first frame of every stream: which member talks to which, in which cluster, and in which version of the protocol.
+ * Builds and checks the first frames of every stream between peers. They say which member talks to which, in which
+ * cluster, and in which version of the protocol.
  */
 final class Greeting {
     /** The version of the peer protocol. Increase it when older members can't understand newer ones. */
@@ -124,8 +125,9 @@ final class Greeting {
     }
 
     /**
-     * Whether the greeting comes from a member that was removed from this cluster, or from the one that this cluster
-     * was recovered from. A restore may use the same member ids again, so only a working cluster says the latter.
+     * Whether the handshake comes from a member that was removed from this cluster, or that belonged to the cluster
+     * from which this one was recovered. A restore may reuse member ids, so the second case counts only while this
+     * member knows a leader.
      */
     private boolean isOfGone(Hello hello) {
         return roster.isGone(hello.getFromMember())

@@ -14,7 +14,7 @@ import java.util.concurrent.ScheduledExecutorService;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A stream that a peer has opened, once its greeting is accepted. JRaft keeps per-connection data in the attributes.
+ * A stream that a peer has opened, once its handshake is accepted. JRaft keeps per-connection data in the attributes.
  */
 final class InboundStream implements Connection {
     private final ServerCall<Inbound, byte[]> call;

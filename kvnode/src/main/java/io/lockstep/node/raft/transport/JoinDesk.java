@@ -12,8 +12,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Answers join requests, in which a node with an empty data directory asks for its identity. Anyone who reaches the
- * port may ask, so only a member that was added and has not started yet gets an identity; the handler decides that.
- * With TLS, the port has already checked the node's certificate.
+ * port may ask, so only a member that was added and has not started yet gets an identity. The function given to
+ * {@link #answeredBy} decides that. With TLS, the port has already checked the node's certificate.
  */
 final class JoinDesk {
     private static final Logger LOG = LoggerFactory.getLogger(JoinDesk.class);

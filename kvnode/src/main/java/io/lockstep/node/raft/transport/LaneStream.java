@@ -23,8 +23,9 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One stream to one peer. It sends the greeting, then requests in the order in which {@link #send} is called, and
- * matches the responses with them. When the stream ends, {@link PeerLink} opens another one.
+ * A stream that this member has opened to a peer, for one lane. It sends the handshake, then requests in the order in
+ * which {@link #send} is called, and matches the responses with them. When the stream ends, {@link PeerLink} opens
+ * another one.
  */
 final class LaneStream {
     /** Receives the events of a stream, on an event loop or on the timer thread. */
@@ -133,7 +134,7 @@ final class LaneStream {
                 owner.metrics().sent(notice.getSerializedSize());
             }
         } catch (IllegalStateException cancelled) {
-            // The stream has just ended, so the notice is lost like those in flight.
+            // The stream has just ended, so the notification is lost like those in flight.
         }
     }
 

@@ -7,7 +7,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 
 /**
- * What a member does with a request that begins with the first entry of the log.
+ * Decides whether to refuse or trim an AppendEntries request that begins with the first entry of the log.
  *
  * @param needsSnapshot whether the member can't start with that entry, because it lacks the state that the founders
  *     started with
@@ -15,9 +15,9 @@ import java.util.function.LongSupplier;
  */
 public record LogStart(BooleanSupplier needsSnapshot, LongSupplier snapshotIndex) {
     /**
-     * Drops the entries that the snapshot covers. Such a request may arrive after a snapshot, and it passes JRaft's check
-     * of the previous entry. JRaft would take each entry that it has cut off for a conflict, and append all of them
-     * again. A refusal would not help, since the leader would repeat the request.
+     * Drops the entries that the snapshot covers. Such a request may arrive after a snapshot, and it passes JRaft's
+     * check of the previous entry. JRaft would treat each entry that it has truncated as a conflict, and append all of
+     * them again. A refusal would not help, since the leader would repeat the request.
      */
     AppendEntriesRequest afterSnapshot(AppendEntriesRequest request) {
         long covered = snapshotIndex.getAsLong();

@@ -166,8 +166,8 @@ final class PeerLink implements LaneStream.Owner {
             drop("no answer for " + config.deadPeerTimeout().toMillis() + " ms");
         }
         for (Connection connection : connections) {
-            // A partition during the handshake leaves a TCP connection without HTTP/2 or a greeting, and neither side
-            // has anything to resend. Each connection is checked separately, so that busy client event loops can't
+            // A partition during the handshake leaves a TCP connection without HTTP/2 or our first frame, and neither
+            // side has anything to resend. Each connection is checked separately, so that busy client event loops can't
             // cause Raft's connection to be dropped.
             if (givesUpHandshake(connection, nowNanos)) {
                 metrics.failed(1);
@@ -191,7 +191,7 @@ final class PeerLink implements LaneStream.Owner {
     private void followGate() {
         boolean cutNow = isCut();
         if (cut && !cutNow) {
-            drop("it was cut off");
+            drop("a simulated partition has ended");
         }
         cut = cutNow;
     }

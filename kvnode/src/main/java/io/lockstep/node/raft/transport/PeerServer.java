@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The listening side of the peer port: checks the greeting of each stream, and passes on the requests after it. */
+/** The listening side of the peer port: checks the handshake of each stream, and passes on the requests after it. */
 final class PeerServer implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(PeerServer.class);
     private static final long GREETING_SECONDS = 5;
@@ -152,7 +152,7 @@ final class PeerServer implements AutoCloseable {
     private final class StreamListener extends ServerCall.Listener<Inbound> {
         private final ServerCall<Inbound, byte[]> call;
         /**
-         * The accepted stream; null until the greeting is accepted. Written by the stream's event loop, read by the
+         * The accepted stream; null until the handshake is accepted. Written by the stream's event loop, read by the
          * timer to check the deadline.
          */
         private volatile @Nullable InboundStream stream;
@@ -186,11 +186,11 @@ final class PeerServer implements AutoCloseable {
 
         private void greet(Inbound frame) {
             if (!(frame.message() instanceof Hello hello)) {
-                end(Status.FAILED_PRECONDITION.withDescription("the first frame must be a greeting"));
+                end(Status.FAILED_PRECONDITION.withDescription("the first frame must be a handshake"));
                 return;
             }
             if (!gate.isOpen(hello.getFromMember())) {
-                return; // a simulated partition drops the greeting
+                return; // a simulated partition drops the handshake
             }
             String refusal = greeting.refusal(hello);
             if (Greeting.NOT_YET.equals(refusal)) {
@@ -205,7 +205,7 @@ final class PeerServer implements AutoCloseable {
                 InboundStream accepted = new InboundStream(call, from, gate, requests.metricsOf(from), timer);
                 stream = accepted;
                 greeted.add(accepted);
-                dropStranger(accepted); // dropStrangers missed this stream if its member was just removed
+                dropStranger(accepted); // the timer missed this stream if its member was just removed
             } else {
                 logRefusal("refused a stream of member " + Long.toHexString(hello.getFromMember()) + ": " + refusal);
                 call.sendMessage(FrameCodec.encode(0, greeting.refuse(hello, refusal)));
@@ -216,7 +216,7 @@ final class PeerServer implements AutoCloseable {
         private void endIfSilent() {
             if (stream == null && !call.isCancelled()) {
                 try {
-                    call.close(Status.DEADLINE_EXCEEDED.withDescription("no greeting"), new Metadata());
+                    call.close(Status.DEADLINE_EXCEEDED.withDescription("no handshake in time"), new Metadata());
                 } catch (IllegalStateException e) {
                     // The stream was refused and closed in the meantime.
                     LOG.debug("stream already closed", e);

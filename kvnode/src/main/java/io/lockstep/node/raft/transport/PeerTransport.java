@@ -117,7 +117,7 @@ public final class PeerTransport implements AutoCloseable {
         return start(config, new Checks(guests, Witness.NONE), clientLoops, RaftMetrics.NONE);
     }
 
-    /** The checks of a greeting that need more than the member list. */
+    /** The checks of a handshake that need more than the member list. */
     public record Checks(Predicate<PeerMember> guests, Witness witness) {}
 
     /** Opens the port, starts to connect to the peers, and records metrics of the traffic with each of them. */

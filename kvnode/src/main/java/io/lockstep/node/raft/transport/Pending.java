@@ -36,8 +36,8 @@ final class Pending {
         try {
             executor.execute(() -> run(answer, error));
         } catch (RejectedExecutionException e) {
-            // JRaft's pools refuse tasks when they are full or shut down, and a lost callback would end a replicator
-            // for good.
+            // JRaft's pools refuse tasks when they are full or shut down, and a lost callback would stop a replicator
+            // permanently.
             run(answer, error);
         }
     }

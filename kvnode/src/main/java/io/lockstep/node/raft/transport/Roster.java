@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The nodes that may talk to this member: those in its applied member list, and guests.
+ * The nodes that may connect to this member: those in its applied member list, and <i>guests</i>.
  *
  * <p>A guest claims to have joined this cluster and is not in the list. The claim may be true: after a crash the list
  * is as old as the last flush of the state. Only the log can update the list, and to get the log this member may need

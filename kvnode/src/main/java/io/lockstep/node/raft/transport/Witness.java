@@ -7,8 +7,8 @@ import io.lockstep.proto.peer.Testimony;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Compares, in each greeting, what two members remember of each other with what their disks hold. Event loops and the
- * timer call it. The default methods remember nothing and accept everybody.
+ * The part of the handshake that detects a rolled-back disk. It compares what two members remember of each other with
+ * what their disks hold. Event loops and the timer call it. The default methods remember nothing and accept every peer.
  */
 public interface Witness {
     Witness NONE = new Witness() {};
