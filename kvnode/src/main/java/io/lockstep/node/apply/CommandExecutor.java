@@ -77,6 +77,14 @@ final class CommandExecutor {
         useLevel(StateMeta.levelInUse(batch));
     }
 
+    /** Whether the command must be the only one in its write to the database. */
+    static boolean needsBatchToItself(Command command) {
+        return command.hasDeletionBounds()
+                || BatchExecution.mayDeleteMuch(command)
+                || SiteCommands.skipsRevisions(command)
+                || ShareCommands.mayDropRows(command);
+    }
+
     /** Returns the feature level in use. */
     int level() {
         return level;

@@ -35,16 +35,16 @@ public record CommandKind(
         ToIntFunction<CommandOrBuilder> level) {
     /** What a command changes. Every member uses this to decide whether an alarm blocks the command. */
     enum Effect {
-        /** A client writes keys, so each shared key among them gets a new version. Alarms block it as they block KEYS. */
+        /** A client writes keys. Alarms block the command as they block KEYS. */
         WRITES,
         /**
-         * The command changes leases, the history, or keys whose versions it does not make. The CORRUPT alarm blocks it,
-         * and so does NOSPACE if it needs space: see {@link #withCost}.
+         * The command changes leases, the history, or keys in some other way. The CORRUPT alarm blocks it, and so does
+         * NOSPACE if it needs space: see {@link #withCost}.
          */
         KEYS,
         /**
-         * The command changes the member list, the alarms or the site record, so these are read again for the next
-         * view. No alarm blocks it.
+         * The command changes the cluster's metadata, such as the member list or the alarms, which is read again for the
+         * next view. No alarm blocks it.
          */
         CLUSTER,
         /** The command changes users or roles. No alarm blocks it, so permissions can always be corrected. */
@@ -130,6 +130,18 @@ public record CommandKind(
             case ROLE_REVOKE_PERMISSION ->
                 row(USERS, ROOT, (on, c) -> on.auth().roles().revokePermission(c.getRoleRevokePermission()));
 
+            // Each write of a batch has its own permission and cost. The batch needs only a user who is up to date.
+            case BATCH ->
+                row(KEYS, (user, c) -> user.keys(), CommandExecutor::batch).withLevel(c -> 3);
+            case FORGET_WRITERS ->
+                row(OTHER, MEMBERS_ONLY, (on, c) -> on.writers().forget(c.getForgetWriters()))
+                        .withLevel(c -> 3);
+            case ADD ->
+                row(WRITES, (user, c) -> user.keys().add(c.getAdd()), CommandExecutor::add)
+                        .withCost(c -> WriteCost.of(c.getAdd()))
+                        .withLevel(c -> c.getAdd().getTtl() == 0 ? 3 : 4);
+
+            // The next two groups serve standby sites and shared prefixes, and a single cluster works without them.
             case SET_SITE ->
                 row(CLUSTER, ROOT, CommandExecutor::setSite).withLevel(c -> SiteRules.levelOf(c.getSetSite()));
             case FOLLOW ->
@@ -167,17 +179,6 @@ public record CommandKind(
                                 (on, c) -> on.shares().resolve(c))
                         .withCost(c -> WriteCost.of(c.getResolve()))
                         .withLevel(c -> 3);
-
-            // Each write of a batch has its own permission and cost. The batch needs only a user who is up to date.
-            case BATCH ->
-                row(KEYS, (user, c) -> user.keys(), CommandExecutor::batch).withLevel(c -> 3);
-            case FORGET_WRITERS ->
-                row(OTHER, MEMBERS_ONLY, (on, c) -> on.writers().forget(c.getForgetWriters()))
-                        .withLevel(c -> 3);
-            case ADD ->
-                row(WRITES, (user, c) -> user.keys().add(c.getAdd()), CommandExecutor::add)
-                        .withCost(c -> WriteCost.of(c.getAdd()))
-                        .withLevel(c -> c.getAdd().getTtl() == 0 ? 3 : 4);
 
             case COMMAND_NOT_SET ->
                 row(OTHER, MEMBERS_ONLY, (on, c) -> {
@@ -230,7 +231,7 @@ public record CommandKind(
         return cost.applyAsLong(command);
     }
 
-    /** Whether this kind of command changes keys or leases. A standby accepts such changes only from its source. */
+    /** Whether this kind of command changes keys or leases. */
     public boolean changesKeys() {
         return effect == WRITES || effect == KEYS;
     }
@@ -246,7 +247,7 @@ public record CommandKind(
     Message execute(CommandExecutor on, Command command) {
         Message response = execution.run(on, command);
         if (effect == WRITES) {
-            on.recordWrites(command);
+            on.recordWrites(command); // does nothing unless the cluster shares a prefix with other sites
         }
         return response;
     }

@@ -7,6 +7,7 @@ import io.lockstep.node.error.KvError;
 import io.lockstep.node.error.KvException;
 import io.lockstep.node.lease.LeaseTable;
 import io.lockstep.node.mvcc.MvccWriter;
+import io.lockstep.node.mvcc.StandbyCopyWriter;
 import io.lockstep.node.mvcc.StoredKeyValue;
 import io.lockstep.proto.log.CommandOrBuilder;
 import io.lockstep.proto.log.Follow;
@@ -26,10 +27,12 @@ import java.util.Map;
 @ApplyThread
 final class SourceChanges {
     private final MvccWriter writer;
+    private final StandbyCopyWriter copy;
     private final SourceLeases leases;
 
     SourceChanges(MvccWriter writer, SourceLeases leases) {
         this.writer = writer;
+        this.copy = new StandbyCopyWriter(writer);
         this.leases = leases;
     }
 
@@ -108,17 +111,17 @@ final class SourceChanges {
 
     /** Stores keys copied from a later revision of the source. Readers do not see them before {@link #complete}. */
     void place(PlacedKeys keys) {
-        writer.beginCopy();
+        copy.begin();
         leases.begin(keys.getLeasesList());
         for (KeyValue kv : keys.getPresentList()) {
             StoredKeyValue old = writer.newest(kv.getKey());
-            if (writer.place(kv.getKey(), kv, old)) {
+            if (copy.place(kv.getKey(), kv, old)) {
                 leases.moved(kv.getKey(), old, kv.getLease(), kv.getSerializedSize());
             }
         }
         for (ByteString key : keys.getAbsentList()) {
             StoredKeyValue old = writer.newest(key);
-            if (writer.place(key, null, old)) {
+            if (copy.place(key, null, old)) {
                 leases.detach(key, old);
             }
         }
@@ -127,7 +130,7 @@ final class SourceChanges {
     /** Rolls back part of the unfinished copy. Returns whether the whole copy is now rolled back. */
     boolean undo(int mostChanges) {
         leases.begin(List.of());
-        boolean gone = writer.undoCopy(mostChanges, (key, placed, before) -> {
+        boolean gone = copy.rollBack(mostChanges, (key, placed, before) -> {
             LeaseTable.Load load = KeyCommands.load(before);
             leases.moved(key, placed, load.lease(), load.storedBytes());
         });
@@ -148,13 +151,13 @@ final class SourceChanges {
             if (copiedRevision != writer.revisions().current() + 1) {
                 throw SiteRules.refused("the copy holds more than the changes of revision " + copiedRevision);
             }
-            writer.completeCopyAsPlaced();
+            copy.completeAsPlaced();
         } else if (changes.getUnknown()) {
-            writer.completeCopyWithoutChanges(copiedRevision);
+            copy.completeWithoutChanges(copiedRevision);
         } else {
             Collection<Event> last = lastOfEachKey(changes.getEventsList());
             last.forEach(event -> requirePlaced(event, copiedRevision));
-            writer.completeCopy(copiedRevision, last);
+            copy.complete(copiedRevision, last);
         }
         leases.endAllWithoutKeys();
     }

@@ -94,7 +94,7 @@ final class HiddenCopy {
     }
 
     /** Undoes as many changes of the copy as fit into one command. Returns true if none is left. */
-    boolean undo(long revision, int most, MvccWriter.Undone undone) {
+    boolean undo(long revision, int most, StandbyCopyWriter.RollbackListener listener) {
         List<byte[]> rows = new ArrayList<>();
         boolean all;
         try (Cursor changes =
@@ -110,12 +110,12 @@ final class HiddenCopy {
             all = !changes.valid();
         }
         for (byte[] rowKey : rows) {
-            undo(rowKey, undone);
+            undo(rowKey, listener);
         }
         return all;
     }
 
-    private void undo(byte[] rowKey, MvccWriter.Undone undone) {
+    private void undo(byte[] rowKey, StandbyCopyWriter.RollbackListener listener) {
         byte[] userKey = Change.userKeyIn(rowKey);
         byte[] row = batch.get(Family.HISTORY, rowKey);
         byte[] placed = batch.get(Family.CURRENT, userKey);
@@ -123,7 +123,7 @@ final class HiddenCopy {
         store(userKey, visible);
         batch.delete(Family.HISTORY, rowKey);
         batch.delete(Family.LANDMARKS, LandmarkKey.of(userKey, Change.revisionIn(rowKey)));
-        undone.from(ByteString.copyFrom(userKey), stored(placed), stored(visible));
+        listener.onRolledBack(ByteString.copyFrom(userKey), stored(placed), stored(visible));
     }
 
     private static @Nullable StoredKeyValue stored(byte @Nullable [] encoded) {

@@ -3,7 +3,6 @@ package io.lockstep.node.mvcc;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
 import io.lockstep.api.TxnRequest;
-import io.lockstep.api.mvcc.Event;
 import io.lockstep.api.mvcc.KeyValue;
 import io.lockstep.node.error.KvError;
 import io.lockstep.node.error.KvException;
@@ -12,7 +11,6 @@ import io.lockstep.node.storage.Family;
 import io.lockstep.node.storage.LargeValues;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
 import java.util.Set;
@@ -35,12 +33,9 @@ public final class MvccWriter {
     private final List<KeyChange> commandChanges = new ArrayList<>();
 
     private List<KeyChange> keptChanges = new ArrayList<>();
-    private final HiddenCopy copy;
-    /**
-     * The changes that a {@link HiddenCopy} has made since the last {@link #endBatch}. They affect the key counts, but
-     * reach no watcher.
-     */
-    private List<KeyChange> copiedChanges = new ArrayList<>();
+
+    /** The changes passed to {@link #countHidden} since the last {@link #endBatch}. */
+    private List<KeyChange> hiddenChanges = new ArrayList<>();
 
     /** The key counts of the database, without the current batch. */
     private KeyCounts counts;
@@ -60,7 +55,6 @@ public final class MvccWriter {
         this.revisions = revisions;
         this.maxCommandChangeBytes = maxCommandChangeBytes;
         this.counts = KeyCounts.read(batch);
-        this.copy = new HiddenCopy(batch);
         this.stamps = new StampOrder(batch.written(), revisions.current());
         batch.keepCommand();
     }
@@ -100,7 +94,7 @@ public final class MvccWriter {
         return !changedKeys.isEmpty() || commandDeletedRange;
     }
 
-    private long nextRevision() {
+    long nextRevision() {
         return revisions.current() + 1;
     }
 
@@ -333,68 +327,6 @@ public final class MvccWriter {
         revisions = new Revisions(current, current);
     }
 
-    /** Starts a hidden copy: the changes of {@link #place} stay invisible until {@link #completeCopy}. */
-    public void beginCopy() {
-        revisions = new Revisions(revisions.current(), revisions.compact(), true);
-    }
-
-    /**
-     * Writes one key of a copy of another site. Returns false if the key already had this version.
-     *
-     * @param kv the other site's version, or null if it does not have the key
-     * @param old the result of {@link #newest} for the key
-     */
-    public boolean place(ByteString key, @Nullable KeyValue kv, @Nullable StoredKeyValue old) {
-        if (HiddenCopy.isSame(kv, old)) {
-            return false;
-        }
-        copy.place(nextRevision(), key.toByteArray(), kv, old);
-        copiedChanges.add(new KeyChange(nextRevision(), key, kv, old));
-        return true;
-    }
-
-    /** Receives each undone change of a copy: the version that the copy had written, and the restored one. */
-    @FunctionalInterface
-    public interface Undone {
-        void from(ByteString key, @Nullable StoredKeyValue placed, @Nullable StoredKeyValue before);
-    }
-
-    /** Undoes as many changes of the copy as fit into one command. Returns true once the whole copy is undone. */
-    public boolean undoCopy(int most, Undone undone) {
-        boolean gone = copy.undo(nextRevision(), most, (key, placed, before) -> {
-            copiedChanges.add(new KeyChange(nextRevision(), key, before == null ? null : before.message(), placed));
-            undone.from(key, placed, before);
-        });
-        if (gone) {
-            revisions = new Revisions(revisions.current(), revisions.compact());
-        }
-        return gone;
-    }
-
-    /**
-     * Makes the copy visible. The batch must be empty, and must be written before the next change.
-     *
-     * @param events the changes of the copied revision, at most one for each key
-     */
-    public void completeCopy(long copiedRevision, Collection<Event> events) {
-        copy.complete(nextRevision(), copiedRevision, events);
-        revisions = new Revisions(copiedRevision, copiedRevision);
-    }
-
-    /**
-     * Completes a copy whose revision directly follows this store's. The history rows that the copy wrote become the
-     * changes of that revision.
-     */
-    public void completeCopyAsPlaced() {
-        revisions = new Revisions(nextRevision(), nextRevision());
-    }
-
-    /** Completes a copy of a revision whose changes are not known. Watches can only start after it. */
-    public void completeCopyWithoutChanges(long copiedRevision) {
-        completeCopy(copiedRevision, List.of());
-        copy.markChangesUnknown(copiedRevision);
-    }
-
     /** Keeps the changes of the current command, so that the next command sees them. */
     public void keepCommand() {
         if (hasChanged()) {
@@ -425,15 +357,30 @@ public final class MvccWriter {
      */
     public List<KeyChange> endBatch() {
         List<KeyChange> counted = keptChanges;
-        if (!copiedChanges.isEmpty()) {
-            counted = copiedChanges;
+        if (!hiddenChanges.isEmpty()) {
+            counted = hiddenChanges;
             counted.addAll(keptChanges);
-            copiedChanges = new ArrayList<>();
+            hiddenChanges = new ArrayList<>();
         }
         counts = countsAfterDeletion == null ? counts.after(counted, batch) : countsAfterDeletion;
         countsAfterDeletion = null;
         List<KeyChange> taken = keptChanges;
         keptChanges = new ArrayList<>();
         return taken;
+    }
+
+    // The remaining methods serve only StandbyCopyWriter, and ordinary writes never call them.
+
+    ApplyBatch batch() {
+        return batch;
+    }
+
+    void setRevisions(Revisions next) {
+        revisions = next;
+    }
+
+    /** Includes a change in the key counts, without reporting it to watchers. */
+    void countHidden(KeyChange change) {
+        hiddenChanges.add(change);
     }
 }

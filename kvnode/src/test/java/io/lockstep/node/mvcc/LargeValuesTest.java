@@ -120,13 +120,14 @@ class LargeValuesTest {
                 .setModRevision(copied - 1)
                 .setVersion(1)
                 .build();
-        writer.beginCopy();
-        writer.place(key, random.nextBoolean() ? theirs : null, writer.newest(key));
+        StandbyCopyWriter copy = new StandbyCopyWriter(writer);
+        copy.begin();
+        copy.place(key, random.nextBoolean() ? theirs : null, writer.newest(key));
         write(store);
         if (random.nextBoolean()) {
-            writer.undoCopy(10, (undone, placed, before) -> {});
+            copy.rollBack(10, (undone, placed, before) -> {});
         } else {
-            writer.completeCopy(copied, List.of());
+            copy.complete(copied, List.of());
         }
     }
 
@@ -291,8 +292,9 @@ class LargeValuesTest {
     @Test
     void firstValue_thatACopyReplacesInTheSameBatch_isNeverStored() {
         apart.put("k0", value(new Random(1), LARGE));
-        apart.writer.beginCopy();
-        apart.writer.place(key(0), null, apart.writer.newest(key(0)));
+        StandbyCopyWriter copy = new StandbyCopyWriter(apart.writer);
+        copy.begin();
+        copy.place(key(0), null, apart.writer.newest(key(0)));
         write(apart);
         assertThat(addresses(apart.database)).isEmpty();
     }
