@@ -11,8 +11,8 @@ import io.lockstep.proto.log.Command;
 import java.util.List;
 
 /**
- * Keeps the raised alarms, and rejects the commands that they block. NOSPACE blocks writes of keys and leases that need
- * space, but not those that free it. CORRUPT blocks every command that changes keys or leases, except keep-alives.
+ * Stores the raised alarms, and rejects the commands that they block. NOSPACE blocks writes of keys and leases that
+ * need space, but not those that free it. CORRUPT blocks every command that changes keys or leases, except keep-alives.
  */
 @ApplyThread
 final class Alarms {

@@ -2,7 +2,7 @@ package io.lockstep.node.apply;
 
 import io.lockstep.proto.log.Command;
 
-/** Names who is behind a command, for history and for the archive's audit trail. */
+/** Names the author of a command, for history and for the archive's audit trail. */
 public final class Author {
     private Author() {}
 

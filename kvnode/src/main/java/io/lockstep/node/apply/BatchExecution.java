@@ -92,7 +92,9 @@ final class BatchExecution {
         }
     }
 
-    /** A large deletion must be the only write. If others came before it, it is left for the writer's next batch. */
+    /**
+     * A large deletion must be the batch's only write. If others precede it, the writer must send it in its next batch.
+     */
     private void deleteLarge(Command write) {
         leftBytes = 0;
         if (!outcomes.isEmpty()) {

@@ -5,10 +5,10 @@ import java.util.List;
 import java.util.stream.Collectors;
 
 /**
- * Which commands may go into the log: those that every member can execute. {@link FeatureLevel} explains levels.
+ * Decides which commands may be proposed: only those that every member can execute. See {@link FeatureLevel}.
  *
  * @param inUse the highest level that a command in the log has needed so far. It never falls. While it is 1, members
- *     can go back to the first release
+ * can be downgraded to the first release
  * @param members all members, each with the level that it has published
  */
 public record ClusterLevel(int inUse, List<MemberRecord> members) {
@@ -16,7 +16,10 @@ public record ClusterLevel(int inUse, List<MemberRecord> members) {
         members = List.copyOf(members);
     }
 
-    /** Whether a command that needs this level may be proposed. Every member can execute the level in use, or it could not have joined. */
+    /**
+     * Whether a command that needs this level may be proposed. The level in use is always allowed, because a member
+     * that can't execute it can't join.
+     */
     public boolean allows(int level) {
         return level <= inUse || members.stream().allMatch(member -> executes(member, level));
     }
@@ -25,7 +28,7 @@ public record ClusterLevel(int inUse, List<MemberRecord> members) {
         return Integer.compareUnsigned(member.getMaxFeatureLevel(), level) >= 0;
     }
 
-    /** Whether a member that has started can't execute this level. */
+    /** Whether any started member is too old to execute this level. */
     public boolean hasStartedWithout(int level) {
         return members.stream().anyMatch(member -> member.getMaxFeatureLevel() != 0 && !executes(member, level));
     }

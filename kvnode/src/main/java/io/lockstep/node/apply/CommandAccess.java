@@ -7,9 +7,9 @@ import io.lockstep.node.auth.RequestAccess;
 import io.lockstep.proto.log.CommandOrBuilder;
 
 /**
- * Checks the permissions of the user who sent a command. The binding check is made when the command is applied, against
- * the permissions at that point in the log. There all members decide alike, whereas the member that accepted the call
- * may have lagged (invariant I10). {@link CommandKind} says which permission each command needs.
+ * Checks the permissions of the user who sent a command. The authoritative check runs when the command is applied,
+ * against the permissions at that point in the log. All members decide alike there, whereas the member that accepted
+ * the call may have lagged (invariant I10). {@link CommandKind} says which permission each command needs.
  */
 public final class CommandAccess {
     private final Asker asker;

@@ -132,8 +132,8 @@ final class CommandExecutor {
     }
 
     /**
-     * Derives the term's mark from its first command, whose origin has a random number that the proposer drew at
-     * startup. A command of its own could be overtaken by a write.
+     * Derives the term id from the term's first command, whose origin has the proposer's random boot id. A separate
+     * command for the term id would not do, because a write could overtake it.
      */
     private void beginMark(Origin first) {
         long mark = 1
@@ -176,8 +176,8 @@ final class CommandExecutor {
     }
 
     /**
-     * Returns an error if the command that was just executed has read more than its response can hold. That is
-     * ANSWER_LOST only if it has changed something; otherwise the caller may be told that nothing happened.
+     * Returns an error if the command that was just executed has read more than its response can hold. The error is
+     * ANSWER_LOST only if the command has changed something; otherwise the caller can be sure that nothing happened.
      */
     @Nullable
     KvError whyUnanswered(Command command) {

@@ -130,7 +130,8 @@ public record CommandKind(
             case ROLE_REVOKE_PERMISSION ->
                 row(USERS, ROOT, (on, c) -> on.auth().roles().revokePermission(c.getRoleRevokePermission()));
 
-            // Each write of a batch has its own permission and cost. The batch needs only a user who is up to date.
+            // Each write of a batch has its own permission and cost. The batch itself needs only a user who was
+            // authenticated at the current auth revision.
             case BATCH ->
                 row(KEYS, (user, c) -> user.keys(), CommandExecutor::batch).withLevel(c -> 3);
             case FORGET_WRITERS ->

@@ -17,15 +17,15 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * Finds the commands of etcd's log whose outcome at etcd may differ from ours (docs/use/divergence.md). Releases of
- * etcd differ among themselves too, so such a log is left to the etcd that wrote it.
+ * Detects commands in an imported etcd log whose outcome at etcd may differ from ours (docs/use/divergence.md).
+ * Releases of etcd also differ among themselves, so only the etcd that wrote such a log can replay it safely.
  */
 final class EtcdRules {
     /** The kinds of alarm that were raised at some point of the log so far. */
     private final Set<AlarmType> alarms = EnumSet.noneOf(AlarmType.class);
 
     /**
-     * Looks at a command before it is executed.
+     * Checks a command before it is executed.
      *
      * @throws IllegalArgumentException if etcd's outcome may differ even if the command is accepted here
      */
@@ -39,9 +39,9 @@ final class EtcdRules {
         }
     }
 
-    /** Returns whether etcd certainly rejected the command too. It has none of our limits. */
+    /** Returns whether etcd certainly rejected the command too. Our own limits don't exist in etcd. */
     boolean rejectsToo(Command command, KvError rejection) {
-        // etcd enforces only the alarm that changed last, and neither once one of two is disarmed.
+        // etcd enforces only the alarm that changed last. After one of two alarms is disarmed, it enforces neither.
         boolean isOneAlarm = alarms.size() == 1;
         return switch (rejection) {
             case CORRUPT -> isOneAlarm;

@@ -16,7 +16,7 @@ public final class FeatureLevel {
     /** The level from which a site keeps a list of its timelines. */
     public static final int TIMELINES = 3;
 
-    /** The level from which a store marks each term in its history, and a standby inherits shared prefixes. */
+    /** The level from which a store records a random id for each term, and a standby inherits shared prefixes. */
     public static final int MARKS = 4;
 
     /** The level from which the log is kept in segments, and the state keeps large values apart from their keys. */

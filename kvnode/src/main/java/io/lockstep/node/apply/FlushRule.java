@@ -5,8 +5,8 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * Decides when memtables are flushed to disk. The log has the writes, so a flush only shortens the replay after a crash
- * and frees memory. It also leaves a table in each family that has changed. So a few writes wait for an hour, and only
- * a replay that would be felt is avoided within seconds.
+ * and frees memory. Each flush also adds an SST file to every changed column family. So a few writes may stay unflushed
+ * for an hour; they are flushed within seconds only if their replay would be noticeably slow.
  *
  * <p>All members apply the same writes. With fixed limits they would all flush at the same moment, and every write
  * would wait for a flushing member. So each flush starts early, at a random fraction of the limits that differs between
@@ -17,7 +17,9 @@ import java.util.concurrent.TimeUnit;
 final class FlushRule {
     private static final double MIN_SHARE = 0.7;
 
-    /** A replay is felt from this share of the limits on, or if its commands took this long the first time. */
+    /**
+     * A replay counts as slow from this fraction of the limits on, or if its commands first took this long to apply.
+     */
     private static final double FELT_SHARE = 0.125;
 
     private static final long FELT_NANOS = TimeUnit.SECONDS.toNanos(2);
@@ -27,8 +29,9 @@ final class FlushRule {
      * A batch that the apply thread has written.
      *
      * @param nanos how long it took to execute
-     * @param changesCluster whether it changed the members, the feature level, auth or the leading site. Those must hold
-     *     before the replay, and without one: in an older release, or if the log is lost
+     * @param changesCluster whether it changed the members, the feature level, auth or the leading site. These changes
+     * must be on disk soon, because they are read before the replay, and also without one: by an older release, or if
+     * the log is lost
      */
     record Batch(long bytes, long commands, long nanos, boolean changesCluster) {}
 

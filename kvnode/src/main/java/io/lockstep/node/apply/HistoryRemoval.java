@@ -8,11 +8,14 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
 /**
- * Removes compacted history from disk. Rows are deleted in short steps ({@link io.lockstep.node.mvcc.Compactor}), so
- * that flushes on the same thread never wait long. Disk space is freed later, by {@link Merges}.
+ * Schedules the deletion of compacted history. Rows are deleted in short steps
+ * ({@link io.lockstep.node.mvcc.Compactor}), so that flushes on the same thread never wait long. {@link Merges} frees
+ * the disk space later.
  */
 final class HistoryRemoval {
-    /** After each step the thread rests this many times as long as the step took: writes need the same database and the same cores. */
+    /**
+     * After each step the thread pauses this many times as long as the step took, to leave the disk and CPU to writes.
+     */
     private static final int RESTS_PER_STEP = 5;
 
     /** Limits the pause between two steps, because flushes run on the same thread and have to wait for it. */

@@ -30,7 +30,7 @@ final class LeaseCommands {
     private final MvccWriter writer;
     private final LeaseEvents events;
 
-    /** The lease of the current command's put. Its time begins only if the command is kept. */
+    /** The lease of the current command's put. Its TTL starts only if the command is committed. */
     private @Nullable Lease ofPut;
 
     LeaseCommands(LeaseTable table, MvccWriter writer, LeaseEvents events) {

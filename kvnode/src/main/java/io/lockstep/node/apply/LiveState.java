@@ -19,8 +19,9 @@ import io.lockstep.proto.log.Command;
 import java.util.List;
 
 /**
- * One database, with the changes that are not written to it yet and everything that is derived from it. Installing a snapshot replaces the
- * whole object. Apply thread only, except for {@link #use}, {@link #database}, {@link #compactor}, {@link #writers} and {@link #level}.
+ * The open database of the state, with its unwritten changes and everything that is derived from it. Installing a
+ * snapshot replaces the whole object. Apply thread only, except for {@link #use}, {@link #database},
+ * {@link #compactor}, {@link #writers} and {@link #level}.
  */
 final class LiveState {
     private final StateSetup setup;
@@ -77,8 +78,9 @@ final class LiveState {
     }
 
     /**
-     * Called before commands that need this feature level. The cluster's level rises with the first of them, not when all members could
-     * execute it: until then members can go back to older software. The level follows from the log alone, so all members agree on it.
+     * Called before commands that need this feature level. The cluster's level rises with the first such command, and
+     * not as soon as all members support it, so that members can be downgraded until then. The level follows from the
+     * log alone, so all members agree on it.
      */
     void raiseLevel(int featureLevel) {
         if (featureLevel > level.inUse() && featureLevel > StateMeta.levelInUse(batch)) {

@@ -5,7 +5,7 @@ import io.lockstep.proto.log.CommandBatch;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 
-/** An entry of the log: a format byte, then a {@link CommandBatch}. A member that can't read an entry must stop. */
+/** Decodes a log entry: a format byte, then a {@link CommandBatch}. A member that can't read an entry must stop. */
 public final class LogEntry {
     private static final byte FORMAT = 0x01;
 

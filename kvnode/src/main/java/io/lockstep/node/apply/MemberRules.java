@@ -7,9 +7,9 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * Rejects changes of the member list that would leave too few started members, judging by the list alone. The rules are
- * checked when a call arrives, so that errors come in etcd's order, and again when the command is applied. Only the
- * second check is binding.
+ * Rejects membership changes that would leave too few started members for a quorum, judging by the member list alone.
+ * The checks run when a call arrives, so that errors come in etcd's order, and again when the command is applied. Only
+ * the second check is authoritative.
  */
 public final class MemberRules {
     private MemberRules() {}

@@ -6,10 +6,11 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
 /**
- * Runs the merges that RocksDB would never start: it frees the space of compacted history and values, and joins small
- * tables. Each round decides by what is on disk, so a restart forgets nothing, and a store of any age is put in order.
+ * Schedules the RocksDB compactions that RocksDB would never start by itself. They free the space of compacted history
+ * and values, and combine small SST files. The code calls them merges, to distinguish them from etcd's compaction. Each
+ * round looks only at what is on disk, so no work is lost in a restart, and a store of any age gets cleaned up.
  *
- * <p>Synchronized: the merge thread runs the rounds, and any other thread asks for one.
+ * <p>Synchronized: the merge thread runs the rounds, and any other thread requests one.
  */
 final class Merges {
     private static final long ROUND_NANOS = TimeUnit.MINUTES.toNanos(1);
@@ -42,7 +43,7 @@ final class Merges {
         }
     }
 
-    /** Asks for a round. At most one waits. */
+    /** Requests a round. At most one is queued. */
     synchronized void request() {
         requestedNanos = nanoTime.getAsLong();
         flushes = 0;
@@ -57,7 +58,7 @@ final class Merges {
             queued = false;
         }
         LiveState state = views.live();
-        // A merge that meets the damage would stop the node, which can still vote.
+        // A merge that reads a damaged file would stop the node, although the node can still vote.
         if (!state.database().damage().isFound()) {
             state.use(() -> merge(state));
         }

@@ -8,7 +8,7 @@ import io.lockstep.proto.log.Command;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** Guesses which single keys some commands will read. A wrong guess only costs time. */
+/** Predicts which single keys a batch of commands will read, for prefetching. A wrong guess only costs time. */
 final class NeededKeys {
     /** Their rows must fit into the row cache together. A row has up to 32 KiB, but most are far smaller. */
     private static final int MAX_KEYS = 2_048;

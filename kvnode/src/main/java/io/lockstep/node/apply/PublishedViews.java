@@ -10,9 +10,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What readers see: the newest view of the live state, and older views that somebody still holds. A view pins its
- * snapshot in RocksDB, and with it everything that a compaction would remove from disk. So a view that is held for too
- * long after a newer one replaced it is cut off.
+ * Publishes the newest view of the state to readers, and tracks the older views that they still hold. A view pins its
+ * RocksDB snapshot, and with it everything that a compaction would remove from disk. So a view is invalidated if it is
+ * held for too long after a newer one replaced it.
  *
  * <p>Locking: between a write and the publication of its view, the database is ahead of every view, and no thread may
  * take a snapshot or a checkpoint. So the apply thread writes and publishes under this object's lock, which

@@ -235,7 +235,7 @@ public final class ReplicatedState implements AutoCloseable {
         return views.newest().shares();
     }
 
-    /** The table of writers, as readers see it. Any thread. */
+    /** The summary of the deduplication table, as readers see it. Any thread. */
     public WriterSummary writers() {
         return views.live().writers();
     }
@@ -264,7 +264,7 @@ public final class ReplicatedState implements AutoCloseable {
     }
 
     /**
-     * What a frozen copy of the state holds.
+     * Describes the checkpoint that {@link #freeze} has made.
      *
      * @param keys the number of keys at the newest revision
      * @param format which software can read it: see {@link #requireFormat}
@@ -289,7 +289,7 @@ public final class ReplicatedState implements AutoCloseable {
         return freeze(target, view -> {});
     }
 
-    /** Like {@link #freeze(Path)}, and shows the frozen state to the caller before the long verification. */
+    /** Like {@link #freeze(Path)}, but passes a view of the checkpoint to the caller before the slow verification. */
     public Frozen freeze(Path target, Consumer<ReadView> atOnce) {
         flush(); // first, so that the apply thread hardly waits for the checkpoint
         Damage damage = views.live().database().damage();

@@ -7,18 +7,19 @@ import io.lockstep.proto.site.Timeline;
 import java.util.List;
 
 /**
- * Decides which site record a state gets when it starts a new log.
+ * Decides which site record and revision a state gets after a restore or a forced new cluster.
  *
  * @param now the record in the backup, or in the state of the member that continues alone
  * @param revision the newest revision of that state
  */
 public record RestoredSite(SiteRecord now, long clusterId, long revision) {
-    /** How far each change of the leading site moves the revisions ahead of the clock. */
+    /** How far each epoch moves the revisions ahead of the clock: see {@link #startAbove}. */
     public static final long REVISIONS_PER_EPOCH = 1_000_000_000;
 
     /**
-     * More revisions than the lost members can have used since the last jump, as long as the clock has not passed them.
-     * It is far less than an epoch, so that a promotion starts above a recovery that it knows nothing of.
+     * The minimum number of revisions to skip. The lost members can't have used that many since the last skip, unless
+     * the clock has overtaken their revision. It is far less than {@link #REVISIONS_PER_EPOCH}, so that a promotion
+     * starts above a recovery even without knowing of it.
      */
     private static final long MIN_SKIPPED = 100_000_000;
 
@@ -26,17 +27,18 @@ public record RestoredSite(SiteRecord now, long clusterId, long revision) {
     private static final long MAX_MICROS = 1L << 52;
 
     /**
-     * Returns how many revisions a forced member skips, because clients may have seen revisions that it lacks. As after
-     * a promotion, a member that is forced later starts above all that this one has written.
+     * Returns how many revisions a forced new cluster skips, because clients may have seen revisions that it lacks. As
+     * with promotions, a cluster that is forced later starts above every revision that this one has written.
      */
     public static long skippedByForce(long revision, long epoch, long nowMicros) {
         return startAbove(revision, MIN_SKIPPED, epoch, nowMicros) - revision;
     }
 
     /**
-     * Returns the revision at which a recovery or a promotion continues: the time in microseconds plus its epochs. If
-     * that is less than the margin above the revision, or absurd, a clock is or was wrong. Then the margin is skipped,
-     * and the time only keeps two such jumps apart.
+     * Returns the revision at which a recovery or a promotion continues: the time in microseconds, plus
+     * {@link #REVISIONS_PER_EPOCH} for each epoch. If that is less than {@code margin} above the current revision, or
+     * absurdly high, a clock is or was wrong. Then only the margin is skipped, and the time just keeps two such skips
+     * apart.
      */
     public static long startAbove(long revision, long margin, long epoch, long nowMicros) {
         long byClock = nowMicros + epoch * REVISIONS_PER_EPOCH;
@@ -54,8 +56,8 @@ public record RestoredSite(SiteRecord now, long clusterId, long revision) {
     }
 
     /**
-     * Returns the record of a cluster that is restored from a backup of this site, and leads. All members must come to
-     * the same record, so the new timeline has no id yet.
+     * Returns the record of a leading cluster that is restored from a backup of this site. All members must compute the
+     * same record, so the new timeline has no id yet.
      */
     public SiteRecord restored(long skippedRevisions) {
         List<Timeline> timelines = now.getTimelinesList();

@@ -24,7 +24,7 @@ import io.lockstep.proto.site.SiteRecord;
 import io.lockstep.proto.site.Timeline;
 import java.util.Arrays;
 
-/** Connects the shared prefixes to the keys: clients' writes get their rows, and merges change the visible keys. */
+/** Connects shared prefixes to the key space: a client's write updates the key's row, and a merge updates the key. */
 @ApplyThread
 final class ShareCommands implements VisibleKeys {
     private final ApplyBatch batch;
@@ -50,7 +50,7 @@ final class ShareCommands implements VisibleKeys {
     }
 
     /**
-     * Gives each shared key that a put, a deletion or a transaction has changed its new version.
+     * Records a new version for each shared key that a put, a deletion or a transaction has changed.
      *
      * @throws KvException.Rejected SHARED_WRITE_REFUSED, COMMAND_CHANGES_TOO_MUCH
      */

@@ -93,7 +93,7 @@ final class SiteCommands {
         return put(next);
     }
 
-    /** Whether this site writes its own revisions, and has no mark for this term yet. */
+    /** Whether this site writes its own revisions, and has no term id for this term yet. */
     boolean needsMark(long term) {
         return record.getMarkedTerm() != term && record.getRole() == Role.LEADS;
     }
@@ -104,7 +104,9 @@ final class SiteCommands {
                 .build());
     }
 
-    /** Makes the next command begin a mark. A standby then looks at this site anew before it applies later writes. */
+    /**
+     * Makes the next command start a new term id. A standby then checks this site again before it applies later writes.
+     */
     void endMark() {
         if (record.getMarkedTerm() != 0) {
             put(record.toBuilder().clearMarkedTerm().build());

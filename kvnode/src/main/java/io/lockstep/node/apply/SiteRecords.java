@@ -15,10 +15,10 @@ import java.util.Map;
 
 /** Reads a site's record, and keeps its lists within their bounds. */
 public final class SiteRecords {
-    /** The most timelines that a record keeps. A store that has only dropped ones is compared by its content. */
+    /** The most timelines that a record keeps. A store whose timelines were all dropped is compared by its content. */
     private static final int MAX_TIMELINES = 1_000;
 
-    /** The most marks that a record keeps. A store that has only dropped ones is compared by its timelines. */
+    /** The most term ids that a record keeps. A store whose term ids were all dropped is compared by its timelines. */
     private static final int MAX_MARKS = 1_000;
 
     private static final int MAX_OTHERS = 32;
@@ -42,12 +42,12 @@ public final class SiteRecords {
                 standby.getCopyFirst() ? standby.getOrderedCopy().getTimelinesList() : standby.getTimelinesList());
     }
 
-    /** Returns the marks that a standby has learned from its source. */
+    /** Returns the term ids that a standby has learned from its source. */
     public static List<Mark> followedMarks(SiteRecord standby) {
         return standby.getCopyFirst() ? standby.getOrderedCopy().getMarksList() : standby.getMarksList();
     }
 
-    /** Returns the record with a mark for the revisions after this one. */
+    /** Returns the record with a new term id, which covers the revisions after this one. */
     public static SiteRecord.Builder marked(SiteRecord now, long id, long revision) {
         return now.toBuilder().clearMarks().addAllMarks(Marks.begun(now.getMarksList(), id, revision, MAX_MARKS));
     }

@@ -20,8 +20,8 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * Decides which changes of a site's record are allowed, and what the record is afterwards. The epoch never falls, and
- * a site needs a new epoch to take over from another one.
+ * Decides which changes of a site's role and record are allowed, and computes the new record. The epoch never falls,
+ * and a site needs a new epoch to replace another one as the leading site.
  *
  * <p>A change of feature level 2 must give the same record as in release 0.2.0. It does, because the fields of level 3
  * are empty until a command of that level has been applied.

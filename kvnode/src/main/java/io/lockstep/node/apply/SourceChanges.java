@@ -21,8 +21,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Applies the source's changes with their original revisions and versions, so that a revision means the same state at
- * both sites.
+ * Applies the source's changes at a standby. They keep their original revisions and versions, so that a revision means
+ * the same state at both sites.
  */
 @ApplyThread
 final class SourceChanges {

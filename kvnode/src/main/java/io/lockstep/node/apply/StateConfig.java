@@ -9,8 +9,8 @@ import java.util.List;
  *
  * @param directory the state's directory, which is created if absent
  * @param bootId a random number, drawn at each start of the node. Results are reported only for commands with this
- *     member id and boot id
- * @param founders the first member list; used for a new state only
+ * member id and boot id
+ * @param founders the initial member list; used for a new state only
  */
 public record StateConfig(
         Path directory, long clusterId, long memberId, long bootId, List<MemberRecord> founders, StateLimits limits) {

@@ -8,8 +8,8 @@ import java.nio.file.Path;
 import java.util.Optional;
 
 /**
- * Opens databases as live states: the current one when the node starts, a new one when it starts for the first time, and one that comes
- * with a snapshot. All share one block cache.
+ * Opens the state's databases: the existing one at a restart, a new one at the first start, and the one in a snapshot.
+ * All share one block cache.
  */
 final class StateDatabases implements AutoCloseable {
     private final StateSetup setup;

@@ -1,12 +1,13 @@
 package io.lockstep.node.apply;
 
 /**
- * The number that says which software may open a state. It is stored in the state's directory, in its database and in backups.
+ * The format version that says which releases may open a state. It is stored in the state's directory, in its database
+ * and in backups.
  *
- * <p>2 means: the first release can open it. The number rises together with the {@link FeatureLevel}, on each member before it executes the
- * first command of the new level. The first release accepts only 2, and checks that before it opens the database. So a member can go back
- * to the first release as long as that is safe, and gets a clear message afterwards. The layout of the database may only change together
- * with the level, for the same reason.
+ * <p>The first release accepts only version 2, and checks that before it opens the database. The version rises with the
+ * {@link FeatureLevel}, on each member before it executes the first command of the new level. So a member can be
+ * downgraded as long as that is safe, and gets a clear message afterwards. For the same reason, the layout of the
+ * database may only change together with the level.
  */
 final class StateFormat {
     static final int FIRST = 2;

@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What a state on disk says about its cluster, for a node that has not opened it yet. The log may be ahead of it.
+ * The cluster id and members of a state on disk, read before a node opens it. The log may be ahead of the state.
  *
  * @param isEmpty whether the state has no applied entry and no keys from a backup
  */

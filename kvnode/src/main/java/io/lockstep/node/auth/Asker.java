@@ -1,7 +1,7 @@
 package io.lockstep.node.auth;
 
 /**
- * The user who sent a request.
+ * The authenticated user who sent a request.
  *
  * @param user the user's name, or empty for an anonymous request
  * @param authRevision the auth revision at which the user was authenticated; 0 for an anonymous request

@@ -49,8 +49,8 @@ public final class AnswerBudget implements AutoCloseable {
     }
 
     /**
-     * Returns the budget of a transaction that may write. It can't be repeated, so it still gets memory when reads are
-     * refused.
+     * Returns the budget of a transaction that may write. Such a transaction can't be repeated, so it still gets memory
+     * when reads are refused.
      */
     static AnswerBudget ofWrite() {
         return new AnswerBudget(MOST_OF_MEMORY, MOST_OF_MEMORY * 3 / 2, TAKEN);
@@ -85,7 +85,7 @@ public final class AnswerBudget implements AutoCloseable {
         if (counted + wanted > most) {
             throw new KvException.Rejected(KvError.ANSWER_TOO_LARGE);
         }
-        // Reserve ahead, but at most double: many answers of 200 KiB must not count as a megabyte each.
+        // Reserve ahead, but at most double: many responses of 200 KiB must not count as a megabyte each.
         long step = Math.min(Math.max(wanted, Math.min(counted, STEP_BYTES)), most - counted);
         if (taken.addAndGet(step) > mostOfAll || UNREAD.get() > mostOfAll) {
             taken.addAndGet(-step);

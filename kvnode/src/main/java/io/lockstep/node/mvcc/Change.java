@@ -6,14 +6,14 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What happened to a key at a revision. It is stored at the start of a row of the history column family, followed by
- * its {@link Stamp} if that is known, and by the version that the change replaced. The new version is stored in the row
- * of the key's next change, or in the current column family if there is none.
+ * A row of the history column family: what happened to a key at a revision. The row starts with these fields, followed
+ * by the {@link Stamp} if that is known, and by the version that the change replaced. The new version is stored in the
+ * row of the key's next change, or in the current column family if there is none.
  *
  * @param sub the position of the change within its revision, from 0
  * @param newBytes the stored size of the new version, or 0 if the key was deleted
  * @param replacedBytes the stored size of the replaced version, or 0 if the key was absent
- * @param landmark whether the landmarks column family has a row that points to this change
+ * @param landmark whether the index of history by key ({@link LandmarkKey}) has an entry for this change
  */
 record Change(long revision, byte[] userKey, int sub, int newBytes, int replacedBytes, boolean landmark) {
     static final int NUMBERS_BYTES = 1 + 3 * Integer.BYTES;

@@ -39,7 +39,9 @@ public final class Compactor {
 
     /** See {@link #removedBytes()}. The compacting thread adds to it, and a thread that has rewritten the files subtracts. */
     private final AtomicLong removedBytes = new AtomicLong();
-    /** See {@link #inheritedBytes()}. A thread that has rewritten the files clears it, and the upkeep thread reads it. */
+    /**
+     * See {@link #inheritedBytes()}. A thread that has rewritten the files clears it; the maintenance thread reads it.
+     */
     private volatile long inheritedBytes;
     /** What the running step has removed. Compacting thread only. */
     private long stepBytes;
@@ -66,7 +68,7 @@ public final class Compactor {
         return inheritedBytes;
     }
 
-    /** See {@link Database#compact}. Any thread; calls take turns. */
+    /** See {@link Database#compact}. Any thread; calls run one at a time. */
     public synchronized boolean rewriteAll(Runnable releaseViews) {
         long removed = removedBytes.get();
         deadValues.forget();

@@ -8,8 +8,8 @@ import io.lockstep.node.storage.Mutations;
 import java.nio.charset.StandardCharsets;
 
 /**
- * Deletes {@link LargeValues} with their history, and frees their disk space. That takes a merge, which rewrites all
- * living values. So it waits until it can free as much as it rewrites.
+ * Deletes {@link LargeValues} together with their history, and frees their disk space. Freeing needs a RocksDB
+ * compaction (a merge), which rewrites all live values. So the merge waits until it can free as much as it rewrites.
  */
 public final class DeadValues {
     private static final byte[] ROW = "dead_values".getBytes(StandardCharsets.UTF_8);
@@ -18,7 +18,9 @@ public final class DeadValues {
 
     private final Database database;
 
-    /** The size of the values deleted since the last merge. Guarded by this: compactor and merge have a thread each. */
+    /**
+     * The size of the values deleted since the last merge. Guarded by this: the compacting and merge threads share it.
+     */
     private long bytes;
 
     DeadValues(Database database) {
@@ -33,7 +35,7 @@ public final class DeadValues {
         mutations.put(Family.META, ROW, Longs.toByteArray(bytes));
     }
 
-    /** Any thread may call this, like the next method. */
+    /** Returns whether a merge would free at least as much as it rewrites. Any thread. */
     public synchronized boolean isMergeDue() {
         return bytes >= MIN_DEAD_BYTES && 2 * bytes >= database.bytes(Family.VALUES);
     }
@@ -52,7 +54,7 @@ public final class DeadValues {
         forget();
         long before = database.bytes(Family.VALUES);
         boolean hadSpace = database.pushDown(Family.VALUES);
-        // That does not drop the values that a view has kept during an earlier merge.
+        // That merge does not drop values that a view had pinned during an earlier merge.
         if (hadSpace && database.bytes(Family.VALUES) > before / 4 * 3) {
             database.merge(Family.VALUES);
         }

@@ -79,7 +79,7 @@ final class HiddenCopy {
         batch.put(Family.HISTORY, change.rowKey(), change.rowValue(visible));
         batch.put(Family.LANDMARKS, LandmarkKey.of(userKey, revision), LandmarkKey.NOTHING);
         store(userKey, placed);
-        // History has the whole version, because completing the copy may drop its row without a look at it.
+        // The history row holds the whole version, because completing the copy may drop that row without reading it.
         if (stored != null && LargeValues.isStub(stored.row())) {
             batch.delete(Family.VALUES, LargeValues.addressIn(stored.row()));
         }

@@ -7,8 +7,8 @@ import io.lockstep.node.storage.LargeValues;
 import java.util.Arrays;
 
 /**
- * Estimates the space that a compaction of all history would free. Replaced {@link LargeValues} lie among the current
- * ones, so their share comes from samples, and may be off by a tenth. The caller keeps the database open.
+ * Estimates the space that a compaction of all history would free. Replaced {@link LargeValues} are stored among the
+ * current ones, so their share is sampled, and may be off by a tenth. The caller keeps the database open.
  */
 public final class HistorySize {
     private static final int SAMPLES = 101;
@@ -30,7 +30,7 @@ public final class HistorySize {
         return (long) (changes + values);
     }
 
-    /** Cuts the large values into stretches of about equal size, and judges each by its first value. */
+    /** Divides the large values into intervals of about equal size, and samples the first value of each. */
     private double replacedShare(long end) {
         long stretchBytes = Math.max(1, bytes(Family.VALUES, 0, end) / SAMPLES);
         long all = 0;

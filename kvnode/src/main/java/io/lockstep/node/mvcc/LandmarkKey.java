@@ -4,8 +4,9 @@ import java.nio.ByteBuffer;
 import java.util.Arrays;
 
 /**
- * Encodes the keys of the landmarks column family: the user key, escaped so that none is a prefix of another, followed
- * by the revision. One seek to (key, R + 1) then finds the key's first landmark after R.
+ * Encodes the keys of the landmarks column family, a sparse index of history by key (see {@link KeyHistory}). An index
+ * key is the user key, escaped so that none is a prefix of another, followed by the revision. One seek to (key, R + 1)
+ * then finds the key's first landmark after R.
  *
  * <p>0x00 is written as 0x00 0xFF, and the end of the key as 0x00 0x01. This preserves the unsigned order of user keys.
  */

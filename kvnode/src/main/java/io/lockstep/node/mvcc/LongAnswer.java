@@ -15,8 +15,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A serialised response whose key-value pairs are in a file, while its other fields are in memory. This works because
- * protobuf merges the concatenated parts of a message. One thread reads it once, from beginning to end.
+ * A serialised response whose key-value pairs are spilled to a file, while its other fields are in memory. This works
+ * because protobuf merges the concatenated parts of a message. One thread reads it once, from beginning to end.
  */
 public final class LongAnswer implements ReadableByteChannel {
     /** The largest possible protobuf message, and the most that gRPC clients usually accept. */

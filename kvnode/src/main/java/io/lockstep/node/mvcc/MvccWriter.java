@@ -29,7 +29,7 @@ public final class MvccWriter {
     /** The keys that the current command has changed. A key may not change twice in one revision. */
     private final Set<byte[]> changedKeys = new TreeSet<>(Arrays::compareUnsigned);
 
-    /** The changes of the current command, and those of the commands kept since the last {@link #endBatch}. */
+    /** The changes of the current command, and those of the commands committed since the last {@link #endBatch}. */
     private final List<KeyChange> commandChanges = new ArrayList<>();
 
     private List<KeyChange> keptChanges = new ArrayList<>();
@@ -136,8 +136,8 @@ public final class MvccWriter {
      * Puts a key, and returns the stored size of the pair in bytes.
      *
      * @param old the result of {@link #newest} for the key
-     * @throws KvException.Rejected if the key changes twice or the command changes too much; the caller must then drop
-     *     the command
+     * @throws KvException.Rejected if the key changes twice or the command changes too much; the caller must then roll
+     *     back the command
      */
     public int put(ByteString key, ByteString value, long lease, @Nullable StoredKeyValue old) {
         int storedBytes = putUnbounded(key, value, lease, old);
@@ -164,7 +164,7 @@ public final class MvccWriter {
      *
      * @param kv a version of the next revision
      * @param old the result of {@link #newest} for the key
-     * @throws KvException.Rejected DUPLICATE_KEY; the caller must then drop the command
+     * @throws KvException.Rejected DUPLICATE_KEY; the caller must then roll back the command
      */
     public int store(KeyValue kv, @Nullable StoredKeyValue old) {
         byte[] userKey = kv.getKey().toByteArray();
@@ -187,8 +187,8 @@ public final class MvccWriter {
     /**
      * Deletes the keys of a range, and returns their last versions in key order.
      *
-     * @throws KvException.Rejected if a key changes twice or the command changes too much; the caller must then drop
-     *     the command
+     * @throws KvException.Rejected if a key changes twice or the command changes too much; the caller must then roll
+     *     back the command
      */
     public List<StoredKeyValue> delete(KeyRange range) {
         List<StoredKeyValue> doomed = newestOf(range);
@@ -203,7 +203,7 @@ public final class MvccWriter {
      * Deletes one key, without a size limit.
      *
      * @param old the result of {@link #newest} for the key
-     * @throws KvException.Rejected DUPLICATE_KEY; the caller must then drop the command
+     * @throws KvException.Rejected DUPLICATE_KEY; the caller must then roll back the command
      */
     public void remove(ByteString key, @Nullable StoredKeyValue old) {
         byte[] userKey = key.toByteArray();
@@ -218,7 +218,7 @@ public final class MvccWriter {
      * and must be written before the next command.
      *
      * @param leased called with each deleted key that has a lease
-     * @throws KvException.Rejected DELETES_TOO_MUCH; the caller must then drop the command
+     * @throws KvException.Rejected DELETES_TOO_MUCH; the caller must then roll back the command
      */
     public long deleteLarge(KeyRange range, LargeDeletion.Bounds bounds, Consumer<StoredKeyValue> leased) {
         LargeDeletion deletion = new LargeDeletion(batch, nextRevision(), stamp, bounds, leased);
@@ -327,7 +327,7 @@ public final class MvccWriter {
         revisions = new Revisions(current, current);
     }
 
-    /** Keeps the changes of the current command, so that the next command sees them. */
+    /** Commits the changes of the current command to the batch, so that the next command sees them. */
     public void keepCommand() {
         if (hasChanged()) {
             stamps.note(nextRevision(), stamp.millis());
@@ -340,7 +340,7 @@ public final class MvccWriter {
         batch.keepCommand();
     }
 
-    /** Discards the changes of the current command, because it was rejected. */
+    /** Rolls back the changes of the current command, because it was rejected. */
     public void dropCommand() {
         changedKeys.clear();
         commandDeletedRange = false;
@@ -352,8 +352,8 @@ public final class MvccWriter {
     /**
      * Adds the new key counts to the batch. Must be called just before the batch is written.
      *
-     * @return the changes kept since the last call, in order, except those of a large deletion. The caller owns the
-     *     list
+     * @return the changes committed since the last call, in order, except those of a large deletion. The caller owns
+     * the list
      */
     public List<KeyChange> endBatch() {
         List<KeyChange> counted = keptChanges;

@@ -5,8 +5,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * A revision that is read from history.
  *
- * @param copying whether the newest versions may belong to a hidden copy. Their revisions are then those of another
- *     site, and say nothing about this store's past
+ * @param copying whether the newest versions may belong to a standby's unfinished copy. Their revisions are then those
+ * of another site, and say nothing about this store's past
  */
 record PastRevision(long number, boolean copying) {
     /**

@@ -45,7 +45,7 @@ record RangeOrder(
         return new Selection.SmallestByOrder(filter, new KeyValueOrder(target, descending), readsAll, atMost);
     }
 
-    /** Returns a selection that writes to the file, or null for a sort by value, which needs the values in memory. */
+    /** Returns a collector that spills to the file, or null for a sort by value, which needs the values in memory. */
     @Nullable
     WrittenSelection writtenTo(AnswerFile file) {
         if (!sorted) {

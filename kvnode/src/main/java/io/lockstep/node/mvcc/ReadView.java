@@ -99,7 +99,7 @@ public interface ReadView extends ChangeHistory, AutoCloseable {
 
     /**
      * Hashes all keys and their history up to a revision; 0 means the newest. All members compute the same hash.
-     * A large state takes minutes, so a running hash goes on when its view gets too old. An interrupt ends it.
+     * A large state takes minutes, so a running hash continues when its view gets too old. An interrupt ends it.
      *
      * @param nowAndThen called every few hundred microseconds; it may pause the hashing, or throw to abort it
      * @throws io.lockstep.node.error.KvException.Rejected COMPACTED or FUTURE_REVISION

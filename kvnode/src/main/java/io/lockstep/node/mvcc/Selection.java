@@ -5,14 +5,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.PriorityQueue;
 
-/** Picks the result of a range request from a scan in key order, keeping no more pairs than it needs. */
+/** Collects the result of a range request from a scan in key order, keeping no more pairs than it needs. */
 interface Selection {
     boolean wantsMore();
 
-    /** Offers the next pair. Returns the selection's growth in bytes; negative if a larger pair was dropped. */
+    /** Offers the next pair. Returns by how many bytes the result grew; negative if a larger pair was dropped. */
     long offer(byte[] encoded);
 
-    /** A selection that keeps its pairs in memory. */
+    /** A collector that keeps its pairs in memory. */
     sealed interface Held extends Selection {
         List<byte[]> selected();
     }

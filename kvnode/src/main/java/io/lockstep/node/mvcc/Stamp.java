@@ -7,10 +7,10 @@ import java.nio.CharBuffer;
 import java.nio.charset.StandardCharsets;
 
 /**
- * Who made a change, and when. It counts for no size limit and no hash (invariant A6).
+ * Who made a change, and when. A stamp is excluded from all size limits and hashes (invariant A6).
  *
  * @param millis the leader's wall clock time; 0 if it is unknown
- * @param author such as "user ada"; empty if it is unknown. A long one is cut, since each change stores it
+ * @param author such as "user ada"; empty if it is unknown. A long one is truncated, since each change stores it
  */
 public record Stamp(long millis, String author) {
     public static final Stamp UNKNOWN = new Stamp(0, "");

@@ -7,18 +7,19 @@ import java.util.NavigableSet;
 import java.util.TreeSet;
 
 /**
- * The falls of one database's history: the revisions whose stamp is lower than the one before. Between two falls, a time
- * can be found by bisection.
+ * Lists the clock regressions in one database's history: the revisions whose stamp is earlier than the previous one.
+ * Between two regressions the stamps are sorted, so a time can be found by binary search.
  *
- * <p>The list is not stored. The apply thread notes the falls of new revisions, and the first searches scan the
- * revisions that the database had when it was opened. They share one scan, which continues where the last one gave up.
+ * <p>The list is not stored. The apply thread adds the regressions of new revisions, and the first searches scan the
+ * revisions that the database had when it was opened. They share one scan, which each search resumes where the last one
+ * stopped.
  */
 public final class StampOrder {
     static final int MAX_FALLS = 4096;
 
     private static final int STEP_REVISIONS = 1024;
 
-    /** @param unlistedTo up to this revision there are further falls, for which the list had no space */
+    /** @param unlistedTo up to this revision there are further regressions, for which the list had no space */
     record Falls(NavigableSet<Long> revisions, long unlistedTo) {}
 
     private final long openedAt;
@@ -48,7 +49,7 @@ public final class StampOrder {
         return newestMillis;
     }
 
-    /** Takes the stamp of a new revision. Apply thread only. */
+    /** Records the stamp of a new revision. Apply thread only. */
     void note(long revision, long millis) {
         if (millis != newestMillis) {
             if (millis < newestMillis) {
@@ -59,9 +60,9 @@ public final class StampOrder {
     }
 
     /**
-     * Returns the falls of a view's history.
+     * Returns the clock regressions in a view's history.
      *
-     * @param mayContinue runs between the steps of the scan, and ends it by an exception
+     * @param mayContinue runs between the steps of the scan; it throws to abort the scan
      */
     Falls falls(Reader reader, Revisions revisions, Runnable mayContinue) {
         long end = Math.min(openedAt, revisions.current());

@@ -14,7 +14,7 @@ import java.util.NavigableSet;
 import java.util.TreeSet;
 import java.util.stream.LongStream;
 
-/** Shows the stamps of a view's history to {@link TimeToPosition}, and returns its result as revisions. */
+/** Finds the revision that a view had at a given time, by running {@link TimeToPosition} on its history's stamps. */
 final class TimeSearch {
     private static final long EMPTY_STORE = Revisions.NEW_STORE.current();
 
@@ -40,7 +40,10 @@ final class TimeSearch {
         return response(search.result());
     }
 
-    /** The start of a timeline is no stamp, so the falls say nothing about it. The last start is the history's end. */
+    /**
+     * The list of regressions covers only stamps, and not the start times of timelines, so those start intervals too.
+     * The last start is the end of the history.
+     */
     private NavigableSet<Long> stretchStarts(StampOrder.Falls falls) {
         NavigableSet<Long> starts = new TreeSet<>(falls.revisions());
         timelines.forEach(timeline -> starts.add(timeline.getFirstRevision()));
@@ -49,8 +52,9 @@ final class TimeSearch {
     }
 
     /**
-     * A revision that a restore or a promotion has skipped to has no stamp, nor has the last one of older data. But the
-     * store had it when the next timeline began. That is of no use if further revisions without stamps follow.
+     * Two kinds of revision have no stamp: the one that a restore or a promotion has skipped to, and the last one of
+     * older data. The store had such a revision when the next timeline began, so that time is used, unless further
+     * revisions without stamps follow.
      */
     private long millisOf(long revision) {
         long stamp = StampOrder.millisOf(reader, revision);

@@ -2,7 +2,7 @@ package io.lockstep.node.mvcc;
 
 import io.lockstep.node.mvcc.AnswerFile.Section;
 
-/** A selection for a long response. It writes the rows to a file, and keeps at most their locations in memory. */
+/** A collector for a large response. It spills the rows to a file, and keeps at most their offsets in memory. */
 sealed interface WrittenSelection extends Selection {
     /** Returns the section of the file that holds the result. Call it after the last row has been offered. */
     Section written();

@@ -5,11 +5,13 @@ import io.lockstep.proto.share.Row;
 import io.lockstep.proto.share.ShareOrBuilder;
 
 /**
- * The clocks of keys from before the sharing, from feature level 4 on. Nobody knows when such a key was written, so it
- * ranks below every write. It may be the newer one all the same, so the rule NEWEST never drops it.
+ * Assigns clocks to keys that existed before their prefix was shared, from feature level 4 on. Nobody knows when such a
+ * key was written, so it ranks below every write. It may still be the newer version, so the rule NEWEST never drops it.
  */
 final class Adoption {
-    /** A site that merges into others ranks lowest, so that it changes no key that they show. */
+    /**
+     * A site that joins with {@code --merge} ranks lowest, so that its keys never replace those visible at its peers.
+     */
     private static final long MERGED_MICROS = 1;
 
     private static final long OWN_MICROS = 2;

@@ -6,17 +6,20 @@ import io.lockstep.proto.share.Version;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Stops a link whose rows have a clock far ahead. Such a version would win against every concurrent write, and pull
- * this site's clock along with it.
+ * Guards against clock skew: it stops a link whose rows have a clock far in the future. Such a version would win
+ * against every concurrent write, and would drag this site's hybrid clock forward.
  */
 final class ClockRule {
-    /** Sites whose clocks have jumped count on from there, one microsecond for each write. */
+    /**
+     * The tolerance above this site's hybrid clock. After a jump, such a clock advances by one microsecond per write.
+     */
     private static final long COUNTED_MILLIS = 1_000;
 
     private ClockRule() {}
 
     /**
-     * Returns the record, with the distance of a clock that an operator has just accepted.
+     * Checks the page's newest clock, and returns the record. If an operator has just accepted the peer's clock, the
+     * returned record holds the accepted skew.
      *
      * @throws KvException.Rejected SHARE_REFUSED
      */

@@ -14,12 +14,14 @@ import io.lockstep.proto.share.Version;
 import java.nio.ByteBuffer;
 import java.util.List;
 
-/** Lists the open conflicts of one view, by key or by the order in which they have changed. */
+/** Lists the open conflicts of one view, in key order or in the order of their changes. */
 record ConflictLists(Reader reader, List<Share> shares) {
     /** A cursor has a slot, an origin and a sequence number for each prefix. */
     private static final int CURSOR_BYTES = 1 + 2 * Long.BYTES;
 
-    /** A peer's deletion of a key that this site never had takes no revision, so only its row shows it. */
+    /**
+     * Looks up a tombstone. If a peer deletes a key that this site never had, only the row shows it, and no revision.
+     */
     ConflictsResponse deletion(ByteString key) {
         Share share = Prefixes.covering(shares, key);
         KeyRow row = share == null ? null : new ShareRows(reader, share.getSlot()).row(key, null);

@@ -7,9 +7,15 @@ import io.lockstep.proto.share.Share;
 import java.util.List;
 import java.util.function.Predicate;
 
-/** Checks that a site loses nothing in silence when it drops the rows of a prefix. Each method throws SHARE_REFUSED. */
+/**
+ * Checks that no write or conflict is silently lost when a site drops the rows of a prefix, because it stops sharing or
+ * becomes a standby. Each method throws SHARE_REFUSED.
+ */
 record Departure(ShareRows rows, Share share) {
-    /** A site that leaves keeps its visible keys. The peers must have its own writes; they get the rest elsewhere. */
+    /**
+     * A site that leaves keeps its visible keys. The peers must have the writes made here; other writes reach them from
+     * other sites.
+     */
     void requireMayLeave() {
         String otherwise = "add --force to stop sharing all the same";
         requireNoConflicts(otherwise);
@@ -53,7 +59,7 @@ record Departure(ShareRows rows, Share share) {
         }
     }
 
-    /** A peer that is further behind than one read looks is taken to lack something. */
+    /** Whether the peer lacks a change that matters. If it lags by more rows than one scan covers, that is assumed. */
     private boolean lacks(Peer peer, Predicate<Entry> matters) {
         List<Entry> unconfirmed =
                 rows.takeAfter(Index.CHANGES, peer.getConfirmed(), ShareLimits.SCANNED_ROWS, change -> true);

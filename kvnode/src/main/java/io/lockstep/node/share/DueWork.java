@@ -6,7 +6,10 @@ import io.lockstep.proto.share.ConflictRule;
 import io.lockstep.proto.share.Share;
 import java.util.List;
 
-/** Finds the work that {@code tend_share} has for one prefix at a given time. {@link Tending} carries it out. */
+/**
+ * Finds the maintenance that is due for one prefix at a given time: keys to adopt, and old conflicts and tombstones to
+ * remove. {@link Tending} carries it out, in the command {@code tend_share}.
+ */
 record DueWork(ShareRows rows, Share share, long wallMillis) {
     boolean exists() {
         return share.getOrigin() == 0
@@ -21,7 +24,10 @@ record DueWork(ShareRows rows, Share share, long wallMillis) {
         return share.getStage() == Share.Stage.ADOPTING || share.getCopied();
     }
 
-    /** Rule 7: under NEWEST, a hidden version is dropped once it was listed for the retention, under these terms. */
+    /**
+     * Rule 7: under NEWEST, a hidden version is dropped once it has been a conflict for the retention period. That
+     * period restarts when the rule or the retention changes.
+     */
     List<Entry> oldConflicts(int most) {
         return share.getRule() == ConflictRule.KEEP
                         || share.getConflicts() == 0
@@ -31,8 +37,8 @@ record DueWork(ShareRows rows, Share share, long wallMillis) {
     }
 
     /**
-     * Rule 5: a deletion is forgotten once every peer has confirmed it and the retention has passed. Deletions are
-     * forgotten in the order of their sequence numbers, so that one number tells which are gone.
+     * Rule 5: a tombstone is removed once every peer has confirmed it and the retention has passed. Tombstones are
+     * removed in the order of their sequence numbers, so that one number says which are gone.
      */
     List<Entry> oldDeletions(int most) {
         if (share.getDeletions() == 0) {

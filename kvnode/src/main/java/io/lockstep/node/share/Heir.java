@@ -64,11 +64,12 @@ record Heir(SharedPrefix prefix) {
         Inheritance.Builder progress = prefix.share().getInheritance().toBuilder();
         progress.setSwept(sweep(progress.getSwept(), source.getForgotten()));
         boolean isComplete = page.getUpTo() == source.getSequence();
-        // The keys of a source that has just begun to lead may still be behind its own rows.
+        // If the source has only just begun to lead, its keys may still lag behind its own rows.
         if (isComplete && progress.getNextShownRevision() == 0 && !source.hasInheritance()) {
             progress.setNextShown(page.getUpTo()).setNextShownRevision(sourceRevision);
         }
-        // The source's record says which rows of the peers it has merged. That holds here only with all its rows.
+        // The source's record says which of the peers' rows it has merged. That is true of this site only once it has
+        // all the source's rows.
         Share own = prefix.share().build();
         return (isComplete ? source : own)
                 .toBuilder()
@@ -82,7 +83,9 @@ record Heir(SharedPrefix prefix) {
                         .build();
     }
 
-    /** Removes some deletions that the source has forgotten, and returns up to which sequence number none is left. */
+    /**
+     * Removes some of the tombstones that the source has removed. Returns the sequence number up to which none is left.
+     */
     private long sweep(long swept, long forgotten) {
         if (swept >= forgotten) {
             return swept;
@@ -95,7 +98,7 @@ record Heir(SharedPrefix prefix) {
                 : due.get(due.size() - 1).number();
     }
 
-    /** Brings some keys in line with their rows, at a site that has begun to lead. The last step ends the inheritance. */
+    /** Updates some keys to match their rows, at a site that has begun to lead. The last step ends the inheritance. */
     void showRows() {
         Inheritance.Builder progress = prefix.share().getInheritanceBuilder();
         List<Entry> changes =

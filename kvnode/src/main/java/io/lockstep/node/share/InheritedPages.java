@@ -11,7 +11,7 @@ import io.lockstep.proto.timeline.Marks;
 import java.util.List;
 import java.util.Optional;
 
-/** Answers one request of a standby from one view. {@link Heir} stores the answer. */
+/** Builds the pages of rows for one request of a standby, from one view. {@link Heir} stores them at the standby. */
 final class InheritedPages {
     private final Reader reader;
     private final List<Share> shares;
@@ -40,7 +40,10 @@ final class InheritedPages {
         return answer.setMore(budget.isExceeded());
     }
 
-    /** Whether the later rows turn the copy into this site's state. A deletion that is forgotten has no row. */
+    /**
+     * Whether sending the later rows brings the standby's copy up to date. It does not if the copy has another history,
+     * or lacks a tombstone that this site has already removed.
+     */
     private static boolean continues(Share share, Share copy) {
         return share.getPrefix().equals(copy.getPrefix())
                 && share.getSlot() == copy.getSlot()

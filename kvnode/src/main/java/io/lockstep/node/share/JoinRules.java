@@ -129,8 +129,8 @@ public final class JoinRules {
     }
 
     /**
-     * Whether the site was restored, and its peers have not all accepted it since. A peer that its backup does not name
-     * must then judge it as a restored site too, because a newcomer is not asked for deletions.
+     * Whether the site was restored, and not all its peers have accepted it since. Then even a peer that the backup
+     * does not name must treat it as restored, because a newcomer is not checked for missed deletions.
      */
     private static boolean mayHaveMissedDeletions(Share.Builder share) {
         return share.getPeersCount() == 0
@@ -139,8 +139,8 @@ public final class JoinRules {
     }
 
     /**
-     * Whether the Join starts a copy; one that is in progress continues. A site that was set back also drops its rows to
-     * merge, because its peers would mistake a version with a reused number for one that they have seen.
+     * Whether the Join starts a copy; one that is in progress continues. A site that was rolled back drops its rows
+     * even to merge, because its peers would mistake a version with a reused number for one that they have seen.
      */
     static boolean dropsRows(Share share, Join join) {
         if (share.getSetBack()) {
@@ -185,7 +185,7 @@ public final class JoinRules {
                 .clearLacksDeletions();
     }
 
-    /** The site meets all its peers as a newcomer, and so neither side holds forgotten deletions against the other. */
+    /** The site meets all its peers as a newcomer, so neither side refuses the other because of removed tombstones. */
     private static Share.Builder newHistory(Share share, Join join) {
         Share.Builder next = share.toBuilder()
                 .setSite(join.getSite())

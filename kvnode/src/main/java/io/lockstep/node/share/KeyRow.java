@@ -9,7 +9,7 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The row of one key, in its complete and in its stored form.
+ * The row of one shared key, with its versions and version vector, in complete and in stored form.
  *
  * @param row has no versions if the key has no row
  */
@@ -63,7 +63,7 @@ record KeyRow(Row row, StoredRow stored) {
         return firstListedMillis() != 0;
     }
 
-    /** Whether the row only remembers that its key was deleted. */
+    /** Whether the row is a tombstone: it only records that its key was deleted. */
     boolean isDeletion() {
         return exists() && row.getVersions(0).getDeleted() && !isConflict();
     }

@@ -9,11 +9,14 @@ import io.lockstep.proto.share.Share;
 import java.util.List;
 
 /**
- * Decides how a site follows a peer that has moved to another cluster. Pure functions.
+ * Decides whether a site trusts the new endpoints of a peer that has moved to another cluster. Pure functions.
  *
- * <p>A site sends its password to a peer's endpoints, and merges what it gets there. A pull needs only the permission
- * to read, so the endpoints that it names count only with a pass, whose hash an earlier page of the peer has brought.
- * They are stored once a page from there is merged.
+ * <p><b>Problem.</b> A site sends its password to a peer's endpoints, and merges the rows that it gets there. A peer
+ * announces new endpoints in its pulls, but anybody with read permission can send a pull.
+ *
+ * <p><b>Rule.</b> Announced endpoints are tried only if the pull carries the peer's <i>pass</i>, a secret token. The
+ * site knows the token's hash from an earlier page of that peer. The endpoints are stored once a page from them has
+ * been merged.
  */
 public final class Moves {
     private Moves() {}
@@ -34,7 +37,7 @@ public final class Moves {
                 Hashing.sha256().hashBytes(bytes.toByteArray()).asBytes());
     }
 
-    /** Whether an admitted pull comes from a successor of the cluster that this record of the caller describes. */
+    /** Whether an admitted pull announces a move: it has the caller's pass, but a new cluster id or origin. */
     public static boolean isAnnounced(PullRequest request, Peer caller) {
         return (request.getClusterId() != caller.getClusterId() || request.getOrigin() != caller.getOrigin())
                 && !request.getPass().isEmpty()
@@ -49,7 +52,7 @@ public final class Moves {
                 .toList();
     }
 
-    /** Notes how the peer will identify itself, and where the page came from. */
+    /** Stores the hash of the peer's pass, and the endpoints from which the page came. */
     static void follow(Peer.Builder peer, Page page) {
         peer.setPassHash(page.getPassHash());
         List<String> before = List.copyOf(peer.getEndpointsList());

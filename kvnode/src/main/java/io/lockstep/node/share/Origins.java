@@ -8,14 +8,17 @@ import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
 
-/** Gives a prefix's record what is random in it. A command holds a random number that its proposer drew at startup. */
+/**
+ * Generates the random fields of a prefix's record. All members must get the same values, so these are derived from the
+ * command, which holds its proposer's random boot id.
+ */
 final class Origins {
     private static final int MARKS_LEVEL = 4;
     private static final int SECRET_BYTES = 16;
 
     private Origins() {}
 
-    /** Returns the record with an origin, and from feature level 4 on also with a mark and a secret. */
+    /** Returns the record with an origin, and from feature level 4 on also with a term id and a secret. */
     static Share completed(Share share, Command command, int level) {
         boolean hasMarks = level >= MARKS_LEVEL;
         if (share.getOrigin() != 0 && !(hasMarks && share.getSecret().isEmpty())) {

@@ -4,7 +4,10 @@ import io.lockstep.node.error.KvException;
 import io.lockstep.proto.share.Page;
 import io.lockstep.proto.share.Share;
 
-/** Runs the checks of a merge without the merge. A stopped link would otherwise fill the log with rejected pages. */
+/**
+ * Runs the checks of a merge before the page is proposed. A stopped link would otherwise fill the log with rejected
+ * pages.
+ */
 public final class PagePreview {
     private PagePreview() {}
 

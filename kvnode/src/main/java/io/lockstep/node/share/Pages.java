@@ -9,7 +9,7 @@ import io.lockstep.proto.share.PullRequest;
 import io.lockstep.proto.share.Row;
 import io.lockstep.proto.share.Share;
 
-/** Answers one pull of a peer from one view. */
+/** Builds the page that answers one pull of a peer, from one view. */
 final class Pages {
     private final ShareRows rows;
     private final Share share;
@@ -94,7 +94,10 @@ final class Pages {
         return true;
     }
 
-    /** Whether the peer with this origin has sent the row as it is, since this site's history began. */
+    /**
+     * Whether the row came unchanged from the peer with this origin, during this site's current history. It need not be
+     * sent back.
+     */
     static boolean isEcho(Share share, Entry change, long origin) {
         return origin != 0 && change.note() == origin && change.number() > share.getBeganAt();
     }

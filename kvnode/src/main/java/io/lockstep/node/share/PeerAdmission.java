@@ -9,14 +9,14 @@ import java.util.List;
 import java.util.OptionalLong;
 
 /**
- * Decides whether a site exchanges rows with a peer. The same rules judge the peer's pulls and its pages, so a refused
- * peer neither gets rows nor brings any in.
+ * Decides whether a site exchanges rows with a peer. The same rules check the peer's pulls and its pages, so a refused
+ * peer neither receives nor delivers rows.
  *
- * <p><b>Problem.</b> A site forgets deletions. A peer that has missed one still has the deleted version, and nothing
- * would tell it from a new write. That happens to a peer that was expelled, or restored from a backup.
+ * <p><b>Problem.</b> A site eventually removes its tombstones. A peer that has missed one still has the deleted
+ * version, which would then look like a new write. That happens to a peer that was expelled, or restored from a backup.
  *
- * <p><b>Rule 5.</b> The peer presents its record of this site, and is refused if it has not come as far as the newest
- * forgotten deletion. After a restore of this site, a position in the history of the backup counts up to the backup.
+ * <p><b>Rule 5.</b> The peer presents its record of this site, and is refused if its position is before the newest
+ * removed tombstone. If this site was restored, a position in its earlier history counts only up to the backup.
  *
  * @param share this site's record
  * @param peer this site's record of the peer
@@ -59,7 +59,7 @@ record PeerAdmission(Share share, Peer peer, long origin, Peer known) {
     }
 
     private boolean hasMissedDeletions() {
-        // Until this site learns a peer's new origin, it forgets deletions on the strength of the old one.
+        // Until this site learns a peer's new origin, it removes tombstones that only the old origin has confirmed.
         if (known.getJoining() && peer.getOrigin() != 0) {
             return false;
         }
@@ -67,7 +67,7 @@ record PeerAdmission(Share share, Peer peer, long origin, Peer known) {
         if (reached.isPresent()) {
             return reached.getAsLong() < share.getForgotten();
         }
-        // The peer knows nothing of this history. That is harmless, unless it was away while deletions were forgotten.
+        // The peer knows nothing of this history. That is harmless, unless it was away while tombstones were removed.
         boolean isAccepted = origin != 0 && origin == peer.getOrigin();
         return wasAway() && !isAccepted && (share.getForgotten() > 0 || share.getLacksDeletions());
     }

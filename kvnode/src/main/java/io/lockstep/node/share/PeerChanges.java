@@ -6,7 +6,9 @@ import io.lockstep.proto.share.Share;
 import io.lockstep.proto.share.Terms;
 import java.util.List;
 
-/** Applies an operator's changes of peers and terms to a prefix's record. Pure functions that throw SHARE_REFUSED. */
+/**
+ * Applies an operator's changes of peers and settings to a prefix's record. Pure functions that throw SHARE_REFUSED.
+ */
 final class PeerChanges {
     private PeerChanges() {}
 

@@ -35,7 +35,7 @@ final class Peers {
         return share.addPeers(peer);
     }
 
-    /** Returns, for each origin of the peer, the number up to which this site lacks none of its deletions. */
+    /** Returns, for each origin of the peer, the sequence number up to which this site has all its deletions. */
     static List<VersionId> positions(Peer peer) {
         return peer.getOrigin() == 0
                 ? peer.getFormerList()

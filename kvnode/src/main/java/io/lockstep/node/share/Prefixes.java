@@ -9,7 +9,7 @@ import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** Relates keys to shared prefixes. */
+/** Finds the shared prefix of a key, and the key range of a prefix. */
 public final class Prefixes {
     private Prefixes() {}
 

@@ -14,32 +14,36 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * Proves that a site still has all that a peer has read of it. Pure functions.
+ * Detects that a site's disks were rolled back, so that it lacks changes which a peer has already read. Pure functions.
  *
- * <p><b>Problem.</b> A site whose disks are set back keeps its origin, and uses its lost sequence numbers again. Its
+ * <p><b>Problem.</b> A site whose disks are rolled back keeps its origin, and reuses its lost sequence numbers. Its
  * peers would skip those changes.
  *
- * <p><b>Rule 8.</b> A page names the sender's newest change with its {@link Marks mark}. The peer stores this head and
- * presents it. What a site writes after a set-back has other marks, so the head never fits again.
+ * <p><b>Rule 8.</b> A page carries the sender's <i>head</i>: its newest sequence number, and the id of the term that
+ * wrote it ({@link Marks}). The peer stores the head and sends it back. After a rollback the site writes under new term
+ * ids, so that head never matches again.
  *
- * <p>A restore, a force or a promotion gives such a site a new origin, but leaves its rows with the reused numbers. A
- * restored site may lack the head for good reasons, so the peer also keeps the marks that it has read of each origin.
+ * <p>A restore, a forced new cluster or a promotion gives such a site a new origin, but its rows keep the reused
+ * numbers. A restored site may legitimately lack the head, so the peer also keeps the term ids that it has read from
+ * each origin.
  */
 final class Proof {
-    /** A peer that is away for more terms with changes is checked by its position only. */
+    /** A peer that misses more terms with changes than this is checked by its position only. */
     private static final int MAX_MARKS = 64;
 
-    /** Every pull and page carries these, so they are few. A set-back by more terms than this may go unnoticed. */
+    /** Every pull and page carries these, so they are few. A rollback by more terms than this may go unnoticed. */
     private static final int MAX_PEER_MARKS = 16;
 
     private Proof() {}
 
-    /** Whether the site uses feature level 4. Rules that need the level ask this, since they see only the record. */
+    /**
+     * Whether the site uses feature level 4. Rules that depend on the level call this, since they see only the record.
+     */
     static boolean isKept(ShareOrBuilder share) {
         return share.getMarksCount() > 0;
     }
 
-    /** Returns the record with a new mark, and without those that all peers are past. */
+    /** Returns the record with a new term id, and without the term ids that no peer needs any more. */
     static Share begun(Share share, long mark) {
         long passed = share.getPeersList().stream()
                 .mapToLong(Peer::getConfirmed)
@@ -59,7 +63,9 @@ final class Proof {
                 .build();
     }
 
-    /** Whether a peer's record of this site shows that the site was set back. Older peers have no head. */
+    /**
+     * Whether a peer's record of this site shows that the site was rolled back. Peers of older releases have no head.
+     */
     static boolean showsLoss(Peer known, Share share) {
         Head head = known.getHead();
         long mark = Marks.at(share.getMarksList(), head.getSequence());
@@ -69,7 +75,7 @@ final class Proof {
         return lacksHead || histories(known).anyMatch(read -> hasOtherChanges(share, read));
     }
 
-    /** Whether this site has used numbers of an origin for other changes than the peer has read under them. */
+    /** Whether this site has reused sequence numbers of an origin under which the peer has read other changes. */
     private static boolean hasOtherChanges(Share share, Peer read) {
         long used = Stream.concat(
                         share.getFormerList().stream(), Stream.of(RowRules.id(share.getOrigin(), share.getSequence())))
@@ -91,7 +97,7 @@ final class Proof {
         return Stream.concat(peer.getPastList().stream(), Stream.of(current).filter(any -> peer.hasHead()));
     }
 
-    /** Stores the head and the marks of a page in the record of its sender, which was {@code before}. */
+    /** Stores the head and the term ids of a page in the record of its sender, whose old record is {@code before}. */
     static Peer.Builder read(Peer.Builder peer, Peer before, Page page) {
         List<Mark> marks = new ArrayList<>(page.getMarksList());
         if (page.getOrigin() != before.getOrigin()) {
@@ -119,7 +125,7 @@ final class Proof {
         return list.subList(Math.max(0, list.size() - most), list.size());
     }
 
-    /** Notes a set-back that no link has revealed, because the site was expelled, or its peers have joined anew. */
+    /** Records a rollback that no link has revealed, because the site was expelled, or its peers have joined again. */
     static Share checked(Share share, Join join) {
         boolean isSetBack = isKept(share) && join.getKnownList().stream().anyMatch(known -> showsLoss(known, share));
         return isSetBack ? share.toBuilder().setSetBack(true).build() : share;

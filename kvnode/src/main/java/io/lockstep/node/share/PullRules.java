@@ -24,7 +24,7 @@ public final class PullRules {
                 .build();
     }
 
-    /** Whether the page is worth proposing. One that would be refused is, so that the link learns the reason. */
+    /** Whether the page is worth proposing. That includes a page that would be refused, so that the link learns why. */
     public static boolean changesAnything(Share share, Page page) {
         try {
             requireMergeable(share, page);
@@ -35,8 +35,8 @@ public final class PullRules {
     }
 
     /**
-     * Whether the page is the first to show that this site's disks were set back. That must be stored, so that
-     * the site also refuses the peers that have no evidence.
+     * Whether the page is the first evidence that this site's disks were rolled back. That must be stored, so that the
+     * site also refuses the peers that have no such evidence.
      */
     static boolean revealsSetBack(Share share, Page page) {
         return !share.getSetBack() && Proof.showsLoss(page.getReceiver(), share);
@@ -56,7 +56,7 @@ public final class PullRules {
         }
     }
 
-    /** Rule 4: a page must continue the stored position. An older one may revive a key whose deletion is gone. */
+    /** Rule 4: a page must continue at the stored position. An older page may revive a key whose tombstone is gone. */
     private static boolean isLate(Share share, Peer peer, Page page) {
         boolean continues = page.getOrigin() == peer.getOrigin();
         return page.getOrigin() == 0
@@ -67,8 +67,8 @@ public final class PullRules {
     }
 
     /**
-     * Refuses to continue while the peer keeps getting changes from another cluster with this site's name. This
-     * cluster's writes would reach nobody, although its link would look sound.
+     * Stops the link while the peer keeps getting changes from another cluster with this site's name. This cluster's
+     * writes would reach nobody, although its link would look healthy.
      */
     private static void requireNoRival(Share share, Peer peer, Page page) {
         Peer known = page.getReceiver();
@@ -83,12 +83,16 @@ public final class PullRules {
         }
     }
 
-    /** The sender's position proves nothing: a row that it has passed may have moved to a page that it lacks. */
+    /**
+     * Returns the sequence number up to which the page's sender has all changes of this site. That is its position as
+     * of its last complete page. Its current position proves nothing: a row that changes again moves to a later page,
+     * so the sender may have passed the row's old number without receiving the row.
+     */
     private static long confirmedBy(Share share, Page page) {
         return knowsThisSite(share, page) ? page.getReceiver().getCaughtUp() : 0;
     }
 
-    /** Whether the page's sender exchanges rows with this very history, and not with an earlier one of this name. */
+    /** Whether the page's sender knows this site's current origin, and not an earlier one with the same site name. */
     private static boolean knowsThisSite(Share share, Page page) {
         return share.getOrigin() != 0 && page.getReceiver().getOrigin() == share.getOrigin();
     }
@@ -113,7 +117,7 @@ public final class PullRules {
             peer.setRival(RowRules.id(known.getOrigin(), known.getPosition()));
         }
         if (page.getForgotten() > Math.max(peer.getPosition(), peer.getFloor())) {
-            // The peer has admitted this site, so the deletions that it has forgotten are of no concern here.
+            // The peer has admitted this site, so this site does not need the tombstones that the peer has removed.
             peer.setFloor(page.getForgotten());
         }
         Share.Builder next = share.toBuilder();
@@ -121,7 +125,8 @@ public final class PullRules {
             next.setLacksDeletions(true);
         }
         if (page.getComplete()) {
-            // Only now has this site all that the peer wrote before it merged the rows that it confirms.
+            // Only after a complete page does this site have everything that the peer wrote before it merged the rows
+            // that it confirms.
             peer.setSettled(Math.max(peer.getSettled(), confirmedBy(share, page)))
                     .setCaughtUp(page.getUpTo())
                     .setClockAccepted(false);

@@ -11,8 +11,8 @@ import java.util.Locale;
 import java.util.regex.Pattern;
 
 /**
- * Words the refusals that several rules share, and the commands that they advise. A peer's operator may read them, so
- * they name each site.
+ * Builds the error messages that several rules share, and the commands that they suggest. A peer's operator may read
+ * them, so they call each site by its name.
  */
 final class Refusals {
     private static final Pattern PLAIN = Pattern.compile("[\\w/.:,@=+][\\w/.:,@=+-]*");
@@ -29,7 +29,7 @@ final class Refusals {
                 + " its shared prefixes, and kv site share adds one");
     }
 
-    /** Advises the two ways in which a refused site comes back. */
+    /** Suggests the two ways in which a refused site can rejoin. */
     static String rejoin(Share share, String site, List<String> endpoints) {
         return "at site " + site + ", run " + share(share, endpoints) + " --copy, which replaces its keys, or the same"
                 + " with --merge, which may bring deleted keys back";

@@ -5,7 +5,9 @@ import io.lockstep.node.storage.Family;
 import io.lockstep.proto.share.SetLinks;
 import io.lockstep.proto.share.Share;
 
-/** Turns the links of a restored store off. It may be a spare copy, which must neither pull nor take a site's place. */
+/**
+ * Disables the links of a restored store. It may be a spare copy, which must neither pull nor replace the real site.
+ */
 public final class RestoredLinks {
     private RestoredLinks() {}
 

@@ -15,21 +15,23 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What writes and merges do to the row of one key. All methods are pure functions.
+ * Applies writes and merges to the row of one key, which is a multi-value register with a version vector. All methods
+ * are pure functions.
  *
  * <p><b>Problem.</b> Two sites hold different versions of a key. Either one replaced the other, or they were written
- * without knowledge of each other. Clocks can't tell these cases apart.
+ * concurrently. Clocks can't tell these cases apart.
  *
- * <p><b>Rule.</b> A row holds the versions that nobody has replaced, and for each origin the highest number that it has
- * seen. A version that a row has seen but does not hold was replaced, so a merge drops it. All others stay.
+ * <p><b>Rule.</b> A row holds the versions that nobody has replaced, and a version vector ({@code seen}): for each
+ * origin, the highest number that the row has seen. A version that a row has seen but does not hold was replaced, so a
+ * merge drops it. All others stay.
  *
- * <p><b>Example.</b> Both sites have a1. Site a writes a2, and has {a2} with seen a:2. Site b writes b1, and has {b1}
- * with seen a:1 b:1. Neither has seen the other's version, so the merge is {a2, b1}, a conflict. A third site that
- * still has {a1} loses a1 in a merge with either of them.
+ * <p><b>Example.</b> Both sites have a1. Site a writes a2, and has {a2} with the vector a:2. Site b writes b1, and has
+ * {b1} with the vector a:1 b:1. Neither has seen the other's version, so the merge is {a2, b1}, a conflict. A third
+ * site that still has {a1} loses a1 in a merge with either of them.
  *
  * <p><b>Why sites converge.</b> The merge is commutative, associative and idempotent. The other rules only remove
- * hidden versions and leave {@code seen} alone, which looks like a replacement to every other site. No rule removes the
- * version with the highest clock, so a row never becomes empty.
+ * hidden versions and leave the version vector alone, which looks like a replacement to every other site. No rule
+ * removes the version with the highest clock, so a row never becomes empty.
  */
 final class RowRules {
     /** The order of a row's versions. The first one is visible. */
@@ -40,7 +42,10 @@ final class RowRules {
 
     private RowRules() {}
 
-    /** Rule 1: a write replaces the visible version and its equals. Its writer has not seen the other hidden ones. */
+    /**
+     * Rule 1: a write replaces the visible version and hidden ones with the same content. The other hidden versions
+     * stay, because the writer has not seen them.
+     */
     static Row write(Row row, Version written) {
         return replace(row, written, differing(row));
     }
@@ -78,8 +83,8 @@ final class RowRules {
     }
 
     /**
-     * Rule 5: drops hidden deletions that are more than the retention older than the visible version. Its writer may
-     * have forgotten them, and then they are no conflict.
+     * Rule 5: drops hidden deletions that are older than the visible version by more than the retention. The site that
+     * wrote the visible version may already have removed their tombstones, and then they are no conflict.
      */
     static Row withoutOldDeletions(Row row, long retentionMillis) {
         long oldestMicros = row.getVersions(0).getClockMicros() - TimeUnit.MILLISECONDS.toMicros(retentionMillis);

@@ -37,15 +37,15 @@ public final class ShareLimits {
     /** How many entries of the index one read looks at, including those of rows that it leaves out. */
     static final int SCANNED_ROWS = 10_000;
 
-    /** A merge or a step of tending ends once it has changed this many bytes, and the next one continues. */
+    /** A merge or a garbage collection step ends once it has changed this many bytes, and the next one continues. */
     static final int STEP_BYTES = 16 << 20;
 
     static final int STEP_ROWS = 1_000;
 
-    /** Above this many remembered deletions, those that all peers have confirmed are forgotten before their time. */
+    /** Above this many tombstones, those that all peers have confirmed are removed before the retention has passed. */
     static final long MANY_DELETIONS = 10_000_000;
 
-    /** At this many remembered deletions, the site rejects further ones from its clients. */
+    /** At this many tombstones, the site rejects further deletions from its clients. */
     static final long MAX_DELETIONS = 2 * MANY_DELETIONS;
 
     private ShareLimits() {}

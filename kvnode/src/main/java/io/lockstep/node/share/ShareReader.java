@@ -72,7 +72,7 @@ public final class ShareReader {
         return new ConflictLists(reader, shares).next(request);
     }
 
-    /** Whether {@code tend_share} has work for this prefix at this time. */
+    /** Whether garbage collection ({@code tend_share}) has work for this prefix at this time. */
     public boolean isDue(Share share, long wallMillis) {
         return share.hasInheritance()
                 || new DueWork(new ShareRows(reader, share.getSlot()), share, wallMillis).exists();

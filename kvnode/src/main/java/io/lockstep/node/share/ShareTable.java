@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  * Executes what commands do to shared prefixes, within the batch of the current command. Apply thread only.
  *
  * <p>The records change with every write, so they stay in memory and are stored once for each batch. A command works
- * on a new list, which {@link #keepCommand} accepts and {@link #dropCommand} discards.
+ * on a new list, until {@link #keepCommand} or {@link #dropCommand} is called.
  */
 public final class ShareTable {
     private final ApplyBatch batch;
@@ -299,7 +299,10 @@ public final class ShareTable {
         return !share.hasInheritance() || share.getInheritance().getWhole();
     }
 
-    /** Adds to the batch what a restore changes: a new standby copies the rows anew, and any other site gets new origins. */
+    /**
+     * Adds the changes of a restore to the batch: a new standby copies the rows again, and any other site gets new
+     * origins.
+     */
     public static void restore(ApplyBatch batch, boolean follows) {
         for (Share share : ShareRows.records(batch)) {
             if (follows || !isWhole(share)) {

@@ -14,8 +14,9 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One shared prefix while a command changes it. Every change of a row passes {@link #replace}, which keeps the indexes
- * and the counts in step. The record is a copy, so a rejected command leaves nothing behind. Apply thread only.
+ * Changes the rows of one shared prefix within one command. Every change of a row goes through {@link #replace}, which
+ * keeps the indexes and the counts consistent. The record is a copy, so a rejected command leaves nothing behind. Apply
+ * thread only.
  */
 final class SharedPrefix {
     private final ApplyBatch batch;
@@ -76,7 +77,7 @@ final class SharedPrefix {
         return true;
     }
 
-    /** Merges a peer's row. Rule 3: a merge that changes nothing stores nothing, so the sites come to rest. */
+    /** Merges a peer's row. Rule 3: a merge that changes nothing stores nothing, so rows don't circulate forever. */
     void merge(Row theirs, long senderOrigin) {
         ByteString shown = rows.value(theirs.getKey());
         KeyRow old = rows.row(theirs.getKey(), shown);
@@ -116,7 +117,7 @@ final class SharedPrefix {
         keys.delete(key);
     }
 
-    /** Removes the row of a deletion. */
+    /** Removes a tombstone. */
     void forget(ByteString key) {
         KeyRow old = rows.row(key, null);
         unlist(old);
@@ -155,7 +156,7 @@ final class SharedPrefix {
         return bounded;
     }
 
-    /** Brings the ordinary key in line with its row. A key that stays as it is takes no revision. */
+    /** Updates the ordinary key to match its row. If the key does not change, no revision is used. */
     private void show(Row row, @Nullable ByteString shown) {
         ByteString value = RowRules.visibleValue(row);
         if (value == null && shown != null) {

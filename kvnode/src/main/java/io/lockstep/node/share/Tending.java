@@ -13,7 +13,10 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** Carries out one bounded step of a prefix's {@link DueWork}. Apply thread only. */
+/**
+ * Runs one bounded step of a prefix's {@link DueWork}. It removes old hidden versions and tombstones, and also adopts
+ * or discards keys from before the sharing. Apply thread only.
+ */
 final class Tending {
     private final Reader reader;
     private final SharedPrefix prefix;

@@ -6,7 +6,7 @@ import io.lockstep.node.error.KvException;
 import io.lockstep.node.lease.LeaseReader;
 import io.lockstep.proto.share.Share;
 
-/** Decides which writes of clients are possible below a shared prefix. */
+/** Rejects the client writes that a shared prefix does not allow. */
 final class WriteRules {
     private WriteRules() {}
 

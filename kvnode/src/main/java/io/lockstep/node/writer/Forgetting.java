@@ -5,8 +5,9 @@ import java.util.Deque;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Decides when idle writers may be forgotten. Time is not replicated: each member notes on its own clock which position
- * the table had, so a new leader may forget late, but never early. One thread uses it, and passes in the time.
+ * Decides when idle writers expire from the deduplication table. Time is not replicated: each member notes on its own
+ * clock which position the table had, so a new leader may expire them late, but never early. One thread uses it, and
+ * passes in the time.
  */
 public final class Forgetting {
     private static final long MEMORY_NANOS = TimeUnit.MINUTES.toNanos(10);
@@ -17,7 +18,7 @@ public final class Forgetting {
     /** One sample for each step of the last ten minutes. */
     private final Deque<Sample> samples = new ArrayDeque<>();
 
-    /** Returns the position up to which writers should be forgotten now, or 0 if there is nothing to do. */
+    /** Returns the position up to which writers should expire now, or 0 if there is nothing to do. */
     public long due(WriterSummary table, long nowNanos) {
         if (!samples.isEmpty() && nowNanos - samples.getLast().nanos() < STEP_NANOS) {
             return 0;

@@ -8,7 +8,7 @@ import io.lockstep.proto.log.WriterRecord;
 import io.lockstep.proto.write.WriteError;
 import io.lockstep.proto.write.WriteResultOrBuilder;
 
-/** Reduces the result of a write to what the table remembers. */
+/** Reduces the result of a write to the outcome that the deduplication table stores. */
 public final class Outcomes {
     private static final int MAX_TEXT_CHARS = 400;
 

@@ -1,7 +1,7 @@
 package io.lockstep.node.writer;
 
 /**
- * Bounds the table of writers. The limits decide outcomes, so they are equal on all members: only tests change them.
+ * Bounds the deduplication table. The limits decide outcomes, so they are equal on all members: only tests change them.
  *
  * @param writers the most rows. Each takes about 200 bytes of the heap
  * @param weight the highest total of {@link Outcomes#weight}. One unit takes about 10 bytes on disk

@@ -22,18 +22,20 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Remembers the newest batch of each writer, so that no batch is executed twice (invariants W1, W2, W4 and W5).
+ * Deduplicates numbered writes: it stores the newest batch of each writer, so that no batch is executed twice
+ * (invariants W1, W2, W4 and W5).
  *
- * <p><b>Problem.</b> The table is bounded, so it must forget writers. A batch of an unknown writer may then be new, or a
- * late copy of a forgotten one.
+ * <p><b>Problem.</b> The table is bounded, so its rows must expire. A batch of an unknown writer may then be new, or a
+ * late duplicate from a writer whose row has expired.
  *
- * <p><b>Rule.</b> Each executed batch gets the next <i>position</i>, and rows are forgotten in that order. A batch
- * carries a ticket: a position that its writer saw before the first attempt. The batch of an unknown writer is executed
- * only if no row after that position has been forgotten.
+ * <p><b>Rule.</b> Each executed batch gets the next <i>position</i>, and rows expire in that order. A batch carries a
+ * ticket: a position that its writer saw before the first attempt. The batch of an unknown writer is executed only if
+ * no row after that position has expired.
  *
  * <p><b>Why it is safe.</b> If the batch, or a later one of its writer, has been executed, that happened after the
- * ticket was issued. So the writer's row has a higher position than the ticket, and is either still here or makes the
- * ticket expire. Another timeline has other rows, so its tickets are never valid. See section 6.3 of Ongaro's thesis.
+ * ticket was issued. So the writer's row has a higher position than the ticket. Either the row is still here, or its
+ * expiry has invalidated the ticket. Another timeline has other rows, so its tickets are never valid. See section 6.3
+ * of Ongaro's thesis.
  */
 public final class WriterTable {
     private static final String PREFIX = "writer/";
@@ -56,7 +58,7 @@ public final class WriterTable {
     private long position;
     private long weight;
 
-    /** The position of the newest row that was forgotten. */
+    /** The position of the newest row that has expired. */
     private long forgotten;
 
     private long evicted;
@@ -142,7 +144,7 @@ public final class WriterTable {
         position = newest.position();
     }
 
-    /** Forgets the writers whose newest batch has at most this position. */
+    /** Expires the writers whose newest batch has at most this position. */
     public Empty forget(long upTo) {
         while (!writers.isEmpty() && oldest() <= upTo) {
             forgetOldest();

@@ -1,6 +1,6 @@
 /**
- * The replicated table of writers, which remembers the outcomes of numbered writes. Only the apply thread changes it.
- * Other threads see its {@link io.lockstep.node.writer.WriterSummary}.
+ * The replicated deduplication table, which stores the outcomes of each writer's newest numbered writes. Only the apply
+ * thread changes it. Other threads see its {@link io.lockstep.node.writer.WriterSummary}.
  */
 @NullMarked
 package io.lockstep.node.writer;

@@ -20,9 +20,9 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The files through which {@code kv cut} talks to the nodes of {@code kv up}. The command writes the faults into the
- * cluster's folder, one link a line. Each node follows that file, and writes a receipt into its own folder. So only a
- * user who may change the cluster's data can cut it.
+ * The files through which {@code kv cut} injects link faults into the nodes of {@code kv up}. The command writes the
+ * faults into the cluster's folder, one link per line. Each node follows that file, and writes a receipt into its own
+ * folder. So only a user who may change the cluster's data can partition it.
  *
  * @param folder the cluster's folder
  * @param size the number of its nodes

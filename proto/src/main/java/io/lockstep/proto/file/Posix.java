@@ -17,8 +17,8 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * All that needs a POSIX file system, each with what is done on another one, such as that of Windows. There, a file has
- * the permissions of its folder.
+ * The file operations that need a POSIX file system, each with a fallback for other file systems, such as that of
+ * Windows. There, a file has the permissions of its folder.
  */
 public final class Posix {
     private Posix() {}
@@ -50,7 +50,7 @@ public final class Posix {
         }
     }
 
-    /** Synchronises the folder of a new or renamed file. */
+    /** Fsyncs the folder of a new or renamed file. */
     public static void syncName(Path file) throws IOException {
         sync(file.toAbsolutePath().resolveSibling(""));
     }
@@ -93,7 +93,7 @@ public final class Posix {
         }
     }
 
-    /** Gives a file that never changes a second name, or copies it if the file system can't. */
+    /** Hard-links a file that never changes, or copies it if the file system has no hard links. */
     public static void linkOrCopy(Path file, Path copy) throws IOException {
         try {
             Files.createLink(copy, file);

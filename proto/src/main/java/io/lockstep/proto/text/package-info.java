@@ -1,4 +1,4 @@
-/** Users' text in messages. It has no state, so any thread may call it. */
+/** Formats sizes and shell arguments for messages. It has no state, so any thread may call it. */
 @NullMarked
 package io.lockstep.proto.text;
 

@@ -5,8 +5,8 @@ import io.lockstep.proto.site.Timeline;
 import java.util.Optional;
 
 /**
- * What one copy of a store has of another one's changes. Whoever chooses among data directories, backups or the branches
- * of an archive asks this first: terms, revisions and times rank only copies of one history.
+ * The result of comparing the histories of two copies of a store. Code that chooses among data directories, backups or
+ * the branches of an archive checks this first, because terms, revisions and times can only rank copies of one history.
  */
 public enum Kinship {
     EQUAL,
@@ -14,7 +14,7 @@ public enum Kinship {
     CONTAINS,
     /** The second copy has every change of the first, and more. */
     IS_CONTAINED,
-    /** They have parted, or are of two installations. Neither is the newer one. */
+    /** The histories have diverged, or belong to two installations. Neither copy is the newer one. */
     FORKED,
     /** One has no timelines: it is from etcd, from a release before 0.3.0, or from a cluster's first moments. */
     UNKNOWN;
@@ -33,7 +33,7 @@ public enum Kinship {
         return one.getRevision() == other.getRevision() ? EQUAL : CONTAINS;
     }
 
-    /** Returns the timeline with which the first copy has left the newest one that both have. */
+    /** Returns the timeline with which the first copy branched off from the newest one that both have. */
     public static Optional<Timeline> departure(History one, History other) {
         int shared = Timelines.lastShared(one.getTimelinesList(), other.getTimelinesList());
         return shared < 0

@@ -15,9 +15,9 @@ import java.util.List;
  * two stores that list the same timeline agree up to the revision at which one of them left that timeline.
  *
  * <p>An example: {@code a} has timeline 7 up to revision 120. {@code b} has timeline 7 and then timeline 9, which
- * branches off at revision 100. They have parted after revision 100, and only {@code a} has its changes 101 to 120.
+ * branches off at revision 100. They diverge after revision 100, and only {@code a} has its changes 101 to 120.
  *
- * <p>A store whose disks were set back writes a part of its timeline twice. Its {@link Marks} show where.
+ * <p>A store whose disks were rolled back writes a part of its timeline twice. Its term ids ({@link Marks}) show where.
  *
  * @param sharedRevision the newest revision up to which both stores have the same changes; 0 if none is known
  * @param isProven false if {@code sharedRevision} rests on the unproven assumption that the stores have a common
@@ -53,7 +53,7 @@ public record Relation(Relation.Kind kind, long sharedRevision, boolean isProven
         UNKNOWN
     }
 
-    /** Compares two stores by their timelines and marks. */
+    /** Compares two stores by their timelines and term ids. */
     public static Relation of(History mine, History theirs) {
         List<Timeline> own = mine.getTimelinesList();
         List<Timeline> other = theirs.getTimelinesList();
@@ -80,7 +80,7 @@ public record Relation(Relation.Kind kind, long sharedRevision, boolean isProven
         return new Relation(shared == theirs.getRevision() ? Kind.AHEAD : Kind.PARTED, shared);
     }
 
-    /** Whether both stores have a mark for this revision. The empty store needs none. */
+    /** Whether both stores have a term id for this revision. The empty store needs none. */
     private static boolean isMarked(History one, History other, long revision) {
         return revision <= Timelines.EMPTY
                 || (Marks.at(one.getMarksList(), revision) != 0 && Marks.at(other.getMarksList(), revision) != 0);

@@ -27,8 +27,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Makes this site a copy of the source at one revision. This is needed when it can't follow change by change, for
- * example because the source has compacted history that this site lacks.
+ * Resynchronises this site by a full copy of the source at one revision. This is needed when it can't follow change by
+ * change, for example because the source has compacted history that this site lacks.
  *
  * <p>Both sites list their keys without values, in the same order. A key with the same modRevision on both is skipped.
  * Other keys are fetched, or deleted if the source lacks them. If an operator has forced the copy, this site's keys may

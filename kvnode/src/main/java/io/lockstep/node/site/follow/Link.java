@@ -35,7 +35,7 @@ record Link(Standby here, SourceClient source, SiteRecord record, LeaseTtls leas
         return SiteRecords.followedTimeline(record);
     }
 
-    /** Returns the mark that this site knew for a revision when the attempt began; 0 if it knew none. */
+    /** Returns the term id that this site knew for a revision when the attempt began; 0 if it knew none. */
     long markOf(long revision) {
         return Marks.at(SiteRecords.followedMarks(record), revision);
     }

@@ -1,7 +1,7 @@
 package io.lockstep.node.site.follow;
 
 /**
- * The revisions of an etcd that this site has not received yet.
+ * Estimates whether an etcd can send the revisions that this site lacks without stalling its own writers.
  *
  * <p><b>Problem.</b> For each thousand revisions that it sends to an unsynced watcher, etcd reads all later history,
  * and applies no write meanwhile. With a million changes, its writers time out.

@@ -39,8 +39,7 @@ public final class SourceFollower implements AutoCloseable {
     private static final long IDLE_SECONDS = 10;
     /**
      * How many times in a row this site copies an etcd's keys instead of watching a long history. The second copy has
-     * less to fetch,
-     * so fewer changes pile up while it runs. A third would gain little.
+     * less to fetch, so fewer changes pile up while it runs. A third would gain little.
      */
     private static final int MAX_COPIES_IN_ROW = 2;
 

@@ -42,13 +42,13 @@ public interface Standby {
      */
     boolean hasFinishedUpgrade();
 
-    /** Checks that the source has this site's history: see {@code HistoryCheck.verify}. */
+    /** Checks that the source has this site's history: see {@code HistoryCheck}. */
     CompletableFuture<Newest> verify(SourceClient source);
 
     /** Whether the key is below a prefix that this site inherits. */
     boolean isShared(ByteString key);
 
-    /** Copies the rows of the source's shared prefixes: see {@code SourceShares.copy}. */
+    /** Copies the rows of the source's shared prefixes: see {@code SourceShares}. */
     CompletableFuture<Long> inherit(SourceClient source);
 
     /** Returns the number of keys that readers see, which excludes those of an incomplete copy. */

@@ -24,7 +24,7 @@ public final class FirstTimeline {
      */
     private static final long PAUSE_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-    /** After this time, a member without a version is taken to be down, and no client waits for it. */
+    /** After this time, a member that has not published its version counts as down, and no client waits for it. */
     private static final long YOUNG_NANOS = TimeUnit.SECONDS.toNanos(30);
 
     private static final long POLL_MILLIS = 20;

@@ -23,8 +23,9 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps this site from serving after another one has taken over. While the site leads, each member asks the sites that
- * the record names ({@link PeerSite}): before its first write or linearizable read, and then once a second.
+ * Guards against split brain between sites: it stops this site from serving after a failover to another one. While the
+ * site leads, each member polls the sites that the record names ({@link PeerSite}): before its first write or
+ * linearizable read, and then once a second.
  *
  * <p>While none of them is reachable, the site continues to serve, unless a {@link Fence} is set.
  */

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Another site that this leading site knows. This class polls it, and acts on the verdict of {@link Rivals}. */
+/** Polls one other site on behalf of this leading site, and acts on the verdict of {@link Rivals}. */
 final class PeerSite implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(PeerSite.class);
 

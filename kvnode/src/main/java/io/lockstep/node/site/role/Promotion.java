@@ -17,7 +17,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Prepares a promotion: an operator makes this site lead with the data that it has. See {@link PromotionRules}. */
+/**
+ * Prepares a promotion, which is an unplanned failover: an operator makes this standby lead with the data that it has.
+ * See {@link PromotionRules}.
+ */
 public final class Promotion {
     private static final Duration ANSWER = Duration.ofSeconds(2);
 
@@ -61,7 +64,7 @@ public final class Promotion {
                 }));
     }
 
-    /** Returns the change that takes this leading site above a returned site's revision. Safe to repeat. */
+    /** Returns the change that raises this leading site's revision above that of a returned site. Safe to repeat. */
     public CompletableFuture<SetSite> overtake(Site returned, long itsRevision) {
         SiteState here = self.state();
         if (here.leads() && here.revision() > itsRevision) {

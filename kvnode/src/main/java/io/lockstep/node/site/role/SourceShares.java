@@ -18,8 +18,8 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Copies the records and rows of the source's shared prefixes: see {@code share.Heir}. Each step continues from what
- * this site has stored, so several callers may copy at once.
+ * Copies the records and rows of the source's shared prefixes: see {@code Heir}. Each step continues from what this
+ * site has stored, so several callers may copy at once.
  */
 public record SourceShares(ThisSite self, SourceClient source) {
     /** What {@link #step} returns if this site still lacks rows. */

@@ -20,8 +20,8 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /**
- * Finds out whether the writers of a plain etcd have stopped. An etcd can't be told to refuse writes, so this waits
- * until its revision has stayed the same for 5 s.
+ * Waits until the writers of a plain etcd have stopped. An etcd can't be made to refuse writes, so this waits until its
+ * revision has stayed the same for 5 s.
  */
 final class StoppedEtcd {
     private static final Duration ANSWER = Duration.ofSeconds(1);

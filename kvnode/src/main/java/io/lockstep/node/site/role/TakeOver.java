@@ -26,8 +26,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
 /**
- * Prepares the successor's takeover in a planned switch: see {@link SwitchRules}. Any member can do that, and several
- * may do so at once: the first command wins, and the others are rejected.
+ * Prepares the successor's half of a planned switch: see {@link SwitchRules}. Any member can do that, and several may
+ * do so at once: the first command wins, and the others are rejected.
  */
 public final class TakeOver {
     private static final Duration ANSWER = Duration.ofSeconds(3);

@@ -110,7 +110,9 @@ public record ThisSite(
         return setup.bootstrapRevision() > 0 && !level.allows(wanted) && !level.hasStartedWithout(wanted);
     }
 
-    /** Returns the level that this cluster should rise to by itself, as no older release has run it; or 0. */
+    /**
+     * Returns the feature level that this cluster should adopt by itself, because no older release has run it; or 0.
+     */
     int dueLevel() {
         ClusterLevel level = setup.level().get();
         int wanted = Math.min(setup.bootstrapLevel(), FeatureLevel.SUPPORTED);
@@ -129,7 +131,10 @@ public record ThisSite(
                 .build();
     }
 
-    /** Returns the change that starts a leading site's first timeline, or gives an id to a timeline without one. It also raises the cluster to this feature level. */
+    /**
+     * Returns the change that starts a leading site's first timeline, or gives an id to a timeline without one. It also
+     * raises the cluster to this feature level.
+     */
     SetSite begin(int level) {
         return state().change()
                 .setFeatureLevel(level)

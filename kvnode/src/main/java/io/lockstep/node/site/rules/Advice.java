@@ -95,7 +95,7 @@ public record Advice(SiteState here, SiteAnswer look, List<SiteAnswer> others, l
      * to rejoin it.
      */
     private String choice(SiteState source) {
-        // A promotion that is part of this site's own history can't be why the two have parted.
+        // A promotion that is part of this site's own history can't be why the two have diverged.
         long knownEpoch =
                 here.timelines().stream().mapToLong(Timeline::getEpoch).max().orElse(0);
         boolean hasTakenOver = here.relationTo(source).kind() == Relation.Kind.PARTED
@@ -109,7 +109,10 @@ public record Advice(SiteState here, SiteAnswer look, List<SiteAnswer> others, l
         return ": if the source is right, " + giveUp + "; to keep this site's data and lead with it, run " + promote();
     }
 
-    /** Revisions never fall, and only a leader with this site's history is made to overtake it. */
+    /**
+     * Whether this site's revision is too high to follow the leader. Revisions never fall, and a leader skips revisions
+     * only for a site that shares its history.
+     */
     private boolean isAbove(SiteState leader) {
         return here.revision() > leader.revision() && !here.sharesTimelineWith(leader);
     }

@@ -26,8 +26,8 @@ import java.util.stream.Stream;
  * promotions.
  *
  * <p><b>A replaced site may still be ahead:</b> it was recovered after the promotion, or a clock was wrong. Revisions
- * never fall, so it can follow only once the leading site has overtaken it. That site pauses, and is promoted once more.
- * These are two commands that every release with sites executes.
+ * never fall, so it can follow only once the leading site has a higher revision. To get there, the leading site pauses
+ * and is promoted once more. Every release that supports sites can execute these two commands.
  */
 public final class PromotionRules {
     /**

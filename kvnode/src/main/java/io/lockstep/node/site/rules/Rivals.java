@@ -12,7 +12,7 @@ import java.util.Comparator;
 import java.util.List;
 
 /**
- * Decides what a leading site does about another site that its record names. Pure.
+ * Resolves split brain between sites: it decides what a leading site does about another site that its record names. Pure.
  *
  * <p>Two sites with a common history must not both lead, unless one was detached. They are ranked by their newest
  * timelines: the higher epoch wins. Within an epoch, a switch or promotion wins over the original cluster, which wins
@@ -64,7 +64,7 @@ public final class Rivals {
                 : Verdict.REPORT;
     }
 
-    /** Whether the marks prove that this leading site lacks changes which it once sent to the other site. */
+    /** Whether the term ids prove that this leading site lacks changes which it once sent to the other site. */
     public static boolean wasSetBack(SiteState here, SiteState other) {
         long fork = Marks.fork(here.record().getMarksList(), other.record().getMarksList());
         // A promotion or a restore also leaves changes behind, but begins a timeline that the other site lacks.

@@ -83,12 +83,14 @@ public record SiteState(Site site, long revision, SiteRecord record, SiteFitness
         return record.getCopyFirst() || record.getCopiedRevision() > 0;
     }
 
-    /** Whether the site uses feature level 4, and so keeps marks and can inherit shared prefixes. */
+    /** Whether the site uses feature level 4, and so keeps term ids and can inherit shared prefixes. */
     boolean keepsMarks() {
         return fitness.getFeatureLevel() >= FeatureLevel.MARKS;
     }
 
-    /** Returns the history of a source as this site can store it. Marks would raise its feature level. */
+    /**
+     * Returns the history of a source as this site can store it. Term ids are left out if they would raise its level.
+     */
     History storable(SiteState source) {
         return keepsMarks()
                 ? source.history()

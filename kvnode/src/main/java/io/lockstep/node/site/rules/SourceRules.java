@@ -104,7 +104,7 @@ public final class SourceRules {
 
     /**
      * Whether the source may be the store that this site has followed, but with its newest revisions lost. Once it has
-     * written more revisions, its timelines would not reveal the loss. If its marks reveal it, they always will.
+     * written more revisions, its timelines would not reveal the loss. If its term ids reveal it, they always will.
      */
     private static boolean isSameStore(History needed, SiteState source, Relation relation) {
         if (Marks.fork(needed.getMarksList(), source.record().getMarksList()) < needed.getRevision()) {
@@ -131,8 +131,8 @@ public final class SourceRules {
     }
 
     /**
-     * Returns the change that marks the source as distrusted. During a promotion it returns no change, because the mark
-     * would cancel the promotion.
+     * Returns the change that marks the source as distrusted. During a promotion it returns no change, because that
+     * change would cancel the promotion.
      */
     public static SetSite distrust(SiteRecord here) {
         return here.getPromoting()

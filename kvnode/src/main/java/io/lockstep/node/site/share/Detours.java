@@ -8,14 +8,14 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * Decides where a link looks for a peer that may have moved. It has no thread and no clock.
+ * Chooses the fallback endpoints at which a link looks for a peer that may have moved. It has no thread and no clock.
  *
- * <p>The recorded endpoints come first, so a copy of the peer never takes over a link that works. After they have
- * failed, each other place gets one pull. The record changes only if a page from there is merged, so endpoints that
- * this site can't reach never replace those that an operator has given.
+ * <p>The recorded endpoints come first, so a copy of the peer never captures a link that works. After they have failed,
+ * each fallback gets one pull. The record changes only if a page from a fallback is merged, so endpoints that this site
+ * can't reach never replace those that an operator has given.
  */
 final class Detours {
-    /** The places that are left to try in this round, at most three. */
+    /** The fallbacks that are left to try in this round, at most three. */
     private final Deque<List<String>> round = new ArrayDeque<>();
 
     /** Set by the thread that serves the peer's pull, used up by the share thread. Each pull sets it again. */

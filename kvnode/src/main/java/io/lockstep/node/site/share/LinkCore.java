@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  * pull waits for the merge, and the changes that the peer makes meanwhile share one page.
  *
  * <p>The peer answers after a linearizable barrier. So once a complete page is merged, this site has every write that
- * the peer had acknowledged when the request was sent. The age of that moment is the link's proven bound.
+ * the peer had acknowledged when the request was sent. The time since then is the link's proven staleness bound.
  */
 final class LinkCore {
     /** The peer holds an idle pull this long. The bound of an idle link is between one and two of these waits. */
@@ -61,7 +61,7 @@ final class LinkCore {
         this.notBeforeNanos = nowNanos;
     }
 
-    /** Takes note of the newest record. Call this before any other method, whenever the record may have changed. */
+    /** Takes the newest record. Call this before any other method, whenever the record may have changed. */
     void onRecord(Share newShare, Peer newPeer, long nowNanos) {
         boolean restarts = newShare.getOrigin() != share.getOrigin();
         if (restarts) {
@@ -105,7 +105,7 @@ final class LinkCore {
                     .setHead(page.getHead())
                     .build();
         }
-        // Without a bound, or after a failure, an answer is news even if it is empty.
+        // Without a staleness bound, or after a failure, even an empty answer is useful.
         long waitMillis = proven == null || health.hasTrouble() ? 0 : WAIT_MILLIS;
         PullRequest request = PullRules.request(share, from).toBuilder()
                 .setWaitMillis(waitMillis)
@@ -156,7 +156,7 @@ final class LinkCore {
             return Optional.empty();
         }
         try {
-            // Only a link in trouble pays for checking a page twice.
+            // Only a link that has failed pays for checking a page twice.
             if (health.hasTrouble()) {
                 PagePreview.requireAccepted(share, next.page(), wallMillis);
             }
@@ -175,7 +175,8 @@ final class LinkCore {
 
     void onMergeFailed(Trouble trouble, long nowNanos) {
         Asked asked = Objects.requireNonNull(merging).asked();
-        // If the record has moved, an earlier proposal or an operator has overtaken this page, and nothing is wrong.
+        // If the record has changed, an earlier proposal or an operator has made this page obsolete, which is no
+        // failure.
         boolean fits = fitsRecord(asked);
         // An overloaded site admits writes as they come. Fetching the page again would let its clients starve the link.
         repeats = fits && trouble.kind() == Trouble.Kind.BUSY;
@@ -196,7 +197,7 @@ final class LinkCore {
                 && then.getKnown().getPosition() == now.getKnown().getPosition();
     }
 
-    /** Proves the bound if the record shows that this site has all of a complete page. */
+    /** Updates the staleness bound if the record shows that this site has merged all of a complete page. */
     private void settle(Fetched done) {
         Page page = done.page();
         if (!isOpen()) {

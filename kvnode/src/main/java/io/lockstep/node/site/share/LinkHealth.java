@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  * thread and no clock.
  */
 final class LinkHealth {
-    /** A peer counts as connected for this long after a page. Shorter trouble, such as an election, is not logged. */
+    /** A peer counts as connected for this long after a page. A shorter failure, such as an election, is not logged. */
     static final long QUIET_NANOS = TimeUnit.SECONDS.toNanos(5);
 
     static final long FIRST_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
@@ -24,21 +24,23 @@ final class LinkHealth {
     private boolean answers;
     private long answeredNanos;
 
-    /** When {@link #nextLogLine} last found the link without trouble. */
+    /** When {@link #nextLogLine} last found the link healthy. */
     private long soundNanos;
 
-    /** Identifies the trouble that the log has named last; empty if the log has named none, or its end. */
+    /** Identifies the failure that was logged last; empty if none was logged, or if its end was. */
     private String logged = "";
 
     private boolean progressed;
 
-    /** The other direction: how far the peer has merged this site's changes, and since when it has owed the next one. */
+    /**
+     * The other direction: how far the peer has merged this site's changes, and since when it has lacked the next one.
+     */
     private long peerPosition;
 
     private long owedNanos;
     private boolean peerIsFull;
 
-    /** @param warns whether the line reports trouble, and not its end */
+    /** @param warns whether the line reports a failure, and not its end */
     record LogLine(boolean warns, String text) {}
 
     LinkHealth(long nowNanos) {
@@ -50,7 +52,10 @@ final class LinkHealth {
         answeredNanos = nowNanos;
     }
 
-    /** Call this before {@link #onAnswer}. The time without answers does not count, since the peer may have been cut off. */
+    /**
+     * Call this before {@link #onAnswer}. Time without answers does not count, since the peer may have been
+     * partitioned.
+     */
     void onPeerAt(long position, boolean lacksChanges, boolean isFull, long nowNanos) {
         if (position != peerPosition || !lacksChanges || !isConnected(nowNanos)) {
             owedNanos = nowNanos;
@@ -87,7 +92,7 @@ final class LinkHealth {
         return trouble != null;
     }
 
-    /** Returns the pause after a failure. It doubles with each failure in a row, up to the limit of the trouble. */
+    /** Returns the backoff after a failure. It doubles with each failure in a row, up to the limit for that kind. */
     long nextPauseNanos(Trouble cause) {
         pauseNanos = Math.min(
                 Math.max(FIRST_PAUSE_NANOS, 2 * pauseNanos),
@@ -113,7 +118,7 @@ final class LinkHealth {
         return nowNanos - soundNanos >= QUIET_NANOS;
     }
 
-    /** Returns each lasting trouble once, and then its end. Call this after every event and on every tick. */
+    /** Returns a line for each lasting failure, and one for its end. Call this after every event and on every tick. */
     Optional<LogLine> nextLogLine(long nowNanos) {
         if (trouble == null) {
             soundNanos = nowNanos;
@@ -124,7 +129,7 @@ final class LinkHealth {
             return Optional.of(new LogLine(false, "the link works again"));
         }
         String cause = trouble.stops() ? NUMBERS.matcher(trouble.text()).replaceAll("") : "passing";
-        // A stopped link whose peer is away for a moment is still stopped for the reason that the log has named.
+        // If the peer of a stopped link is briefly unreachable, the reason that was logged still applies.
         if (!hasLasted(nowNanos) || cause.equals(logged) || (!trouble.stops() && !logged.isEmpty())) {
             return Optional.empty();
         }

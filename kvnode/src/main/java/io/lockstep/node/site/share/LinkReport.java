@@ -5,10 +5,10 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The state of a link, for other threads. The bound is measured when the report is read, so it stays true however old
- * the report is.
+ * A snapshot of a link's status, for other threads. The staleness bound is measured when the snapshot is read, so it
+ * stays true however old the snapshot is.
  *
- * @param ageMillis measures the proven bound; null if there is none
+ * @param ageMillis measures the proven staleness bound; null if there is none
  */
 record LinkReport(PeerLink link, @Nullable LongSupplier ageMillis) {
     PeerLink read(long receivedBytes) {
@@ -17,7 +17,9 @@ record LinkReport(PeerLink link, @Nullable LongSupplier ageMillis) {
         return (behindMillis < 0 ? now : now.setBehindMillis(behindMillis)).build();
     }
 
-    /** Returns a link as it is known some time later. If that time is negative, and so unproven, the bound is lost. */
+    /**
+     * Adds elapsed time to a link's staleness bound. A negative time means that it is unknown, and removes the bound.
+     */
     static PeerLink aged(PeerLink link, long ageMillis) {
         PeerLink.Builder later = link.toBuilder().clearBehindMillis();
         boolean isProven = link.hasBehindMillis() && ageMillis >= 0;

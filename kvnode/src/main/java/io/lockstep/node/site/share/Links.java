@@ -28,8 +28,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps a {@link ShareLink} for each shared prefix and peer, and a {@link TendingLoop} for each prefix, while this node leads a
- * site that accepts writes. It owns the share thread, which exists only while there is such work.
+ * Runs a {@link ShareLink} for each shared prefix and peer, and a {@link TendingLoop} for each prefix, while this node
+ * leads a site that accepts writes. It owns the share thread, which exists only while there is such work.
  */
 public final class Links implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Links.class);
@@ -130,7 +130,7 @@ public final class Links implements AutoCloseable {
         return new ShareLink(new ShareLink.Setup(site, this::execute, clock), connection, share, peer);
     }
 
-    /** Tells a link where its peer says that it is now. Any thread may call. */
+    /** Passes the endpoints that a peer has announced to its link. Any thread may call. */
     public void onAnnounced(PullRequest request) {
         ShareLink link = links.get(new Name(request.getPrefix(), request.getSite()));
         if (link != null) {
@@ -154,7 +154,9 @@ public final class Links implements AutoCloseable {
                 .toList();
     }
 
-    /** Asks another member for its links, and adds the time that its answer has taken to their bounds. */
+    /**
+     * Asks another member for the status of its links, and adds the duration of that call to their staleness bounds.
+     */
     public CompletableFuture<List<PeerLink>> askElsewhere(Supplier<CompletableFuture<List<PeerLink>>> question) {
         StalenessBound.Mark asked = clock.mark();
         return question.get()

@@ -13,10 +13,11 @@ import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Fetches pages from the members of one peer. The share thread calls it, with one pull at a time.
+ * Pulls pages from the members of one peer. The share thread calls it, with one pull at a time.
  *
- * <p>The timeout is short, so that a frozen member is soon left for the next one. On a slow network a large page needs
- * more. So the timeout doubles whenever a pull fails after a part of its page has arrived, until the link has caught up.
+ * <p>The timeout is short, so that the link soon moves from a frozen member to the next one. On a slow network a large
+ * page needs more time. So the timeout doubles whenever a pull fails after a part of its page has arrived, until the
+ * link has caught up.
  */
 final class PeerConnection implements AutoCloseable {
     private static final Duration TIMEOUT = Duration.ofSeconds(4);

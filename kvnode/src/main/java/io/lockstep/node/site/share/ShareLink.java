@@ -27,7 +27,7 @@ final class ShareLink implements AutoCloseable {
 
     private final Detours detours = new Detours();
 
-    /** Why the recorded endpoints have failed last. */
+    /** The last failure at the recorded endpoints. */
     private @Nullable Trouble atHome;
 
     private Share share;
@@ -37,7 +37,7 @@ final class ShareLink implements AutoCloseable {
     /** Written by the share thread, read by any other. */
     private volatile LinkReport report;
 
-    /** @param clock provides the marks whose age is a link's bound */
+    /** @param clock measures the age of a request, which becomes the link's staleness bound */
     record Setup(SharingSite site, Executor thread, StalenessBound clock) {}
 
     ShareLink(Setup setup, PeerConnection connection, Share share, Peer peer) {
@@ -113,7 +113,7 @@ final class ShareLink implements AutoCloseable {
                 }));
     }
 
-    /** A detour that leads nowhere is not what the operator needs to know. */
+    /** If a fallback endpoint fails too, the operator needs the failure at the recorded endpoints instead. */
     private Trouble troubleOf(Throwable failure, long nowNanos) {
         Trouble trouble = Troubles.ofPull(peer, failure);
         if (!detours.current().isEmpty()) {

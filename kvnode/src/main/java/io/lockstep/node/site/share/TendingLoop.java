@@ -8,11 +8,11 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
 /**
- * Proposes {@code tend_share} for one prefix while it has work, one command at a time and without a pause between them.
- * It runs on the share thread.
+ * Proposes garbage collection ({@code tend_share}) for one prefix while there is work, one command at a time and
+ * without a pause between them. It runs on the share thread.
  */
 final class TendingLoop {
-    /** How often a prefix is checked for versions and deletions that have aged, and a failed command is repeated. */
+    /** How often a prefix is checked for expired versions and tombstones, and a failed command is retried. */
     static final long PAUSE_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     private final SharingSite site;

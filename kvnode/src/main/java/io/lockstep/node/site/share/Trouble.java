@@ -11,9 +11,9 @@ record Trouble(Kind kind, String text) {
     enum Kind {
         /** A member, a leader or the network is missing. The link recovers without an operator. */
         PASSING(Duration.ofSeconds(1)),
-        /** This site has too many writes waiting, and has not taken the page into its log. */
+        /** This site has too many writes waiting, and has not accepted the page for its log. */
         BUSY(Duration.ofMillis(10)),
-        /** The peer has refused to answer. Asking again costs it little, so an operator's remedy works soon. */
+        /** The peer has refused to answer. Retries are cheap and frequent, so an operator's fix takes effect soon. */
         REFUSED(Duration.ofSeconds(1)),
         /** The link is stopped too, but each attempt costs a log-in or the transfer of a page. */
         REJECTED(Duration.ofSeconds(5));

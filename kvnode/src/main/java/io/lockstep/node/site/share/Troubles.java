@@ -12,7 +12,7 @@ import io.lockstep.proto.share.Peer;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** Judges why a link has failed, and words that for the operator of this site. */
+/** Classifies the failures of a link, and builds the message for this site's operator. */
 final class Troubles {
     private static final String CORRECT_ENDPOINTS = "run kv site share again with the right endpoints";
     private static final String SHARE_REFUSED = KvError.SHARE_REFUSED.text() + ": ";

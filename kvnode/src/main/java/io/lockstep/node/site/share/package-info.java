@@ -1,6 +1,7 @@
 /**
- * The leader's work for shared prefixes: it pulls pages from each peer and proposes them, and proposes the upkeep of
- * the rows. The share thread owns everything here; any thread may ask {@code Links} for the state of a link.
+ * The leader's work for shared prefixes: it pulls pages from each peer and proposes them, and proposes the garbage
+ * collection of the rows. The share thread owns everything here; any thread may ask {@link Links} for the state of a
+ * link.
  */
 @NullMarked
 package io.lockstep.node.site.share;

@@ -18,8 +18,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Tracks the source that the replicated record names, and holds a client for it. The source is the site that this one
- * follows, or that has superseded it. Without a source there is no client.
+ * Provides the clients for other sites. It holds one for the source that the replicated record names, and creates
+ * others on demand. The source is the site that this one follows, or that has superseded it.
  */
 public final class FollowedSite implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(FollowedSite.class);

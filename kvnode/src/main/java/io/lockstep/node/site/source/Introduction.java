@@ -13,7 +13,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Registers this site and its addresses at its source. When the source returns after a failure, it uses them to ask
- * whether this site has taken over.
+ * whether this site was promoted.
  */
 public final class Introduction {
     private static final Logger LOG = LoggerFactory.getLogger(Introduction.class);
