@@ -104,7 +104,7 @@ final class BatchExecution {
             if (!write.hasDeletionBounds()) {
                 throw new KvException.Rejected(
                         KvError.NO_SPACE,
-                        "until the next compaction the deleted keys take more of the disk than is free: free some of it, or delete smaller ranges and compact in between");
+                        "the deleted keys stay in history until the next compaction, and the disk has too little space for that: free some space, or delete smaller ranges and compact in between");
             }
             accept(write);
         } catch (KvException.Rejected rejected) {

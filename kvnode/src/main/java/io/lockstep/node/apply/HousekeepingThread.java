@@ -40,7 +40,7 @@ final class HousekeepingThread implements Executor, AutoCloseable {
 
     private static Runnable guarded(Runnable task) {
         return DaemonThreads.loggingFailure(
-                log, "housekeeping of the state failed; the next flush or compaction makes up for it", task);
+                log, "housekeeping of the state failed; the next flush or compaction will try again", task);
     }
 
     @Override

@@ -193,7 +193,7 @@ final class SiteCommands {
     private void requireHistory(long timeline, long mark, long revision) {
         if (timeline != SiteRecords.followedTimeline(record)
                 || mark != Marks.at(SiteRecords.followedMarks(record), revision)) {
-            throw SiteRules.refused("this site follows another timeline by now");
+            throw SiteRules.refused("the timeline that this site follows has changed in the meantime");
         }
     }
 

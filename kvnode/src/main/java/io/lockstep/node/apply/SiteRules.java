@@ -124,7 +124,7 @@ public final class SiteRules {
         require(
                 now.getCopiedRevision() == 0,
                 "the copy of the source at revision " + now.getCopiedRevision()
-                        + " is incomplete: wait for it, or have it undone");
+                        + " is incomplete: wait for it, or roll it back");
         long skipped = change.getSkippedRevisions();
         require(skipped >= 0, "revisions can't be skipped backwards");
         if (change.getTimeline().getCause() == Timeline.Cause.DETACH) {
@@ -136,7 +136,7 @@ public final class SiteRules {
                 .setEpoch(change.getEpoch())
                 .setCopiesUsers(now.getCopiesUsers());
         if (skipped > 0) {
-            require(now.getLeaseMillis() == 0 || now.getPromoting(), "the promotion was taken back meanwhile");
+            require(now.getLeaseMillis() == 0 || now.getPromoting(), "the promotion was cancelled in the meantime");
             leads.setPromotedEpoch(change.getEpoch())
                     .setFormerSource(now.getSource())
                     .setSharedRevision(revision)
@@ -194,7 +194,7 @@ public final class SiteRules {
                         && now.getSource()
                                 .getEndpointsList()
                                 .equals(change.getSource().getEndpointsList()),
-                "this site has another source by now");
+                "the source of this site has changed in the meantime");
         requireNotOver(change.getEpoch());
         History learned = History.newBuilder()
                 .addAllTimelines(change.getTimelinesList())
@@ -291,7 +291,7 @@ public final class SiteRules {
     private void requireNew(long epoch) {
         require(
                 epoch > now.getEpoch(),
-                "whoever begins to lead needs a new epoch, above " + now.getEpoch() + ", and not " + epoch);
+                "a new leading site needs an epoch above " + now.getEpoch() + ", but the command has " + epoch);
     }
 
     private static void require(boolean possible, String otherwise) {

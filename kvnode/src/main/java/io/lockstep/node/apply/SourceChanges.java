@@ -63,7 +63,8 @@ final class SourceChanges {
                 || events.stream().anyMatch(event -> event.getKv().getModRevision() != next)) {
             throw new KvException.Rejected(
                     KvError.NOT_NEXT_REVISION,
-                    "the newest here is " + (next - 1) + ", they follow " + revision.getPreviousRevision());
+                    "this site is at revision " + (next - 1) + ", but the changes come after revision "
+                            + revision.getPreviousRevision());
         }
         leases.begin(revision.getLeasesList());
         lastOfEachKey(events).forEach(this::take);

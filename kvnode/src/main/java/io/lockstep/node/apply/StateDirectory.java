@@ -58,7 +58,7 @@ final class StateDirectory {
         String number = text.startsWith(FORMAT_PREFIX) ? text.substring(FORMAT_PREFIX.length()) : "";
         if (!number.matches("\\d{1,9}")) {
             throw new StateOpenException(file + " does not hold a state format but '" + firstOf(text)
-                    + "': this is no state directory, or it is damaged");
+                    + "': this is not a state directory, or it is damaged");
         }
         StateFormat.require(Integer.parseInt(number), "the state in " + directory);
     }
@@ -75,7 +75,7 @@ final class StateDirectory {
             Path database = directory.resolve(name);
             if (!DATABASE_NAME.matcher(name).matches() || !Files.isDirectory(database)) {
                 throw new StateOpenException(file + " names '" + firstOf(name)
-                        + "', which is no database here: the state is damaged; " + REPAIR);
+                        + "', which is not a database in that directory: the state is damaged; " + REPAIR);
             }
             return Optional.of(database);
         } catch (NoSuchFileException absent) {
@@ -158,7 +158,7 @@ final class StateDirectory {
             Posix.sync(directory);
             return target;
         } catch (IOException e) {
-            throw new UncheckedIOException("cannot bring the checkpoint " + checkpoint + " into " + directory, e);
+            throw new UncheckedIOException("cannot copy the checkpoint " + checkpoint + " into " + directory, e);
         }
     }
 

@@ -17,7 +17,7 @@ record Departure(ShareRows rows, Share share) {
      * other sites.
      */
     void requireMayLeave() {
-        String otherwise = "add --force to stop sharing all the same";
+        String otherwise = "add --force to stop sharing anyway";
         requireNoConflicts(otherwise);
         requireConfirmed(this::hasOwnVersion, otherwise);
     }

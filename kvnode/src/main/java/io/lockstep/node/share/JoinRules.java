@@ -26,7 +26,7 @@ public final class JoinRules {
     static Share first(List<Share> shares, ByteString prefix, Join join) {
         require(
                 !prefix.isEmpty() && prefix.size() <= ShareLimits.MAX_PREFIX_BYTES,
-                "a shared prefix has 1 to " + ShareLimits.MAX_PREFIX_BYTES + " bytes, and this one has "
+                "a shared prefix must have 1 to " + ShareLimits.MAX_PREFIX_BYTES + " bytes, but this one has "
                         + prefix.size());
         for (Share other : shares) {
             require(
@@ -40,7 +40,7 @@ public final class JoinRules {
                 .filter(free -> shares.stream().noneMatch(other -> other.getSlot() == free))
                 .findFirst()
                 .orElseThrow(() -> Refusals.refused("this site shares " + ShareLimits.MAX_PREFIXES
-                        + " prefixes already, which is the most: end one with kv site unshare"));
+                        + " prefixes already, which is the limit: end one with kv site unshare"));
         return Share.newBuilder()
                 .setPrefix(prefix)
                 .setSlot(slot)
@@ -85,13 +85,13 @@ public final class JoinRules {
         require(terms.getRule() != ConflictRule.UNRECOGNIZED, UNKNOWN_RULE);
         require(
                 terms.getRetentionMillis() > 0 && terms.getRetentionMillis() <= ShareLimits.MAX_RETENTION_MILLIS,
-                "the retention must be positive and at most ten years, and is " + terms.getRetentionMillis() + " ms");
+                "the retention must be positive and at most ten years, but is " + terms.getRetentionMillis() + " ms");
     }
 
     private static void requireName(String site) {
         require(
                 Peers.isName(site),
-                "a site's name has 1 to 32 letters, digits, dots, dashes or underscores, unlike "
+                "a site's name must have 1 to 32 letters, digits, dots, dashes or underscores, but is "
                         + Refusals.word(site));
     }
 

@@ -49,7 +49,7 @@ record PeerAdmission(Share share, Peer peer, long origin, Peer known) {
         }
         if (share.getSetBack() || Proof.showsLoss(known, share)) {
             throw Refusals.refused("site " + here + " has lost changes that a peer"
-                    + " got from it, as if its disks were set back: "
+                    + " got from it, as if its disks were rolled back: "
                     + Refusals.rejoin(share, here, peer.getEndpointsList()));
         }
         if (hasMissedDeletions()) {
@@ -99,7 +99,7 @@ record PeerAdmission(Share share, Peer peer, long origin, Peer known) {
             String terms = Refusals.terms(share.getRule(), share.getRetentionMillis());
             throw Refusals.refused("site " + share.getSite() + " shares with " + terms + ", and site " + peer.getSite()
                     + " with " + Refusals.terms(request.getRule(), request.getRetentionMillis())
-                    + ": choose for all sites, as with " + Refusals.changeTerms(share) + " " + terms);
+                    + ": use the same settings at all sites, for example with " + Refusals.changeTerms(share) + " " + terms);
         }
         require();
         if (known.getJoining()) {

@@ -15,15 +15,15 @@ final class WriteRules {
         ByteString value = write.value();
         if (write.lease() != 0) {
             throw refused("the key " + Refusals.word(write.key()) + " can't have a lease, because a lease exists at one"
-                    + " site only, and a lock that is copied later is no lock: use a key outside "
+                    + " site only, so a lock would not hold at the other sites: use a key outside "
                     + Refusals.word(share.getPrefix()));
         }
         if (value != null && write.key().size() + value.size() > ShareLimits.MAX_WRITE_BYTES) {
-            throw refused("key and value have " + (write.key().size() + value.size()) + " bytes, and may have "
+            throw refused("key and value have " + (write.key().size() + value.size()) + " bytes, but the limit is "
                     + ShareLimits.MAX_WRITE_BYTES + ": split the value");
         }
         if (value == null && share.getDeletions() >= ShareLimits.MAX_DELETIONS) {
-            throw refused(share.getDeletions() + " deletions wait for a peer to confirm them, which is the most: repair"
+            throw refused(share.getDeletions() + " deletions wait for a peer to confirm them, which is the limit: repair"
                     + " the link that kv site status names, or run " + Refusals.unshare(share) + " --peer NAME");
         }
     }

@@ -28,7 +28,7 @@ public final class Sums {
         try {
             return Long.parseLong(text);
         } catch (NumberFormatException tooLong) {
-            throw new ArithmeticException("is not a number of 64 bits: \"" + text + "\"");
+            throw new ArithmeticException("does not fit into 64 bits: \"" + text + "\"");
         }
     }
 

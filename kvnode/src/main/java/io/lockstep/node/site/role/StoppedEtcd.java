@@ -58,7 +58,7 @@ final class StoppedEtcd {
                     if (deadlineNanos - now < TimeUnit.MILLISECONDS.toNanos(PAUSE_MILLIS)) {
                         return CompletableFuture.failedFuture(new KvException.Failed(
                                 KvError.SITE_NOT_READY,
-                                "etcd has to be without writes for 5 s, and its newest revision " + newest.revision()
+                                "etcd must have had no writes for 5 s, but its newest revision " + newest.revision()
                                         + " is only " + standstill.millis(now) + " ms old" + writers()));
                     }
                     return CompletableFuture.supplyAsync(() -> stopped(etcd, deadlineNanos), self.after(PAUSE_MILLIS))

@@ -134,12 +134,12 @@ public final class TakeOver {
             return OtherSite.refused("the site that this one follows does not lead: " + OtherSite.whoLeads(source));
         }
         if (here.hasYieldedTo(source)) {
-            return OtherSite.refused("this site has yielded to " + source.name() + ", or has taken the switch back");
+            return OtherSite.refused("this site has yielded to " + source.name() + ", or has aborted the switch");
         }
         // The source reports that it still leads, but the member that answered may lag. Check with a linearizable call.
         return client.newest(ANSWER)
                 .handle((newest, notLeading) -> newest != null
-                        ? OtherSite.<SetSite>refused("the site that this one follows still takes writes: make it"
+                        ? OtherSite.<SetSite>refused("the site that this one follows still accepts writes: make it"
                                 + " yield first, as \"kv site switch\" does")
                         : self.later(deadlineNanos, "the source is changing its role", () -> prepare(deadlineNanos)))
                 .thenCompose(Function.identity());
@@ -152,7 +152,7 @@ public final class TakeOver {
                 .thenApply(copied -> lead)
                 .exceptionallyCompose(failure -> self.later(
                         deadlineNanos,
-                        "the last rows of the shared prefixes are not here yet: " + FollowException.describe(failure),
+                        "the last rows of the shared prefixes have not arrived yet: " + FollowException.describe(failure),
                         () -> prepare(deadlineNanos)));
     }
 
@@ -170,7 +170,7 @@ public final class TakeOver {
                 .map(CompletableFuture::completedFuture)
                 .orElseGet(() -> self.later(
                         deadlineNanos,
-                        (last.source().revision() - here.revision()) + " revisions of the source are not here yet",
+                        (last.source().revision() - here.revision()) + " revisions of the source have not arrived yet",
                         () -> complete(last, before, deadlineNanos)));
     }
 }

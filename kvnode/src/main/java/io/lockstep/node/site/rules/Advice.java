@@ -167,7 +167,7 @@ public record Advice(SiteState here, SiteAnswer look, List<SiteAnswer> others, l
     private static String ofSuccessor(SiteState successor, SiteState yielded) {
         String unfinished = "a switch is unfinished, so no site accepts writes until " + successor.name();
         return successor.revision() < yielded.revision() || successor.isCopying()
-                ? unfinished + " has all changes; to take it back, run " + AdvisedCommands.abort(yielded.site())
+                ? unfinished + " has all changes; to abort the switch, run " + AdvisedCommands.abort(yielded.site())
                 : unfinished + " takes over; if it can't reach the other site, run "
                         + AdvisedCommands.promote(successor.site(), true);
     }
@@ -175,9 +175,9 @@ public record Advice(SiteState here, SiteAnswer look, List<SiteAnswer> others, l
     /** Returns the line for a leading site that has found another site that also accepts writes. */
     public static String ofRival(SiteState here, Site listed, SiteState other, String refusal) {
         return other.name() + " accepts writes as well, and the two sites will not be merged"
-                + (refusal.isEmpty() ? "" : " (it does not let this site stop it: " + refusal + ")")
+                + (refusal.isEmpty() ? "" : " (it refused the request to stop: " + refusal + ")")
                 + ": make it a standby with " + AdvisedCommands.follow(other.site(), here.site(), true)
-                + ", or if it is another cluster by now, run " + AdvisedCommands.forget(here.site(), listed);
+                + ", or if another cluster now has that address, run " + AdvisedCommands.forget(here.site(), listed);
     }
 
     /** Returns the line for a leading site whose standby no longer follows it. */
@@ -195,7 +195,7 @@ public record Advice(SiteState here, SiteAnswer look, List<SiteAnswer> others, l
     /** Returns the line for a leading site that has lost changes which its standby has. */
     public static String ofSetBack(SiteState here, SiteState standby) {
         return "this site lacks changes that its standby " + standby.name() + " has"
-                + standby.relationTo(here).since() + ", as if its disks were set back: "
+                + standby.relationTo(here).since() + ", as if its disks were rolled back: "
                 + AdvisedCommands.status(standby.site()) + " shows how to keep either site's data";
     }
 
@@ -214,17 +214,17 @@ public record Advice(SiteState here, SiteAnswer look, List<SiteAnswer> others, l
         if (knowsOthers && here.software() != Software.CURRENT) {
             warnings.add(
                     "this site has no timelines, so it tells histories apart only by samples of their content; once"
-                            + " all its members are upgraded for good, run "
+                            + " all its members are upgraded and you will not downgrade them, run "
                             + AdvisedCommands.finishUpgrade(here.site()));
         } else if (knowsOthers && !here.keepsMarks()) {
             warnings.add(
-                    "this site has no marks, so only a sample of keys can reveal a disk that was set back; once all"
-                            + " its members are upgraded for good, run " + AdvisedCommands.finishUpgrade(here.site()));
+                    "this site has no term ids, so only a sample of keys can reveal a disk that was rolled back; once all"
+                            + " its members are upgraded and you will not downgrade them, run " + AdvisedCommands.finishUpgrade(here.site()));
         }
         if (source != null
                 && source.fitness().getAuthEnabled()
                 && !here.fitness().getAuthEnabled()) {
-            warnings.add("the source has auth on and this site has not, so anybody can read all keys here: enable it,"
+            warnings.add("auth is enabled at the source but not at this site, so anybody can read all keys here: enable it,"
                     + " or copy the users with " + AdvisedCommands.followWithUsers(here.site(), source.site()));
         }
         if (knowsOthers && here.fitness().getSharedPrefixes() > 0 && !here.keepsMarks()) {

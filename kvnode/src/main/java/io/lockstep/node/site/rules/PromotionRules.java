@@ -53,7 +53,7 @@ public final class PromotionRules {
         SiteState source = look.site();
         if (here.isCopying()) {
             return Optional.of("the copy of the other site is incomplete; with --force it is undone, and this site"
-                    + " leads with what it had before");
+                    + " leads with the data that it had before");
         }
         if (here.record().getRole() == Role.FOLLOWS
                 && here.revision() <= Timelines.EMPTY
@@ -73,7 +73,7 @@ public final class PromotionRules {
         }
         boolean canSwitch = here.follows(source) && !here.relationTo(source).hasOwnChanges();
         return Optional.of("the site that this one follows still answers (revision " + source.revision() + ")"
-                + (canSwitch ? ": switch without loss by " + AdvisedCommands.switchTo(here.site()) : "")
+                + (canSwitch ? ": to switch without losing writes, run " + AdvisedCommands.switchTo(here.site()) : "")
                 + "; with --force this site leads, and that one stops accepting writes");
     }
 

@@ -43,7 +43,7 @@ public final class SwitchRules {
             throw notReady("it has a problem: " + problem);
         }
         if (successor.isCopying()) {
-            throw notReady("it is still being made a copy of this one");
+            throw notReady("it is still copying the keys of this site");
         }
         if (here.revision() - successor.revision() > MAX_BEHIND) {
             throw notReady("it is " + (here.revision() - successor.revision()) + " revisions behind");
@@ -90,7 +90,7 @@ public final class SwitchRules {
         }
         boolean isOpen = successor.software() != Software.OLD && !fitness.getAuthEnabled();
         if (here.fitness().getAuthEnabled() && isOpen) {
-            throw OtherSite.refusal("this site has auth on and " + successor.name() + " has not, so anybody could"
+            throw OtherSite.refusal("auth is enabled at this site but not at " + successor.name() + ", so anybody could"
                     + " write there: enable it there, or copy the users with "
                     + AdvisedCommands.followWithUsers(successor.site(), here.site()));
         }

@@ -45,7 +45,7 @@ public final class CallFailure {
 
     private static String ofConnection(Throwable failure) {
         if (failure instanceof NotSslRecordException) {
-            return "it speaks no TLS, so its URL has to begin with http://";
+            return "it does not use TLS, so its URL must begin with http://";
         }
         if (failure instanceof ClosedChannelException) {
             return CLOSED;
@@ -53,7 +53,7 @@ public final class CallFailure {
         // netty's native transport prefixes its messages with the name of the system call.
         String reason = HandshakeFailure.reason(failure).replaceFirst("^.* failed with error\\(-?\\d+\\): ", "");
         return reason.contains("fatal alert") && reason.contains("certificate")
-                ? "it does not accept the certificate of --site-cert, which is expired, of another authority, or not set: "
+                ? "it does not accept the certificate of --site-cert, which has expired, comes from another CA, or is not set: "
                         + reason
                 : reason;
     }

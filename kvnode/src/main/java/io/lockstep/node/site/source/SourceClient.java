@@ -93,7 +93,7 @@ public final class SourceClient implements AutoCloseable {
             return HostPort.parse("endpoints", endpoint.contains("://") ? endpoint : "http://" + endpoint);
         } catch (ConfigException e) {
             throw new IllegalArgumentException(
-                    "endpoint \"" + endpoint + "\" is none of http://host:port, https://host:port and host:port", e);
+                    "endpoint \"" + endpoint + "\" must have the form http://host:port, https://host:port or host:port", e);
         }
     }
 
