@@ -1,5 +1,6 @@
 package io.lockstep.node.rpc;
 
+import io.lockstep.node.apply.CommandKind;
 import io.lockstep.node.apply.CommandResult;
 import io.lockstep.proto.log.Command;
 import java.util.List;
@@ -12,6 +13,14 @@ public interface Writes {
      * commands, so callers should propose an older form if there is one.
      */
     boolean allKnow(int featureLevel);
+
+    /**
+     * Refuses a command that this site does not accept in its role. Callers ask before they check the quota or wait for
+     * anything, so that a standby always answers with the leading site's addresses.
+     *
+     * @throws io.lockstep.node.error.KvException.Failed if the command changes keys and this site does not lead
+     */
+    void requireWritable(CommandKind kind);
 
     /**
      * Replicates and applies a command.

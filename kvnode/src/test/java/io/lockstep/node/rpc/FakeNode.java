@@ -18,6 +18,7 @@ import io.lockstep.api.TxnResponse;
 import io.lockstep.api.mvcc.KeyValue;
 import io.lockstep.node.apply.AppliedChanges;
 import io.lockstep.node.apply.ClusterLevel;
+import io.lockstep.node.apply.CommandKind;
 import io.lockstep.node.apply.CommandResult;
 import io.lockstep.node.auth.Permissions;
 import io.lockstep.node.error.KvError;
@@ -36,6 +37,7 @@ import io.lockstep.node.rpc.admin.HealthService;
 import io.lockstep.node.rpc.auth.LogIns;
 import io.lockstep.node.rpc.auth.Passwords;
 import io.lockstep.node.rpc.auth.SimpleTokens;
+import io.lockstep.node.rpc.kv.FencedWrites;
 import io.lockstep.node.watch.WatchHub;
 import io.lockstep.node.watch.WatchLimits;
 import io.lockstep.proto.history.RevisionAtRequest;
@@ -192,6 +194,11 @@ public final class FakeNode
 
     public HealthService health() {
         return new HealthService(this, MEMBER_ID);
+    }
+
+    @Override
+    public void requireWritable(CommandKind kind) {
+        FencedWrites.requireWritable(kind, site);
     }
 
     @Override

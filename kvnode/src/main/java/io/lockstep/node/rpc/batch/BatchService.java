@@ -15,6 +15,7 @@ import io.lockstep.node.rpc.RpcCall;
 import io.lockstep.node.rpc.UnaryRpc;
 import io.lockstep.node.rpc.access.Authorization;
 import io.lockstep.node.rpc.kv.AckedWrites;
+import io.lockstep.node.rpc.kv.FeatureLevelGate;
 import io.lockstep.node.rpc.kv.Reads;
 import io.lockstep.node.rpc.kv.WriteCommands;
 import io.lockstep.proto.batch.Batches;
@@ -38,6 +39,7 @@ public final class BatchService {
     private final NodeServices node;
     private final Reads reads;
     private final AckedWrites writes;
+    private final FeatureLevelGate levelGate;
     private final WriteCommands commands;
     private final Authorization authorization;
     private final BatchChecks checks;
@@ -51,6 +53,7 @@ public final class BatchService {
         this.node = node;
         this.reads = reads;
         this.writes = writes;
+        this.levelGate = new FeatureLevelGate(node);
         this.commands = commands;
         this.authorization = new Authorization(node);
         this.checks = new BatchChecks(commands, authorization, node.space());
@@ -83,7 +86,7 @@ public final class BatchService {
     }
 
     private CompletableFuture<TicketResponse> ticket(TicketRequest request, RpcCall call) {
-        return writes.afterUpgrade(call)
+        return levelGate.afterUpgrade(call)
                 .thenCompose(ready -> reads.local(call, Reads.Cost.POINT, (view, header) -> {
                     // A standby has its source's timeline, but not its writers.
                     SiteRefusal.requireLeading(view.site());
@@ -101,7 +104,7 @@ public final class BatchService {
 
     private CompletableFuture<BatchResponse> batch(BatchRequest request, RpcCall call) {
         NumberedBatch.Builder batch = RequestIds.numbered(request);
-        return writes.afterUpgrade(call)
+        return levelGate.afterUpgrade(call)
                 .thenCompose(ready -> checks.check(request.getWritesList(), call))
                 .thenCompose(checked -> {
                     Ack ack = commands.ack(request.getWrites(0), call);

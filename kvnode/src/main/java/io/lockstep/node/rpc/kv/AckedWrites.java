@@ -7,7 +7,6 @@ import io.lockstep.node.apply.CommandKind;
 import io.lockstep.node.apply.CommandResult;
 import io.lockstep.node.error.KvError;
 import io.lockstep.node.error.KvException;
-import io.lockstep.node.error.SiteRefusal;
 import io.lockstep.node.mvcc.Stamp;
 import io.lockstep.node.rpc.CallPhases.Phase;
 import io.lockstep.node.rpc.NodeServices;
@@ -15,8 +14,6 @@ import io.lockstep.node.rpc.RpcCall;
 import io.lockstep.node.rpc.Writes;
 import io.lockstep.node.rpc.access.Authorization;
 import io.lockstep.proto.log.Command;
-import io.lockstep.proto.site.SiteRecord;
-import io.lockstep.proto.timeline.Timelines;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
@@ -59,30 +56,6 @@ public final class AckedWrites {
         this.siteAcks = new SiteAcks(services);
     }
 
-    /**
-     * Completes if this site leads and has a timeline, which proves that it uses feature level 3. A client's write must
-     * never raise the level, because that closes the way back to the previous release. A member that lags catches up
-     * before it refuses.
-     */
-    public CompletableFuture<?> afterUpgrade(RpcCall call) {
-        if (hasTimeline()) {
-            return CompletableFuture.completedFuture(null);
-        }
-        CompletableFuture<?> caughtUp = services.readGate().awaitCluster(call.deadlineNanos());
-        call.follow(caughtUp);
-        return caughtUp.thenCompose(there -> services.sites().beginTimeline()).thenRun(() -> {
-            if (!hasTimeline()) {
-                throw new KvException.Rejected(KvError.UPGRADE_UNFINISHED);
-            }
-        });
-    }
-
-    private boolean hasTimeline() {
-        SiteRecord site = services.status().site();
-        SiteRefusal.requireLeading(site);
-        return Timelines.newestId(site.getTimelinesList()) != 0;
-    }
-
     public CompletableFuture<Done> submit(Command.Builder command, Ack ack, RpcCall call) {
         if (call.requestId() != null && !command.hasBatch() && !command.hasLogIn()) {
             throw new KvException.Rejected(
@@ -103,9 +76,7 @@ public final class AckedWrites {
             command.setCaller(Stamp.shortened(call.caller()));
         }
         CommandKind kind = CommandKind.of(command);
-        if (kind.changesKeys()) {
-            SiteRefusal.requireLeading(services.status().site());
-        }
+        writes.requireWritable(kind);
         // Check the quota here, before proposing. The apply thread checks only the replicated alarm, so that all
         // members decide alike.
         long costBytes = kind.costBytes(command);

@@ -4,6 +4,7 @@ import io.lockstep.node.apply.CommandKind;
 import io.lockstep.node.apply.CommandResult;
 import io.lockstep.node.apply.MemberRules;
 import io.lockstep.node.apply.ReplicatedState;
+import io.lockstep.node.error.SiteRefusal;
 import io.lockstep.node.mvcc.ReadView;
 import io.lockstep.node.propose.AppliedElsewhere;
 import io.lockstep.node.propose.Proposer;
@@ -11,17 +12,36 @@ import io.lockstep.node.rpc.Writes;
 import io.lockstep.node.site.role.LeadCheck;
 import io.lockstep.proto.log.Command;
 import io.lockstep.proto.log.MemberRecord;
+import io.lockstep.proto.site.SiteRecord;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
-/** Passes the clients' commands through the site fence to the proposer, with the clock that shared keys need. */
+/**
+ * The write path's check of the site, in front of the proposer. A site that does not lead refuses changes of keys
+ * ({@link #requireWritable}), and a leading site delays them while it can't rule out a failover to another one
+ * ({@link LeadCheck}). Commands also get the clock reading that shared keys need.
+ *
+ * <p>The site's role may change while a command is on its way into the log, so the apply thread checks the role again.
+ */
 public record FencedWrites(
         long memberId, Proposer proposer, AppliedElsewhere elsewhere, ReplicatedState state, LeadCheck lead)
         implements Writes {
     @Override
     public boolean allKnow(int featureLevel) {
         return proposer.allKnow(featureLevel);
+    }
+
+    @Override
+    public void requireWritable(CommandKind kind) {
+        requireWritable(kind, state.site());
+    }
+
+    /** Applies the rule of {@link Writes#requireWritable} to the given site record. */
+    public static void requireWritable(CommandKind kind, SiteRecord site) {
+        if (kind.changesKeys()) {
+            SiteRefusal.requireLeading(site);
+        }
     }
 
     @Override
