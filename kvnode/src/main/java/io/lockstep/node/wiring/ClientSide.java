@@ -29,7 +29,7 @@ final class ClientSide {
         registerMetrics(setup, storage, replication);
         LongAnswers longAnswers = parts.opened(new LongAnswers(
                 DataEntry.ANSWERS.in(storage.directory),
-                LongAnswers.Limits.defaults(2 * background.upkeep.minFreeBytes())));
+                LongAnswers.Limits.defaults(2 * background.upkeep.space.minFreeBytes())));
         port = parts.opened(ClientPort.start(
                 PartConfigs.clientPort(config),
                 replication.clientLoops,
@@ -61,7 +61,7 @@ final class ClientSide {
                 replication.decorators.<Staleness>wrap(replication.probe, Decorator::staleness),
                 storage.watches,
                 new GroupStatus(storage, replication),
-                background.upkeep,
+                background.upkeep.space,
                 background.maintenance,
                 background.members,
                 background.sites,

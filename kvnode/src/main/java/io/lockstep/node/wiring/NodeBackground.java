@@ -35,7 +35,7 @@ final class NodeBackground {
         OpenBackups backups = parts.opened(new OpenBackups(storage.directory, storage.identity, storage.state::freeze));
         LogMover logMover = parts.opened(new LogMover(replication.group));
         maintenance = new NodeMaintenance(
-                upkeep,
+                upkeep.defragmenter,
                 moves,
                 backups,
                 replication.gate,
@@ -49,7 +49,7 @@ final class NodeBackground {
         SourceFollower follower = parts.opened(
                 new SourceFollower(replication.site, new NodeSource(storage.state, replication), storage.clock));
         sites = new NodeSites(replication, follower);
-        shares = new NodeShares(config, storage.state, replication, upkeep);
+        shares = new NodeShares(config, storage.state, replication, upkeep.space);
         Links links = parts.opened(shares.links);
         MemberLag lag = new MemberLag(
                 replication::leads,
@@ -77,7 +77,7 @@ final class NodeBackground {
         lag.register(setup.metrics());
         LiveMetrics metrics = new LiveMetrics(setup.metrics());
         members.register(metrics);
-        upkeep.register(metrics);
+        upkeep.space.register(metrics);
         clocks.register(metrics);
         writers.register(metrics);
         sites.register(metrics, storage.state);

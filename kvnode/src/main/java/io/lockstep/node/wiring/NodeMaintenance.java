@@ -14,7 +14,7 @@ import java.util.function.Consumer;
 
 /** The maintenance requests of operators, passed on to the parts that serve them. */
 record NodeMaintenance(
-        NodeUpkeep upkeep,
+        Defragmenter defragmenter,
         LeaderMoves moves,
         OpenBackups backups,
         ReadGate gate,
@@ -28,7 +28,7 @@ record NodeMaintenance(
 
     @Override
     public CompletableFuture<Void> compactFiles() {
-        return upkeep.compactFiles();
+        return defragmenter.compactFiles();
     }
 
     @Override
