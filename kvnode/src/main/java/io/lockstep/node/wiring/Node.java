@@ -28,10 +28,18 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One node of a cluster in this process.
+ * One node of a cluster in this process. It starts in four stages, each built on those before it, and closes them in
+ * the reverse order:
  *
- * <p>It starts in four parts, each built on those before it: {@link NodeStorage}, {@link NodeReplication},
- * {@link NodeBackground} and {@link ClientSide}. They close in the reverse order.
+ * <ol>
+ *   <li>{@link NodeStorage}: the data directory and the replicated state.
+ *   <li>{@link NodeReplication}: the Raft group, the write path and the read path.
+ *   <li>{@link NodeBackground}: maintenance, membership changes and the timer.
+ *   <li>{@link ClientSide}: the client port.
+ * </ol>
+ *
+ * <p>The stages also build the parts that replicate between clusters (sites and shared prefixes). This class does not
+ * touch them, and a cluster on its own can be understood without them.
  */
 public final class Node implements AutoCloseable {
     /** Applications configure this logger by the name of the public class. */
@@ -44,7 +52,7 @@ public final class Node implements AutoCloseable {
     private volatile Running running;
     /** The thread of {@link #rejoin}, which holds the lock while it waits. The closing thread interrupts it. */
     private final Thread rejoining = DaemonThreads.newThread(this::rejoin, "lockstep-rejoin");
-    /** A thread of the Raft group releases this semaphore when it finds that this node has lost its disk. */
+    /** A Raft thread releases this semaphore when it finds that this node has lost its disk. */
     private final Semaphore lost = new Semaphore(0);
 
     /** Set by the thread of a part that fails, and read by the starting thread. */
@@ -212,7 +220,7 @@ public final class Node implements AutoCloseable {
         });
     }
 
-    /** Closes the node without handing over leadership. */
+    /** Closes the node without transferring leadership. */
     public void leave() {
         closeAfter(() -> running.replication().group.abandon());
     }
