@@ -2,7 +2,8 @@ package io.lockstep.node.error;
 
 /**
  * Every error that a client may see, with its gRPC code and exact text. Clients of etcd tell errors apart by their
- * text, so the texts are API. Where etcd 3.5.30 has the same error, the text is etcd's.
+ * text, so the texts are API. Where etcd 3.5.30 has the same error, the text is etcd's. Members send each other the
+ * names of the constants, so those are fixed too.
  */
 public enum KvError {
     KEY_NOT_PROVIDED(Code.INVALID_ARGUMENT, "etcdserver: key is not provided"),
@@ -65,7 +66,7 @@ public enum KvError {
     LEASE_TTL_TOO_LARGE(Code.OUT_OF_RANGE, "etcdserver: too large lease TTL"),
     LEASE_FULL(
             Code.RESOURCE_EXHAUSTED,
-            "lockstep: the lease carries as much as one may (maxKeysPerLease): spread the keys over several leases"),
+            "lockstep: the lease has reached its limit of 100000 keys or 64 MiB: spread the keys over several leases"),
     LEASE_LIST_TOO_LONG(
             Code.INVALID_ARGUMENT, "lockstep: the list of this lease's keys takes more than 64 MiB: ask without keys"),
     /** etcd sends the errors of locks and elections with the code Unknown. */
@@ -98,10 +99,10 @@ public enum KvError {
     MEMBER_CLAIMED(
             Code.FAILED_PRECONDITION,
             "lockstep: the member has started before with another data directory:"
-                    + " bring that one back, or remove the member and add it anew"),
+                    + " restore that directory, or remove the member and add it again"),
     MEMBER_TOO_OLD(
             Code.FAILED_PRECONDITION,
-            "lockstep: the cluster uses what the member's software can't execute: start a newer version"),
+            "lockstep: the cluster uses features that the member's software lacks: start a newer version"),
     NOT_ALL_UPDATED(
             Code.FAILED_PRECONDITION,
             "lockstep: the request needs newer software on every member: update the members that lack it, then try"
@@ -122,11 +123,11 @@ public enum KvError {
             "lockstep: the site that this one follows does not answer: read with stale consistency, or promote this"
                     + " site"),
     /** The error's message also gives the reason for the refusal. */
-    SITE_REFUSED(Code.FAILED_PRECONDITION, "lockstep: refused as the sites stand"),
+    SITE_REFUSED(Code.FAILED_PRECONDITION, "lockstep: refused in the current state of the sites"),
     /** The error's message also says what the site is still missing. */
     SITE_NOT_READY(Code.UNAVAILABLE, "lockstep: the site that takes over is not ready"),
     /** The command does not fit this site's current role or history. The error's message adds the reason. */
-    SITE_CHANGED(Code.FAILED_PRECONDITION, "lockstep: not possible as the sites stand: see kv site status"),
+    SITE_CHANGED(Code.FAILED_PRECONDITION, "lockstep: not possible in the current state of the sites: see kv site status"),
     NOT_NEXT_REVISION(
             Code.FAILED_PRECONDITION, "lockstep: the changes of the source do not follow the newest revision here"),
     /** The message adds the reason for the refusal, and what to do. */
@@ -177,7 +178,7 @@ public enum KvError {
     VIEW_TOO_OLD(Code.UNAVAILABLE, "lockstep: the read took longer than a view may be held: read fewer keys at a time"),
     CANCELLED(Code.CANCELLED, "etcdserver: request canceled"),
     CLIENT_TAKES_NOTHING(
-            Code.UNAVAILABLE, "lockstep: the client took none of the stream's answers for too long: open it again"),
+            Code.UNAVAILABLE, "lockstep: the client has not read from the stream for too long: open it again"),
     USER_EMPTY(Code.INVALID_ARGUMENT, "etcdserver: user name is empty"),
     ROLE_EMPTY(Code.INVALID_ARGUMENT, "etcdserver: role name is empty"),
     AUTH_FAILED(Code.INVALID_ARGUMENT, "etcdserver: authentication failed, invalid user ID or password"),
@@ -185,7 +186,7 @@ public enum KvError {
     INVALID_AUTH_MANAGEMENT(Code.INVALID_ARGUMENT, "etcdserver: invalid auth management"),
     AUTH_OLD_REVISION(Code.INVALID_ARGUMENT, "etcdserver: revision of auth store is old"),
     PASSWORD_TOO_LONG(
-            Code.INVALID_ARGUMENT, "lockstep: the password is longer than 72 bytes, of which bcrypt takes no more"),
+            Code.INVALID_ARGUMENT, "lockstep: the password is longer than 72 bytes, which is bcrypt's limit"),
     ROOT_USER_NOT_EXIST(Code.FAILED_PRECONDITION, "etcdserver: root user does not exist"),
     ROOT_ROLE_NOT_EXIST(Code.FAILED_PRECONDITION, "etcdserver: root user does not have root role"),
     USER_ALREADY_EXISTS(Code.FAILED_PRECONDITION, "etcdserver: user name already exists"),
@@ -211,8 +212,9 @@ public enum KvError {
             Code.INVALID_ARGUMENT,
             "lockstep: max_staleness_millis and min_revision go on the transaction, not on the ranges in it"),
     MIN_REVISION_NEGATIVE(Code.INVALID_ARGUMENT, "lockstep: min_revision must be 0 or more"),
-    DIAL_UNREADABLE(Code.INVALID_ARGUMENT, "lockstep: the dial can't be read"),
-    OTHER_CLUSTER(Code.FAILED_PRECONDITION, "lockstep: the session is of another cluster: begin a new one"),
+    /** A header that sets the consistency level is invalid. The message adds the header and its value. */
+    DIAL_UNREADABLE(Code.INVALID_ARGUMENT, "lockstep: invalid consistency header"),
+    OTHER_CLUSTER(Code.FAILED_PRECONDITION, "lockstep: the session belongs to another cluster: start a new session"),
     TIME_AMBIGUOUS(
             Code.FAILED_PRECONDITION, "lockstep: a wrong clock has made this time ambiguous, so name a revision"),
     TIMES_UNREAD(Code.ABORTED, "lockstep: this member is still reading the times of its history: try again"),
@@ -242,7 +244,7 @@ public enum KvError {
     UNKNOWN_METHOD(Code.UNKNOWN, "etcdserver: unknown method"),
     ALARM_UNKNOWN(
             Code.INVALID_ARGUMENT,
-            "lockstep: an alarm is NOSPACE or CORRUPT, and what is done with it GET, ACTIVATE or DEACTIVATE");
+            "lockstep: an alarm is NOSPACE or CORRUPT, and its action is GET, ACTIVATE or DEACTIVATE");
 
     /**
      * gRPC's status codes with their numbers. They are repeated here so that replicated code does not depend on gRPC.

@@ -13,13 +13,13 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The consistency options of a call that came as gRPC metadata or HTTP headers, for clients that can't set Lockstep's
+ * The consistency options that a call has set in gRPC metadata or HTTP headers, for clients that can't set Lockstep's
  * request fields. Options in the request itself take precedence.
  *
  * @param maxStalenessMillis the staleness bound for reads; empty if there is none
  * @param minRevision the lowest revision that a read may see; 0 if not set
  * @param ack when a write is acknowledged; ACK_UNSET if not set
- * @param given whether the client set any option; it is then notified of how its read was served
+ * @param given whether the client set any option; the response then says how its read was served
  */
 public record CallDial(OptionalLong maxStalenessMillis, long minRevision, Ack ack, boolean given) {
     public static final CallDial NONE = new CallDial(OptionalLong.empty(), 0, Ack.ACK_UNSET, false);
@@ -85,7 +85,7 @@ public record CallDial(OptionalLong maxStalenessMillis, long minRevision, Ack ac
         String cluster = parts.group(1);
         if (cluster != null && !hasSameRevisions(Long.parseUnsignedLong(cluster, 16), clusterId, site)) {
             throw new KvException.Rejected(
-                    KvError.OTHER_CLUSTER, "it began in " + cluster + ", this is " + Long.toHexString(clusterId));
+                    KvError.OTHER_CLUSTER, "it began in cluster " + cluster + ", and this is " + Long.toHexString(clusterId));
         }
         return revision;
     }
@@ -107,7 +107,7 @@ public record CallDial(OptionalLong maxStalenessMillis, long minRevision, Ack ac
             case "quorum" -> Ack.ACK_QUORUM;
             case "all" -> Ack.ACK_ALL;
             case "sites" -> Ack.ACK_SITES;
-            default -> throw unreadable(ACK, String.valueOf(text), "is neither accepted nor quorum nor all nor sites");
+            default -> throw unreadable(ACK, String.valueOf(text), "is not one of accepted, quorum, all and sites");
         };
     }
 

@@ -181,7 +181,7 @@ public final class Reads {
         return behind(services.sites().confirmRead(gate), call, cost, body);
     }
 
-    /** Reads what belongs to keys, such as their conflicts, linearizably and on the read pool. May fail with CORRUPT. */
+    /** Reads data about keys, such as their conflicts, linearizably and on the read pool. May fail with CORRUPT. */
     public <R> CompletableFuture<R> ofKeys(RpcCall call, Body<R> body) {
         return read(call, ReadDial.LINEARIZABLE, Cost.SCAN, body);
     }
@@ -275,7 +275,7 @@ public final class Reads {
      */
     private <R> CompletableFuture<R> lagging(RpcCall call, ReadDial dial, long ageMillis, Cost cost, Body<R> body) {
         if (dial.local()) {
-            return CompletableFuture.failedFuture(tooStale(dial, ageMillis, "and this read may use no other"));
+            return CompletableFuture.failedFuture(tooStale(dial, ageMillis, "and this read may not ask another member"));
         }
         return linearizable(call, cost, body).exceptionallyCompose(failure -> {
             Throwable cause = KvException.causeOf(failure);
@@ -291,10 +291,10 @@ public final class Reads {
 
     private KvException tooStale(ReadDial dial, long ageMillis, String why) {
         metrics.tooStale();
-        String proven = ageMillis == Staleness.UNPROVEN ? "nothing is proven" : ageMillis + " ms are proven";
+        String lag = ageMillis == Staleness.UNPROVEN ? "its lag is unknown" : "it may be up to " + ageMillis + " ms behind";
         return new KvException.Failed(
                 KvError.STALENESS_NOT_PROVEN,
-                proven + ", " + dial.maxStalenessMillis().orElseThrow() + " ms were asked for (" + why + ")");
+                lag + ", but the read allows " + dial.maxStalenessMillis().orElseThrow() + " ms (" + why + ")");
     }
 
     private <R> CompletableFuture<R> answer(
