@@ -29,7 +29,8 @@ public interface UpkeepClock {
     /**
      * Registers a job that polls this clock, so that a test need not wait for its next poll.
      *
-     * @param catchUp does or starts what is due. The thread that has advanced the clock runs it, while the node is open
+     * @param catchUp runs or starts the work that is due. The thread that advances the clock calls it, as long as the
+     * node is open
      */
     void onAdvance(Runnable catchUp);
 }

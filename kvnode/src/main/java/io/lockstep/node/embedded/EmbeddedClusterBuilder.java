@@ -117,7 +117,7 @@ public final class EmbeddedClusterBuilder {
         } catch (RuntimeException e) {
             NodeSlot.all(slots, NodeSlot::crash);
             plan.ports().forEach(SparePorts::release);
-            throw new ClusterStartException("the cluster does not start: " + e.getMessage(), e);
+            throw new ClusterStartException("the cluster can't start: " + e.getMessage(), e);
         }
     }
 

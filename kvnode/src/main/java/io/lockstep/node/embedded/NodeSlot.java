@@ -12,8 +12,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The position of one node in the cluster. It keeps the same data and ports while the node is stopped and restarted.
- * Changes need the cluster's lock; reads do not.
+ * One node of the cluster across its restarts. It keeps the same data and ports while the node is stopped and
+ * restarted. Changes need the cluster's lock; reads do not.
  */
 final class NodeSlot {
     private final int number;

@@ -14,7 +14,7 @@ import java.util.stream.Stream;
 
 /**
  * The table of all files and folders in a data directory. {@code docs/operate/data-directory.md} says what each holds.
- * The names are a format: releases have stored them.
+ * The names are part of the stored format, and can't change.
  */
 public enum DataEntry {
     LOCK("LOCK", STAYS),
@@ -32,13 +32,16 @@ public enum DataEntry {
 
     RAFT("raft"),
     LOG("raft/log", OF_THE_LOG),
+    /** The sync watermark: how much of the log is on disk. */
     LOG_MARK("raft/log.mark", OF_THE_LOG),
     DAMAGED_LOG("raft/log.damaged", OF_THE_LOG),
     SNAPSHOT("raft/snapshot", OF_THE_LOG),
     REVISION_AGES("raft/revision-ages", OF_THE_LOG),
     LEASE_AGES("raft/lease-ages", OF_THE_LOG),
+    /** The members' boot ids, which reveal a disk that was rolled back. */
     RUNS("raft/runs", OF_THE_LOG),
     VOTE("raft/vote"),
+    /** The marker file of the cluster's bootstrap. */
     FOUNDING("raft/founding"),
     REFUSED("raft/refused"),
     FORMER("raft/former"),

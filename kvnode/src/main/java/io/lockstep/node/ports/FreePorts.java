@@ -62,7 +62,7 @@ public final class FreePorts {
     private static void requireOwnAddress(Listener listener, List<Listener> earlier) throws IOException {
         for (Listener other : earlier) {
             if (listener.url().port() != 0 && other.address().equals(listener.address())) {
-                throw new IOException("--" + other.setting() + " has it already, as " + other.url()
+                throw new IOException("--" + other.setting() + " already uses this address, as " + other.url()
                         + "; give each URL an address of its own");
             }
         }

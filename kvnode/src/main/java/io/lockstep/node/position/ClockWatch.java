@@ -8,12 +8,12 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides whether this member's clock is wrong, so that an operator hears of it before the stamps are needed.
+ * Decides whether this member's clock is wrong, so that an operator is warned before the stamps are needed.
  *
- * <p>The other members are the best witnesses: the clock is compared with the median of all, so of three members only the
- * wrong one warns, and of two both do. If they name no wrong clock, a stamp in this member's future still shows one, and
- * so does a jump of the clock of a member that hears nobody. The next write erases those two signs, so they are kept for a
- * while. An old stamp shows nothing: the store may be idle.
+ * <p>The best evidence is the other members' clocks. This clock is compared with the median of all, so of three members
+ * only the wrong one warns, and of two both do. If that shows nothing, there are two more signs: a stamp in this
+ * member's future, and a jump of the clock of a member that reaches no other. The next write erases those two signs, so
+ * they are kept for a while. An old stamp proves nothing, because the store may be idle.
  */
 public final class ClockWatch {
     static final long KEPT_NANOS = Duration.ofMinutes(10).toNanos();
@@ -36,7 +36,9 @@ public final class ClockWatch {
     private Finding kept = Finding.NONE;
     private long keptNanos;
 
-    /** Returns the least distance that an answer proves. The other clock was read between the two own readings. */
+    /**
+     * Returns the smallest offset that an answer proves. The other clock was read between this member's two readings.
+     */
     public static long ahead(long sentMillis, long otherMillis, long receivedMillis) {
         return Math.max(sentMillis - otherMillis, Math.min(0, receivedMillis - otherMillis));
     }

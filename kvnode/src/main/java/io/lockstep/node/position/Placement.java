@@ -4,10 +4,11 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where a time lies in a log.
+ * The result of looking up a time in a log.
  *
- * @param candidates in the log's order, and at least one. Of very many, these are the first ones and the last
- * @param passedOver the first stamp that lies in the reader's future, which the reader should mention; null if none does
+ * @param candidates in the log's order, and at least one. If there are very many, only the first ones and the last
+ * @param passedOver the first stamp that lies in the reader's future, which the reader should mention; null if none
+ * does
  */
 public record Placement(
         Verdict verdict,

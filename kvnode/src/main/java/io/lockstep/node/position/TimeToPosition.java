@@ -11,17 +11,18 @@ import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the place that a log had reached at a time. Show it the log's stamps in order, and then ask for the result.
+ * Finds the position that a log had reached at a time. The caller passes in the log's stamps in order, and then asks
+ * for the result.
  *
- * <p><b>Problem.</b> Stamps come from the leaders' clocks, and are not forced to rise (ADR 0023). After a wrong clock they
- * pass a time more than once, or jump over it.
+ * <p><b>Problem.</b> Stamps come from the leaders' clocks, and need not be monotonic (ADR 0023). After a wrong clock
+ * they cross a time more than once, or jump over it.
  *
- * <p><b>Rule.</b> Each point where the stamps pass the time upwards is a candidate. The log's start counts as early, and
- * its end as late. Stamps in the reader's future are wrong, and pass nothing.
+ * <p><b>Rule.</b> Each point where the stamps cross the time upwards is a candidate. The log's start counts as before
+ * the time, and its end as after it. Stamps in the reader's future are wrong, and never count as a crossing.
  *
- * <p>A single candidate is still in doubt if a stamp next to it is wrong, or is contradicted by another. These stamps pass
- * 12:02 only once, but the changes of 11:00 and 11:04 were probably made at 12:00 and 12:04. So both ends of the doubtful
- * part are candidates:
+ * <p>A single candidate is still in doubt if a stamp next to it is wrong, or is contradicted by another. These stamps
+ * cross 12:02 only once, but the changes of 11:00 and 11:04 were probably made at 12:00 and 12:04. So both ends of the
+ * doubtful part are candidates:
  *
  * <pre>11:59 12:00 | 11:00 11:04 | 12:05</pre>
  *
@@ -84,7 +85,10 @@ public final class TimeToPosition {
         }
     }
 
-    /** Takes the next places, both ends included, among which no stamp falls. It reads only a few of them, by bisection. */
+    /**
+     * Accepts the next positions, both ends included, whose stamps never decrease. A binary search reads only a few of
+     * them.
+     */
     public void seeRising(long first, long last, LongUnaryOperator stampAt) {
         LongStream edges = LongStream.of(0, millis, horizonMillis, highestMillis - USUAL_DIFFERENCE_MILLIS - 1)
                 .map(limit -> firstAfter(limit, first, last, stampAt))

@@ -13,11 +13,11 @@ import java.util.List;
 import org.slf4j.LoggerFactory;
 
 /**
- * Lowers the priority of Java's optimising compiler on Linux. It needs some 20 s of CPU time in a young node, and calls
- * would otherwise wait for it on a small machine.
+ * Lowers the priority of Java's optimising JIT compiler on Linux. It needs some 20 s of CPU time after a node's start,
+ * and calls would otherwise wait for it on a small machine.
  *
- * <p>Java's own flags would also lower the quick compiler, whose work is urgent. The lowest priority is no better: the
- * node then stalls while it waits for a compiler thread that gets no CPU time.
+ * <p>Java's own flags would also lower the priority of the quick compiler, whose work is urgent. The lowest priority is
+ * no better: the node then stalls while it waits for a compiler thread that gets no CPU time.
  */
 final class CompilerPriority {
     private static final Path THREADS = Path.of("/proc/self/task");

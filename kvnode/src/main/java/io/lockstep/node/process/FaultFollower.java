@@ -23,8 +23,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Makes a node of {@code kv up} obey {@code kv cut} and {@code kv heal}. It polls their file, because Java's watch
- * service takes seconds on macOS. The starting thread uses it first, and then a thread of its own.
+ * Applies the faults of {@code kv cut} and {@code kv heal} to a node of {@code kv up}. It polls their file, because
+ * Java's watch service takes seconds on macOS. The starting thread uses it first, and then a thread of its own.
  */
 final class FaultFollower {
     private static final Logger LOG = LoggerFactory.getLogger(FaultFollower.class);
@@ -59,7 +59,7 @@ final class FaultFollower {
                 .map(self -> new FaultFollower(config, self, cut));
     }
 
-    /** Follows the file until the process ends. */
+    /** Polls the file until the process ends. */
     void follow(Node node) {
         DaemonThreads.newThread(() -> run(node), "lockstep-faults").start();
     }

@@ -49,7 +49,7 @@ import picocli.CommandLine.Mixin;
                     + " n1=http://10.0.0.1:2380,n2=http://10.0.0.2:2380,n3=http://10.0.0.3:2380 \\",
             "      --listen-peer-urls http://10.0.0.1:2380 --listen-client-urls http://10.0.0.1:2379",
             "",
-            "Exit codes: 1 could not start, 2 a setting is wrong, 3 refused for good or could not continue; 143 and 130"
+            "Exit codes: 1 could not start, 2 a setting is wrong, 3 permanently refused or could not continue; 143 and 130"
                     + " after SIGTERM and SIGINT.",
         })
 public class NodeProcess implements Callable<Integer> {

@@ -3,7 +3,7 @@ package io.lockstep.node.rpc;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Where the time of one call goes. The threads that work on the call use it one after the other. */
+/** Measures how long one call spends in each phase. The threads that work on the call use it one after the other. */
 public final class CallPhases {
     private static final Phase[] ALL = Phase.values();
 
@@ -39,13 +39,13 @@ public final class CallPhases {
         sinceNanos = now;
     }
 
-    /** Notes that the apply thread has spent this part of the time in the log on the call's own command. */
+    /** Records how much of the phase {@code LOG} the apply thread spent on the call's own command. */
     public void applied(long applyNanos) {
         nanos[Phase.LOG.ordinal()] -= applyNanos;
         nanos[Phase.APPLYING.ordinal()] += applyNanos;
     }
 
-    /** Ends the last phase, and returns the time of all. */
+    /** Ends the last phase, and returns the total time. */
     public long end() {
         enter(current);
         long sum = 0;
@@ -55,7 +55,7 @@ public final class CallPhases {
         return sum;
     }
 
-    /** Returns the time in which this member has worked for the call, and not waited. */
+    /** Returns how long this member has worked on the call, without the waits. */
     public long workNanos() {
         return nanos[Phase.READING.ordinal()] + nanos[Phase.APPLYING.ordinal()];
     }

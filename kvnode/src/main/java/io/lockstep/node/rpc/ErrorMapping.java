@@ -24,7 +24,7 @@ public final class ErrorMapping {
 
     private ErrorMapping() {}
 
-    /** The error of a numbered write, as the table of writers has it. Another release may have worded it. */
+    /** The error of a numbered write, as the deduplication table stores it. Its text may come from another release. */
     public static final class Remembered extends StatusRuntimeException {
         private static final long serialVersionUID = 1L;
 

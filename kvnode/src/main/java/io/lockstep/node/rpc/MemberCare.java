@@ -12,7 +12,7 @@ public interface MemberCare {
     CompletableFuture<Backup> openBackup();
 
     /**
-     * Hands leadership to another member; completes once that member leads.
+     * Transfers leadership to another member; completes once that member leads.
      *
      * @return fails with NOT_LEADER, BAD_LEADER_TRANSFEREE, LEADER_CHANGED, TIMEOUT
      */
@@ -29,12 +29,15 @@ public interface MemberCare {
     /** Returns the time in milliseconds since 1970: that of most members, or else this member's own. */
     long wallMillis();
 
-    /** Returns a text to follow the member's name if a clock seems wrong, and otherwise an empty one. */
+    /** Returns a warning about a clock that seems wrong, or an empty string. It is printed after the member's name. */
     default String clockWarning() {
         return "";
     }
 
-    /** Returns a text to follow the member's name while its log changes its format, and otherwise an empty one. */
+    /**
+     * Returns a note while the log is being converted to another format, or an empty string. It is printed after the
+     * member's name.
+     */
     default String logNote() {
         return "";
     }

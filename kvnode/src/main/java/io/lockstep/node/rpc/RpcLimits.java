@@ -9,10 +9,10 @@ public record RpcLimits(Requests requests, Reads reads, Calls calls, Streams str
     }
 
     /**
-     * From when on a call is logged as slow.
+     * The thresholds above which a call is logged as slow.
      *
-     * @param work the time in which this member reads or applies for it
-     * @param call its whole time; zero turns the log off
+     * @param work for the time that this member spends on reading or applying
+     * @param call for the call's total time; zero turns the log off
      */
     public record Slow(Duration work, Duration call) {}
 
@@ -80,7 +80,7 @@ public record RpcLimits(Requests requests, Reads reads, Calls calls, Streams str
         return new RpcLimits(requests, reads, calls, streams, other);
     }
 
-    /** Returns these limits with {@code leaderlessPatience} set to three election timeouts, as in etcd. */
+    /** Returns these limits with the timeout of streams without a leader set to three election timeouts, as in etcd. */
     public RpcLimits withElectionTimeout(Duration electionTimeout) {
         return with(new Streams(streams.maxOpen(), electionTimeout.multipliedBy(3), streams.unreadPatience()));
     }

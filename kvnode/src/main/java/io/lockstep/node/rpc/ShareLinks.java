@@ -15,6 +15,9 @@ public interface ShareLinks {
      */
     CompletableFuture<List<PeerLink>> ofLeader(ByteString prefix);
 
-    /** Passes a pull of a peer that may have moved to this site's leader. If it is lost, the next pull repeats it. */
+    /**
+     * Forwards a peer's pull to this site's leader, because the peer may have new addresses. If the message is lost,
+     * the next pull repeats it.
+     */
     default void announce(PullRequest request) {}
 }

@@ -13,8 +13,8 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
- * Lets calls wait, without a thread, until the records of the shared prefixes meet a condition: a pull for new rows, a
- * listener for new conflicts, and an {@code ack=sites} write for the peers' confirmation.
+ * Lets calls wait, without a thread, until the records of the shared prefixes meet a condition. A pull waits for new
+ * rows, a listener for new conflicts, and an {@code ack=sites} write for the peers' confirmation.
  *
  * <p>The apply thread only stores the records of each new view, and schedules a pass over the waiting calls if they
  * have changed. One pass serves all views that were published before it began, so many waiting calls can't slow the

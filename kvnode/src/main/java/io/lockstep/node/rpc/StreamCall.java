@@ -101,7 +101,7 @@ public final class StreamCall<R extends Message> {
         release.run();
     }
 
-    /** Whether answers are waiting, and the client has read none for {@code patienceNanos}. */
+    /** Whether answers are waiting, and the client has read none for the given time. */
     public boolean isUnreadFor(long nowNanos, long patienceNanos) {
         return !isReady() && nowNanos - takenNanos >= patienceNanos;
     }
@@ -115,7 +115,7 @@ public final class StreamCall<R extends Message> {
         metrics.received(request);
     }
 
-    /** Whether the stream has been open for {@code patienceNanos} without any request. */
+    /** Whether the stream has been open for the given time without any request. */
     public boolean isSilentFor(long nowNanos, long patienceNanos) {
         return !asked && nowNanos - openedNanos >= patienceNanos;
     }

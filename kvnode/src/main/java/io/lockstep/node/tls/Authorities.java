@@ -7,7 +7,7 @@ import java.security.cert.X509Certificate;
 import java.util.List;
 import java.util.Optional;
 
-/** Compares files of trusted CAs. */
+/** Finds a CA that two files of trusted CAs have in common. */
 public final class Authorities {
     private Authorities() {}
 

@@ -7,7 +7,7 @@ import java.security.cert.X509Certificate;
 import java.time.Instant;
 import java.util.Comparator;
 
-/** Reads the file with the certificate chain that a port presents. */
+/** Reads the expiry time of the certificate chain that a port presents. */
 public final class CertificateFile {
     private CertificateFile() {}
 

@@ -8,8 +8,8 @@ import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLSessionContext;
 
 /**
- * An {@link SslContext} that delegates each new connection to the port's newest context. gRPC and netty keep one
- * context for ever, and get renewed certificates this way.
+ * An {@link SslContext} that delegates each new connection to the port's newest context. gRPC and netty never replace
+ * their context, so this is how they get renewed certificates.
  */
 final class FollowingContext extends SslContext {
     private final PortTls port;

@@ -6,9 +6,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * Delays the client port of a restarted member until it has caught up. Clients would otherwise leave the members that
- * serve at once for one that makes them wait for seconds. Both waits are short, since a member must answer stale reads
- * also without a majority.
+ * Delays the client port of a restarted member until it has caught up. Otherwise clients would move from members that
+ * answer at once to one that makes them wait for seconds. Both waits are short, because a member must answer stale
+ * reads even without a majority.
  *
  * @param forLeader how long the member waits to hear from a leader
  * @param forLog how long it then waits for the entries that it lacks

@@ -18,7 +18,7 @@ import io.lockstep.node.version.Version;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import java.io.IOException;
 
-/** The last part of a node to start: opens the client port with its services, and publishes the port's URLs. */
+/** The last stage of a node's start: opens the client port with its services, and publishes the port's URLs. */
 final class ClientSide {
     final ClientPort port;
 

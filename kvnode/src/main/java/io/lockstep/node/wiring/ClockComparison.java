@@ -13,7 +13,7 @@ import java.util.concurrent.CompletableFuture;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Asks the other members for their time, and publishes what {@link ClockWatch} makes of it. The clock thread calls it. */
+/** Polls the other members' clocks, and publishes the finding of {@link ClockWatch}. The clock thread calls it. */
 final class ClockComparison {
     private static final Logger LOG = LoggerFactory.getLogger(ClockComparison.class);
     private static final String KIND = "clock";
@@ -36,7 +36,10 @@ final class ClockComparison {
     /** Written by the thread that ends a round; read by Status and by scrapes of the metrics. */
     private volatile Finding finding = Finding.NONE;
 
-    /** How far this clock is ahead of most; 0 with fewer than three. Shared like the finding, and with look-ups of times. */
+    /**
+     * How far this clock is ahead of the median; 0 with fewer than three clocks. Written by the thread that ends a
+     * round, read by calls that look up a time.
+     */
     private volatile long aheadOfMostMillis;
 
     ClockComparison(NodeStorage storage, NodeReplication replication) {
@@ -53,7 +56,7 @@ final class ClockComparison {
                                 ByteString.copyFrom(Longs.toByteArray(wallMillis()))));
     }
 
-    /** Returns the time of most members, as far as it is known. */
+    /** Returns this member's time, corrected by its last known offset from the median of all members. */
     long commonMillis() {
         return wallMillis() - aheadOfMostMillis;
     }
@@ -114,7 +117,7 @@ final class ClockComparison {
     private void publish(Finding next, long nowNanos) {
         if (next.warning().isEmpty()) {
             if (!warning().isEmpty()) {
-                LOG.info("this member sees no sign of a wrong clock any more");
+                LOG.info("this member's clock seems to be right again");
             }
         } else if (warning().isEmpty() || nowNanos - loggedNanos >= REPEAT_NANOS) {
             loggedNanos = nowNanos;

@@ -3,7 +3,7 @@ package io.lockstep.node.wiring;
 import io.lockstep.node.apply.ReplicatedState;
 import java.util.concurrent.TimeUnit;
 
-/** Tells whether nothing waits for the node's clock, so that it may tick slowly. Runs on the clock thread. */
+/** Detects that nothing waits for the node's timer, which may then tick slowly. Runs on the clock thread. */
 final class Idleness {
     /** A write is often followed by more work, such as the next step of a membership change. */
     private static final long AFTER_WORK_NANOS = TimeUnit.SECONDS.toNanos(2);

@@ -11,11 +11,11 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Optional;
 
-/** Connects the archive to the node. Its settings are checked before the node opens anything. */
+/** Checks the archive's settings before the node opens anything, and later starts the archiver. */
 final class NodeArchive {
     private NodeArchive() {}
 
-    /** @throws IOException if the URL or the key file is wrong. A store that does not answer is no reason */
+    /** @throws IOException if the URL or the key file is wrong. An unreachable store is not an error here */
     static void check(NodeConfig config) throws IOException {
         Optional<ArchiveSettings> settings = config.upkeep().archive();
         if (settings.isPresent()) {

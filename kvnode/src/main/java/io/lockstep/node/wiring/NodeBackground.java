@@ -13,9 +13,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 
-/**
- * The third part of a node to start: its background tasks, and the clock that drives them and all deadlines.
- */
+/** The third stage of a node's start: its background tasks, and the timer that drives them and all deadlines. */
 final class NodeBackground {
     final NodeUpkeep upkeep;
     final NodeMaintenance maintenance;

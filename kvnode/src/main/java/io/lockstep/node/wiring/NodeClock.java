@@ -29,7 +29,7 @@ final class NodeClock implements AutoCloseable {
         thread.execute(() -> tickAll(all, idleness));
     }
 
-    /** Adds a tick, and waits for it. */
+    /** Runs an extra tick, and waits for it. */
     void tickNow(List<Ticked> all) {
         CompletableFuture.runAsync(() -> all.forEach(NodeClock::tick), thread).join();
     }

@@ -100,7 +100,7 @@ final class NodeJoins {
                 return refusal(result.rejection().text()).setTryAgain(true).build();
             }
             LOG.warn(
-                    "a member that has lost its disk is replaced: {}",
+                    "replacing a member that has lost its disk: {}",
                     step.reply().getRefusal());
             return step.reply();
         });
@@ -115,7 +115,7 @@ final class NodeJoins {
         }
         if (member.getIncarnation() == 0) {
             return CompletableFuture.completedFuture(refusal("the member at " + request.getPeerUrl()
-                            + " is a founder and had data: bring its data directory back, or remove the member"
+                            + " is an initial member and had data: restore its data directory, or remove the member"
                             + " and add it again, or give all members --replace-lost-members")
                     .build());
         }

@@ -12,7 +12,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
-/** The maintenance requests of operators, passed on to the parts that serve them. */
+/** Passes operators' maintenance requests on to the parts that serve them. */
 record NodeMaintenance(
         Defragmenter defragmenter,
         LeaderMoves moves,

@@ -36,9 +36,7 @@ import java.io.File;
 import java.io.IOException;
 import java.util.List;
 
-/**
- * The second part of a node to start: the write path, the read gate, lease expiry, and the Raft group below them.
- */
+/** The second stage of a node's start: the write path, the read gate, lease expiry, and the Raft group below them. */
 final class NodeReplication {
     final UpkeepClock clock;
     final EventLoops clientLoops;

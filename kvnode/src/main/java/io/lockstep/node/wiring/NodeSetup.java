@@ -7,11 +7,11 @@ import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import java.util.function.Consumer;
 
 /**
- * The settings and shared objects from which each part of a node is built.
+ * The settings and shared objects from which each stage of a node is built.
  *
  * @param fatal notified once if the node can't continue
  * @param logLevel changes the level of the process's log
- * @param cut the members that a test has cut this node off from
+ * @param cut the simulated faults of the links to other members
  * @param parts collects everything that is opened, so that the node can close it
  */
 record NodeSetup(

@@ -137,8 +137,8 @@ final class NodeShares implements SharingSite, ShareLinks {
     }
 
     /**
-     * Makes bulk work go at the pace of the slowest member. At the leader's pace, a slower member would fall ever further
-     * behind, and refuse its own clients' writes.
+     * Applies backpressure to bulk work, so that it runs at the speed of the slowest member. At the leader's speed, a
+     * slower member would fall ever further behind, and refuse its own clients' writes.
      */
     private CompletableFuture<List<Long>> afterOthers(Command.Builder command) {
         boolean isBulk = command.hasTendShare() || !command.getMergePage().getComplete();

@@ -20,7 +20,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
-/** Connects the state and the write path with the follower of another site. */
+/** Gives the follower of another site access to this standby's state and write path. */
 record NodeSource(ReplicatedState state, NodeReplication replication) implements Standby {
     /** How many recent revisions are sampled to estimate the number of keys that a revision changes. */
     private static final int JUDGED_REVISIONS = 100;

@@ -25,13 +25,13 @@ import java.nio.file.Path;
 import java.security.SecureRandom;
 
 /**
- * The first part of a node to start: its data directory, its identity, the replicated state, and the components that
+ * The first stage of a node's start: its data directory, its identity, the replicated state, and the components that
  * depend only on that state.
  */
 final class NodeStorage {
     final Path directory;
     final NodeIdentity identity;
-    /** A random id that distinguishes this run's commands from those proposed before a restart. */
+    /** A random id that distinguishes the commands of this start from those proposed before a restart. */
     final long bootId = new SecureRandom().nextLong();
 
     final AnswerThreads answers;

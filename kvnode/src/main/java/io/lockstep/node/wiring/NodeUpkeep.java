@@ -107,7 +107,7 @@ final class NodeUpkeep implements AutoCloseable {
 
     static Thread newThread(Runnable task, String name) {
         Thread thread = DaemonThreads.newThread(task, name);
-        thread.setUncaughtExceptionHandler((failed, error) -> LOG.error("the node's upkeep failed", error));
+        thread.setUncaughtExceptionHandler((failed, error) -> LOG.error("a maintenance task failed", error));
         return thread;
     }
 

@@ -7,7 +7,10 @@ import io.lockstep.node.writer.Forgetting;
 import io.lockstep.proto.log.Command;
 import java.util.concurrent.TimeUnit;
 
-/** Makes the leader forget idle writers, and shows their table in the metrics. Runs on the clock thread. */
+/**
+ * Makes the leader expire idle writers from the deduplication table, and exports the table's metrics. Runs on the clock
+ * thread.
+ */
 final class NodeWriters {
     private static final long PROPOSAL_NANOS = TimeUnit.SECONDS.toNanos(5);
 
@@ -23,7 +26,7 @@ final class NodeWriters {
     void onTick(long nowNanos) {
         long upTo = forgetting.due(state.writers(), nowNanos);
         if (upTo > 0 && replication.leads()) {
-            // If this fails, the next step includes these writers.
+            // If this fails, the next expiry includes these writers.
             var unused = replication.proposer.propose(
                     Command.newBuilder().setByCluster(true).setForgetWriters(upTo), Deadlines.after(PROPOSAL_NANOS));
         }

@@ -79,7 +79,7 @@ final class OpenBackups implements AutoCloseable {
 
     private Backup make(boolean confirmed) {
         if (!confirmed) {
-            LOG.warn("a backup is made that {}", CheckpointBackup.UNCONFIRMED);
+            LOG.warn("the backup that starts now {}", CheckpointBackup.UNCONFIRMED);
         }
         Path checkpoint = directory.resolve(Integer.toString(made.incrementAndGet()));
         try {

@@ -80,7 +80,10 @@ final class PartConfigs {
                 raftLimits(config));
     }
 
-    /** Whether the log may be cut before its limits. An archive needs it as a buffer, and an operator's limits count. */
+    /**
+     * Whether the log may be truncated before it reaches its limits. It may not if an archive needs it as a buffer, or
+     * if the operator has raised those limits.
+     */
     static boolean keepsLogShort(NodeConfig config) {
         NodeLimits given = config.limits();
         return config.upkeep().archive().isEmpty()

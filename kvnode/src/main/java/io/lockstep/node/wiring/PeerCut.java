@@ -6,8 +6,8 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * The members that this node is cut off from, or reaches slowly. A test's thread writes them, or the thread that
- * follows {@code kv cut}. The threads that send and receive peer messages read them.
+ * The simulated partitions and delays between this node and other members. A test's thread writes them, or the thread
+ * that polls for {@code kv cut}. The threads that send and receive peer messages read them.
  */
 public final class PeerCut implements PeerLinkGate {
     private static final long[] NOBODY = {};

@@ -41,7 +41,10 @@ record SourceRevision(FollowedSite site, LongSupplier revision, Duration patienc
         return (cluster == 0 || cluster == newest.clusterId()) && (timeline == 0 || timeline == newest.timeline());
     }
 
-    /** Whether the source may have this site's changes. If it is ahead, the read waits for changes that are checked. */
+    /**
+     * Whether the source may have this site's changes, judged by revision and term id. If the source is ahead, the read
+     * waits for its changes, which are verified when they arrive.
+     */
     private static boolean mayHave(Newest newest, SiteRecord record, long own) {
         long mark = Marks.at(record.getMarksList(), own);
         return newest.revision() > own

@@ -19,7 +19,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 
-/** Connects the comparison of the members' states with the group and the state. It runs on a thread of its own. */
+/**
+ * Connects the corruption check, which compares the members' state hashes, with the Raft group and the state. The check
+ * has a thread of its own.
+ */
 final class StateComparison implements CorruptionCheck.Cluster, AutoCloseable {
     private static final String KIND = "state-hash";
     private static final String STARTED = "started";

@@ -13,7 +13,7 @@ import java.util.concurrent.Executor;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Passes each measurement of the state to what acts before the quota is reached: the rewrite, and the warning. */
+/** Measures the state's size. Near the quota, it warns and has the files rewritten without dead data. */
 final class StateSpace {
     private static final Logger LOG = LoggerFactory.getLogger(StateSpace.class);
 
@@ -23,7 +23,7 @@ final class StateSpace {
     private final DeadSpace dead;
     private final SpaceWarning warning;
 
-    /** @param threads run long work side by side */
+    /** @param threads run long tasks concurrently */
     StateSpace(Upkeep settings, NodeStorage storage, Executor threads) {
         this.settings = settings;
         this.state = storage.state;

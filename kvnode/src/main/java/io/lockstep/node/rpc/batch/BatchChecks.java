@@ -19,8 +19,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 
 /**
- * Makes the checks of a plain call for each write of a batch. A write that fails them still goes into the log, as a
- * rejection: another member, with other settings or more space, may have executed an earlier attempt.
+ * Validates each write of a batch like a plain call. An invalid write still goes into the log, as a rejection, because
+ * another member with other settings or more space may have executed an earlier attempt.
  */
 record BatchChecks(WriteCommands commands, Authorization authorization, Space space) {
     CompletableFuture<List<BatchedWrite>> check(List<Write> writes, RpcCall call) {
@@ -64,7 +64,10 @@ record BatchChecks(WriteCommands commands, Authorization authorization, Space sp
                 .build());
     }
 
-    /** An outdated token is no outcome of one write. It fails the whole batch, which the client repeats after a log-in. */
+    /**
+     * An outdated token is not the outcome of a single write. It fails the whole batch, which the client repeats after
+     * logging in.
+     */
     private static BatchedWrite rejected(Throwable failure) {
         if (KvException.causeOf(failure) instanceof KvException.Rejected why
                 && why.error() != KvError.INVALID_AUTH_TOKEN

@@ -34,7 +34,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.LongAdder;
 
-/** Serves tickets and batches of numbered writes. */
+/** Serves numbered writes, which the cluster deduplicates: issues tickets, and executes batches. */
 public final class BatchService {
     private final NodeServices node;
     private final Reads reads;
@@ -88,7 +88,7 @@ public final class BatchService {
     private CompletableFuture<TicketResponse> ticket(TicketRequest request, RpcCall call) {
         return levelGate.afterUpgrade(call)
                 .thenCompose(ready -> reads.local(call, Reads.Cost.POINT, (view, header) -> {
-                    // A standby has its source's timeline, but not its writers.
+                    // A standby has its source's timeline, but not its deduplication table.
                     SiteRefusal.requireLeading(view.site());
                     return ticket(view.site(), Timelines.newestId(view.site().getTimelinesList()))
                             .setHeader(header)

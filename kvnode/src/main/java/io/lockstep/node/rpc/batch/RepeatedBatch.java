@@ -20,7 +20,7 @@ final class RepeatedBatch implements Reads.Body<BatchResponse> {
     private final WriterRecord known;
     private final Consumer<RangeRequest> permission;
 
-    /** How much the reads of all writes may still take. */
+    /** The bytes that the remaining reads of this batch may return. */
     private long leftBytes = 64L << 20;
 
     /** @param permission throws unless the caller may read the range now */

@@ -28,11 +28,11 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
- * Rebuilds the result of a write from its request, its remembered outcome and the history (invariant W2).
+ * Rebuilds the result of a retried write from its request, its stored outcome and the history (invariant W2).
  *
  * <p>A key changes at most once in a revision. So a replaced value is found at the revision before the write. A range
  * in a transaction saw that revision too if no earlier step touched it, and the write's own revision if no later step
- * did. A range between two such steps saw a state that no revision has, and its answer is gone.
+ * did. A range between two such steps saw a state that no revision has, so its result can't be rebuilt.
  */
 public final class RepeatedResult {
     private final Function<RangeRequest, RangeResponse.Builder> history;

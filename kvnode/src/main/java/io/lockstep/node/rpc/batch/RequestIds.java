@@ -9,7 +9,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.zip.CRC32C;
 
-/** The text forms of tickets and request ids. */
+/** Formats and parses tickets and request ids. */
 public final class RequestIds {
     private static final Pattern TICKET = Pattern.compile("([0-9a-f]{1,16})-(\\d{1,18})");
     private static final Pattern WRITER = Pattern.compile("[\\w-]{8,64}");

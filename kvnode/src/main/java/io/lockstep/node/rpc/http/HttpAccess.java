@@ -3,7 +3,8 @@ package io.lockstep.node.rpc.http;
 import java.util.List;
 
 /**
- * The settings that protect the node from scripts on other web sites. A list that is empty or contains "*" allows all.
+ * The settings for access over HTTP: the protection from scripts on other web sites, and the JSON gateway. A list that
+ * is empty or contains "*" allows all.
  *
  * @param origins the origins whose pages may read the answers (CORS)
  * @param hosts the host names that are accepted without TLS, as a defence against DNS rebinding

@@ -28,7 +28,7 @@ final class HttpTimer extends ChannelInboundHandlerAdapter {
     private final HttpLimits limits;
     private final HeldMemory memory;
 
-    /** Counts the connections that were closed against their clients' will, by reason. */
+    /** Counts the connections that this node has closed forcibly, by reason. */
     private final Counter ended;
 
     private State state = State.IDLE;

@@ -12,7 +12,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/** Names the keys of a request for the log. */
+/** Formats the keys of a request for a log line. */
 final class AskedKeys {
     private static final int MAX_KEY_BYTES = 200;
     private static final int MAX_RANGES = 3;

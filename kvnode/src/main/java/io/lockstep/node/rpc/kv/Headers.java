@@ -68,8 +68,8 @@ public final class Headers {
     }
 
     /**
-     * Names this site's newest timeline and mark in a watch's answer. They are current for any watch event, because a view is published
-     * before its changes reach a watcher.
+     * Adds this site's newest timeline and term id ({@code mark}) to a watch response. They are current for any watch
+     * event, because a view is published before its changes reach a watcher.
      */
     void nameHistory(WatchResponse.Builder answer) {
         SiteRecord site = services.status().site();

@@ -11,8 +11,8 @@ import java.util.concurrent.RejectedExecutionException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends a long sequence of answers as fast as the client reads them. The read pool produces a few answers per turn, so
- * that a long stream shares the pool with other work, and a slow client holds no thread.
+ * Sends a long sequence of responses with backpressure: only as fast as the client reads them. The read pool produces a
+ * few responses per task, so that a long stream shares the pool with other work, and a slow client holds no thread.
  */
 public final class PacedAnswers<R extends Message> {
     /** Produces the answers. Only one thread calls at a time. */

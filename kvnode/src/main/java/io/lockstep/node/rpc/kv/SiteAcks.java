@@ -94,7 +94,9 @@ final class SiteAcks {
                 .toList();
     }
 
-    /** Lists the peers to wait for. If a prefix has left or joined anew meanwhile, its former peers never confirm. */
+    /**
+     * Lists the peers to wait for. If a prefix was unshared or shared again meanwhile, its former peers never confirm.
+     */
     private static List<Awaited> awaited(List<Share> before, List<Share> after) {
         Stream<Share> ended = before.stream()
                 .filter(old -> Prefixes.find(after, old.getPrefix())

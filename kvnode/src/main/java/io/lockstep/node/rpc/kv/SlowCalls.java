@@ -27,11 +27,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Logs the slow calls on keys and leases: who called, for which keys, and where the time went. The line has no value and
- * no token, and no key of a call that was refused for its permissions. Any thread may call.
+ * Logs the slow calls on keys and leases: who called, for which keys, and where the time went. A line never shows a
+ * value or a token, nor the keys of a call that lacked permission. Any thread may call.
  *
- * <p>One expensive call delays many others. So expensive calls and calls that only waited have a line a second each, and
- * the victims can't hide the cause.
+ * <p>One expensive call delays many others. So expensive calls and calls that only waited are rate-limited separately,
+ * to one line a second each. The delayed calls then can't hide the cause.
  */
 public final class SlowCalls {
     private static final Logger LOG = LoggerFactory.getLogger(SlowCalls.class);
@@ -108,7 +108,7 @@ public final class SlowCalls {
                         .map(name -> " as " + ShellWord.of(name))
                         .orElse(""),
                 outcome instanceof CancellationException
-                        ? "was given up"
+                        ? "was cancelled"
                         : outcome instanceof Throwable ? "failed" : "ended",
                 nanos / 1_000_000,
                 call.phases(),

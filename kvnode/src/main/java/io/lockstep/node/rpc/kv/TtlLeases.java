@@ -6,8 +6,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
 /**
- * Chooses the leases of puts with a TTL. The puts of one second share a lease if they have the same user and TTL, so that
- * a million keys do not need a million expiries. The event loops share the lock.
+ * Chooses the leases of puts with a TTL. The puts of one second share a lease if they have the same user and TTL, so
+ * that a million keys do not need a million expiries. It has a lock because all event loops call it.
  */
 final class TtlLeases {
     private static final long SHARING_NANOS = TimeUnit.SECONDS.toNanos(1);

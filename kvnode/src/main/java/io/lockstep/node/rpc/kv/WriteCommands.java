@@ -95,7 +95,7 @@ public final class WriteCommands {
         if (add.getTtl() < 0) {
             throw new KvException.Rejected(KvError.TTL_INVALID);
         }
-        // A client's write must never raise the level, because that closes the way back.
+        // A client's write must never raise the feature level, because that rules out a downgrade.
         if (node.status().level().inUse() < FeatureLevel.neededBy(command)) {
             throw new KvException.Rejected(KvError.ADD_TTL_UNFINISHED);
         }

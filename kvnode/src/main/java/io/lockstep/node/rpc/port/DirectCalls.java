@@ -207,7 +207,10 @@ final class DirectCalls extends Http2FrameListenerDecorator {
         }
     }
 
-    /** Passes calls that still lack their requests to gRPC, which counts them and enforces their deadlines. Newer ones stay. */
+    /**
+     * Passes calls whose requests are still missing to gRPC, which counts them and enforces their deadlines. Calls that
+     * have only just arrived stay here.
+     */
     private void handOverLate(ChannelHandlerContext ctx, List<Integer> streams) {
         for (int stream : streams) {
             try {

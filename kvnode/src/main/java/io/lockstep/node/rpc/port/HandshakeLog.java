@@ -59,7 +59,7 @@ final class HandshakeLog {
             return null;
         }
         if (failure instanceof NotSslRecordException) {
-            return "it speaks no TLS; its URL has to begin with https://";
+            return "it does not use TLS; its URL must begin with https://";
         }
         return HandshakeFailure.reason(failure);
     }

@@ -23,26 +23,26 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 
 /**
- * Serves the two calls that wait for news: a peer's pull, and a listener's request for new conflicts.
+ * Serves the two long polls: a peer's pull of changed rows, and a listener's request for new conflicts.
  *
- * <p>The first look is a linearizable read, so even an empty answer reflects every write that was acknowledged before
- * the request arrived. If it finds nothing new, the call waits until the record of a prefix changes, and looks again.
- * Each look checks the caller's permissions anew.
+ * <p>The first read is linearizable, so even an empty response reflects every write that was acknowledged before the
+ * request arrived. If it finds nothing new, the call waits until the record of a prefix changes, and reads again. Each
+ * read checks the caller's permissions again.
  */
 final class ShareNews {
     /** The longest wait. A call also waits for at most half of its time, so that its answer is not late. */
     private static final Duration MAX_WAIT = Duration.ofSeconds(3);
 
     /**
-     * A listener that was woken in vain pauses this long. Otherwise each write to a prefix with open conflicts would
-     * cost a read for every listener.
+     * A listener that woke up and found nothing pauses this long. Otherwise each write to a prefix with open conflicts
+     * would cost a read for every listener.
      */
     private static final long LISTENER_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
 
     /**
-     * What one view has for a call.
+     * The result of reading one view for a call.
      *
-     * @param mayHaveNews tells by the records of a newer view whether another look can find something
+     * @param mayHaveNews tests by the records of a newer view whether another read may find something
      */
     private record Look<R>(R response, boolean isNews, Predicate<List<Share>> mayHaveNews) {}
 
@@ -95,7 +95,7 @@ final class ShareNews {
                         .isEmpty();
     }
 
-    /** One call, which looks and waits in turns until it has news or its time is over. */
+    /** One call, which alternates between reading and waiting until it finds an update or times out. */
     private final class Poll<R> {
         private final Kind kind;
         private final RpcCall call;

@@ -48,7 +48,7 @@ final class ShareStatuses {
                 .thenCompose(this::withLinks);
     }
 
-    /** Returns the status for root, whose change is committed. So this never fails. */
+    /** Returns the status after a change by root. The change is committed, so this never fails. */
     CompletableFuture<ShareStatusResponse> afterChange(ResponseHeader header) {
         ShareStatusResponse.Builder status = ShareStatusResponse.newBuilder().setHeader(header);
         waits.shares().forEach(share -> status.addSharesBuilder().setShare(share));

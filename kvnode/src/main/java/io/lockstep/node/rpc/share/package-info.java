@@ -1,6 +1,6 @@
 /**
  * The service {@code Shares}: the status and the changes of shared prefixes, the pages that peers pull, and conflicts.
- * Its handlers start on an event loop, read rows on the read pool, and wait for news without a thread. Only
+ * Its handlers start on an event loop, read rows on the read pool, and wait for updates without a thread. Only
  * {@code rpc.port} calls this package.
  */
 @NullMarked

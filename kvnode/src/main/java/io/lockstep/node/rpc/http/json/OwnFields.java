@@ -10,8 +10,8 @@ import java.util.Locale;
 import java.util.Map;
 
 /**
- * The fields that Lockstep adds to etcd's messages. Protobuf skips unknown fields, but Go's parser of its JSON refuses
- * them. So with {@code --strict-json}, only a caller who has used one of Lockstep's options gets them.
+ * Removes the fields that Lockstep adds to etcd's messages. Protobuf skips unknown fields, but Go's JSON parser for it
+ * rejects them. So with {@code --strict-json}, only a caller that has used one of Lockstep's options gets them.
  */
 public final class OwnFields {
     private static final int FIRST_NUMBER = 1001;

@@ -73,7 +73,7 @@ final class HealthPages {
             return unhealthy("RANGE ERROR:" + readFailure);
         }
         return refusesSource
-                ? unhealthy("SITE this standby takes nothing from its source: see kv site status")
+                ? unhealthy("SITE this standby refuses the changes of its source: see kv site status")
                 : health("true", "");
     }
 

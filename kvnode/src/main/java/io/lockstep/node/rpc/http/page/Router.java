@@ -12,7 +12,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 
-/** Routes each HTTP request to the page for its path. */
+/** Routes each HTTP request to the endpoint for its path. */
 public final class Router implements HttpPages {
     private final GatewayRoutes gateway;
     private final Map<String, HttpPages> pages;
