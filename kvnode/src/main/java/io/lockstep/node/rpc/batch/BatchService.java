@@ -15,8 +15,8 @@ import io.lockstep.node.rpc.RpcCall;
 import io.lockstep.node.rpc.UnaryRpc;
 import io.lockstep.node.rpc.access.Authorization;
 import io.lockstep.node.rpc.kv.AckedWrites;
-import io.lockstep.node.rpc.kv.FeatureLevelGate;
 import io.lockstep.node.rpc.kv.Reads;
+import io.lockstep.node.rpc.kv.UpgradeFinishedCheck;
 import io.lockstep.node.rpc.kv.WriteCommands;
 import io.lockstep.proto.batch.Batches;
 import io.lockstep.proto.log.Command;
@@ -39,7 +39,7 @@ public final class BatchService {
     private final NodeServices node;
     private final Reads reads;
     private final AckedWrites writes;
-    private final FeatureLevelGate levelGate;
+    private final UpgradeFinishedCheck upgradeCheck;
     private final WriteCommands commands;
     private final Authorization authorization;
     private final BatchChecks checks;
@@ -53,7 +53,7 @@ public final class BatchService {
         this.node = node;
         this.reads = reads;
         this.writes = writes;
-        this.levelGate = new FeatureLevelGate(node);
+        this.upgradeCheck = new UpgradeFinishedCheck(node);
         this.commands = commands;
         this.authorization = new Authorization(node);
         this.checks = new BatchChecks(commands, authorization, node.space());
@@ -86,7 +86,7 @@ public final class BatchService {
     }
 
     private CompletableFuture<TicketResponse> ticket(TicketRequest request, RpcCall call) {
-        return levelGate.afterUpgrade(call)
+        return upgradeCheck.afterUpgrade(call)
                 .thenCompose(ready -> reads.local(call, Reads.Cost.POINT, (view, header) -> {
                     // A standby has its source's timeline, but not its deduplication table.
                     SiteRefusal.requireLeading(view.site());
@@ -104,7 +104,7 @@ public final class BatchService {
 
     private CompletableFuture<BatchResponse> batch(BatchRequest request, RpcCall call) {
         NumberedBatch.Builder batch = RequestIds.numbered(request);
-        return levelGate.afterUpgrade(call)
+        return upgradeCheck.afterUpgrade(call)
                 .thenCompose(ready -> checks.check(request.getWritesList(), call))
                 .thenCompose(checked -> {
                     Ack ack = commands.ack(request.getWrites(0), call);

@@ -48,7 +48,7 @@ public final class KvService {
     private final WriteCommands commands;
     private final Reads reads;
     private final AckedWrites writes;
-    private final FeatureLevelGate levelGate;
+    private final UpgradeFinishedCheck upgradeCheck;
     private final Writes log;
     private final LargeDeletions largeDeletions;
     private final TimeReads times;
@@ -58,7 +58,7 @@ public final class KvService {
         this.commands = commands;
         this.reads = reads;
         this.writes = writes;
-        this.levelGate = new FeatureLevelGate(services);
+        this.upgradeCheck = new UpgradeFinishedCheck(services);
         this.log = services.writes();
         this.largeDeletions = new LargeDeletions(writes, log, services.space());
         this.times = new TimeReads(reads, () -> services.care().wallMillis());
@@ -140,7 +140,7 @@ public final class KvService {
     }
 
     private CompletableFuture<AckedWrites.Done> submitAfterUpgrade(Command.Builder command, Ack ack, RpcCall call) {
-        return levelGate.afterUpgrade(call).thenCompose(ready -> writes.submit(command, ack, call));
+        return upgradeCheck.afterUpgrade(call).thenCompose(ready -> writes.submit(command, ack, call));
     }
 
     private CompletableFuture<DeleteRangeResponse> deleteRange(DeleteRangeRequest request, RpcCall call) {

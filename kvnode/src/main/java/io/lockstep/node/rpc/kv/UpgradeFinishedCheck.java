@@ -13,10 +13,10 @@ import java.util.concurrent.CompletableFuture;
  * Refuses requests that need feature level 3 until the cluster uses that level. A client's write must never raise the
  * level, because that rules out a downgrade to the previous release.
  */
-public final class FeatureLevelGate {
+public final class UpgradeFinishedCheck {
     private final NodeServices services;
 
-    public FeatureLevelGate(NodeServices services) {
+    public UpgradeFinishedCheck(NodeServices services) {
         this.services = services;
     }
 
