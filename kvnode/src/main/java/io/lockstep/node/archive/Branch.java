@@ -5,7 +5,10 @@ import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
-/** A piece of one log without a hole, and the whole bases on it. It may lack either, but not both. */
+/**
+ * A contiguous sequence of segments of one log, and the complete bases on it. It may lack segments or bases, but not
+ * both.
+ */
 public final class Branch {
     private final List<Name> segments;
     private final List<Name> bases;
@@ -50,7 +53,7 @@ public final class Branch {
                         && (base.revision() > tip.revision() || base.number() == tip.number()));
     }
 
-    /** Whether this segment, or the one of this base, is on the branch. */
+    /** Whether this segment, or the segment that this base belongs to, is on the branch. */
     public boolean has(Name name) {
         return segment(name.number())
                 .filter(own -> own.run().equals(name.run()))
@@ -66,7 +69,7 @@ public final class Branch {
         return first().run().chain().equals(other.first().run().chain());
     }
 
-    /** Returns the way to a segment, from the usable bases; empty if none leads there (invariant A3). */
+    /** Returns the range from the usable bases up to a segment; empty if no such base precedes it (invariant A3). */
     public Optional<Stretch> until(Name last, Predicate<Name> isUsable) {
         List<Name> earlier = bases.stream()
                 .filter(base -> base.number() <= last.number())
@@ -83,7 +86,7 @@ public final class Branch {
                 : segments.subList((int) (from - first), (int) (to - first + 1));
     }
 
-    /** Returns what can be restored. */
+    /** Returns the ranges that can be restored. */
     public List<Stretch> stretches() {
         return Stream.concat(
                         until(tip(), base -> !isAhead(base)).stream(),

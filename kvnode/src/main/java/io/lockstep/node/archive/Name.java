@@ -14,12 +14,14 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * The name of an object: {@code CHAIN/RUN/NUMBER-TIME-REVISION-LINK.KIND}. The names alone say what can be restored, so
- * a listing is enough to know that, and no index can disagree with the objects.
+ * The name of an archived object: {@code CHAIN/RUN/NUMBER-TIME-REVISION-LINK.KIND}. The names alone show what can be
+ * restored. So a listing is enough, and there is no index that could disagree with the objects.
  *
- * @param number counts the segments of a chain. A base has the number of the first segment that may go beyond it
- * @param millis the object completes the archive until this time
- * @param link for a segment, the id of the run that wrote the one before. For a piece of a base, its place from 0
+ * @param number the segment's sequence number in its chain. A base has the number of the first segment that may have
+ * entries that the base lacks
+ * @param millis with this object, the archive is complete up to this time
+ * @param link for a segment, the id of the run that wrote the previous segment. For a piece of a base, its position,
+ * from 0
  */
 public record Name(Run run, long number, long millis, long revision, int link, Kind kind) {
     private static final Pattern FORM =

@@ -10,14 +10,17 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The newest whole base from which segments lead up to a given one, without a hole.
+ * The newest complete base from which contiguous segments lead up to a given segment.
  *
- * @param bytesSince the size of those segments
+ * @param bytesSince the total size of those segments
  */
 public record NewestBase(Name name, long bytes, long bytesSince) {
     private static final int NUMBERS_AT_ONCE = Listing.PAGE / 2;
 
-    /** Walks back from a segment, but not much further than the lowest number. It holds one page of names. */
+    /**
+     * Searches backwards from a segment, and stops soon after {@code lowestNumber}. It holds one page of names in
+     * memory.
+     */
     public static Optional<NewestBase> before(Name tip, long lowestNumber, Listing listing) throws IOException {
         List<Run> runs = listing.runs(tip.run());
         Run run = tip.run();

@@ -6,18 +6,21 @@ import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The time by which an archive expires. Each segment carries it, so it survives restarts and changes of leader.
+ * The clock by which archived objects expire. Each segment stores its value, so it survives restarts and changes of
+ * leader.
  *
- * <p><b>Problem.</b> To a leader whose clock is a year ahead, everything has expired. It can't tell that from a stop of a year.
+ * <p><b>Problem.</b> If a leader's wall clock is a year ahead, everything seems to have expired. The leader can't
+ * distinguish that from a cluster that was stopped for a year.
  *
- * <p><b>Rule.</b> This time follows the wall clock at most twice as fast as the leaders see time pass. Objects go a day
- * late, so a clock that is ahead for a day deletes nothing of the window. A clock that is behind deletes nothing at all.
+ * <p><b>Rule.</b> This clock follows the wall clock, but at most twice as fast as the leaders' monotonic clocks run.
+ * Objects are deleted a day late, so a wall clock that is ahead for a day deletes nothing within the retention window.
+ * A wall clock that is behind deletes nothing at all.
  *
- * <p>A jump is believed once the leaders have run for the whole retention since. All that preceded it has then expired by
- * any clock.
+ * <p>A jump of the wall clock is accepted once leaders have run for the whole retention period since the jump. By then,
+ * everything before the jump has expired by any clock.
  */
 public record RetentionClock(RetentionTime time, Duration retention) {
-    /** What one reading may gain, however long the store was away before it. */
+    /** The most that one step may add to the elapsed time, however long the store was unreachable before it. */
     private static final long MAX_GAIN_MILLIS = TimeUnit.HOURS.toMillis(1);
 
     private static final long AGREEING_MILLIS = TimeUnit.HOURS.toMillis(1);

@@ -18,15 +18,16 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One round of retention, in steps of about one call to the store, so that segments keep flowing. It holds one name for
- * each run, and one page.
+ * One pass that finds the expired objects. Each step makes about one call to the store, so that uploads of segments
+ * continue. It holds one name for each run, and one page of names.
  *
- * <p>It reads this site's log from its start, up to the first object that has not expired. The last base before that is a
- * position: all that precedes it goes, whatever its stamps say. So a wrong stamp can only make it keep more. A stamp in
- * the far future is passed over, and a base whose stamp has fallen is never the position.
+ * <p>It scans this site's log from the start, up to the first object that has not expired. The last base before that
+ * object is the cut-off: everything before it in the log is deleted, whatever its timestamp. So a wrong timestamp can
+ * only make the pass keep more. It ignores timestamps in the far future, and never cuts off at a base whose timestamp
+ * has jumped backwards.
  *
- * <p>Only this site's own past is touched (invariant A5): a cluster that lost its disks and was bootstrapped again has the
- * same id, but not the timelines of its former self.
+ * <p>It deletes only this site's own history (invariant A5). A cluster that lost its disks and was bootstrapped again
+ * has the same id as before, but other timelines.
  */
 public final class RetentionRound {
     /** A base may be stamped a little later than the segments after it. */

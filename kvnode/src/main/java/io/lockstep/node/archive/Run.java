@@ -11,9 +11,10 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * What one leader writes in one term and one timeline: a folder that nobody else writes into (invariant A5).
+ * The objects that one leader archives in one term and one timeline. They have a folder that no other leader writes
+ * into (invariant A5).
  *
- * @param chain the folder of all runs that continue one log without a gap
+ * @param chain the parent folder of all runs that continue one log without a gap
  * @param id a random number
  */
 public record Run(String chain, long clusterId, long startedMillis, long timeline, int id) {

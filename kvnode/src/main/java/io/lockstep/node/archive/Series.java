@@ -2,7 +2,9 @@ package io.lockstep.node.archive;
 
 import com.google.common.primitives.Longs;
 
-/** Successive segments of one run. It keeps three numbers of each, since a year has three million. */
+/**
+ * Consecutive segments of one run. It stores only three numbers for each, because a year has three million segments.
+ */
 final class Series {
     private static final int FIELDS = 3;
 

@@ -4,10 +4,11 @@ import java.util.List;
 import java.util.function.Predicate;
 
 /**
- * A part of a log that can be restored throughout: whole bases, and the segments from the first of them on, without a hole.
+ * A part of a log in which every point can be restored: complete bases, and the contiguous segments from the first base
+ * on.
  *
  * @param bases oldest first, and at least one
- * @param segments oldest first; empty for a base that stands alone
+ * @param segments oldest first; empty for a base without segments
  */
 public record Stretch(List<Name> bases, List<Name> segments) {
     public static Stretch of(Name base) {
@@ -26,7 +27,7 @@ public record Stretch(List<Name> bases, List<Name> segments) {
         return segments.isEmpty() ? newestBase() : segments.get(segments.size() - 1);
     }
 
-    /** Returns the part from the last base that is early enough, or the whole if none is. */
+    /** Returns the part that begins at the last base that is early enough, or the whole range if none is. */
     public Stretch from(Predicate<Name> isEarly) {
         Name base = bases.stream().filter(isEarly).reduce(first(), (earlier, later) -> later);
         return new Stretch(bases.subList(bases.indexOf(base), bases.size()), segmentsFrom(base));

@@ -11,17 +11,19 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * Finds the segments that a new leader may continue, with a number of calls that hardly depends on the archive's age.
+ * Finds the last segments of the chains, which a new leader may continue. The number of calls to the store hardly
+ * depends on the archive's age.
  *
- * <p>Folders are sorted by clocks, so it looks at the newest, at the newest before now, and at the oldest, where a clock
- * without a battery puts them. A miss is safe: the leader then repeats some entries, or begins a chain.
+ * <p>Folders are sorted by their start times, and a clock may have been wrong. So it checks the newest folders, the
+ * newest ones that are not in the future, and the oldest one, where a clock without a battery puts a folder. Missing
+ * the true end is safe: the leader then archives some entries twice, or begins a new chain.
  */
 public record Tips(Listing listing, long nowMillis) {
     private static final int MAX_CHAINS = 3;
     private static final int MAX_RUNS = 16;
     private static final int MAX_TIPS = 3;
 
-    /** What one call to S3 returns. */
+    /** The number of names that one call to S3 returns. */
     private static final int NEAR = 1_000;
 
     /** Returns some chains of a cluster, the most promising first. */

@@ -1,7 +1,8 @@
 /**
- * The archive: what the names of its objects mean, how they form logs, and which of them may be deleted. These rules have
- * no clock, and see a store only as a {@link io.lockstep.node.archive.Listing}. {@code archive.write} adds to an archive,
- * {@code archive.plan} chooses from one, and {@code archive.read} reads that. See docs/internals/archive.md.
+ * The archive, which gives point-in-time recovery: what the names of its objects mean, how the objects form logs, and
+ * which of them may be deleted. These rules have no clock, and see a store only through
+ * {@link io.lockstep.node.archive.Listing}. The subpackages write an archive, plan a restore, and read it. See
+ * docs/internals/archive.md.
  */
 @NullMarked
 package io.lockstep.node.archive;

@@ -19,9 +19,9 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The branches of an archive, without those that another one repeats.
+ * The branches of an archive, without those that are contained in another one.
  *
- * @param all by the time of their start
+ * @param all sorted by start time
  */
 record Branches(List<Branch> all) {
     static Branches of(Catalog catalog, Contents contents) throws IOException {
@@ -40,7 +40,7 @@ record Branches(List<Branch> all) {
         return new Branches(kept);
     }
 
-    /** Whether the other branch has all times of this one, and a base for them. */
+    /** Whether the other branch covers this one's whole time span, and has a base for it. */
     private static boolean spans(Branch other, Branch branch) {
         return other.sharesChainWith(branch)
                 && !branch.segments().isEmpty()
@@ -62,7 +62,10 @@ record Branches(List<Branch> all) {
                         .isPresent();
     }
 
-    /** Bisects, from the likeliest place. Without the contents, only a deposed leader's one last segment counts as repeated. */
+    /**
+     * Whether the branch has the last entry of a segment. It bisects, starting at the likeliest number. If the objects
+     * can't be read, only the one extra segment of a deposed leader counts as contained.
+     */
     private static boolean hasEndOf(Branch branch, Name tip, Contents contents) throws IOException {
         try {
             long index = contents.outline(tip).lastIndex();
@@ -92,14 +95,16 @@ record Branches(List<Branch> all) {
                 .toList();
     }
 
-    /** Something that was found on a branch, at these objects. */
+    /** A match on a branch, and the objects that hold it. */
     interface Find {
         Branch branch();
 
         List<Name> objects();
     }
 
-    /** Obeys {@code --run}: keeps what that run wrote, or else what lies on its branches. */
+    /**
+     * Applies {@code --run}: keeps the matches that this run wrote, or else those on a branch that includes the run.
+     */
     static <T extends Find> List<T> ofRun(String run, Moment moment, List<T> found) throws PlanRefusedException {
         if (run.isEmpty() || found.isEmpty()) {
             return found;
@@ -122,7 +127,7 @@ record Branches(List<Branch> all) {
 
     static PlanRefusedException several(Moment moment, List<? extends Find> found) {
         return new PlanRefusedException(
-                Why.SEVERAL_HISTORIES, "several clusters wrote it at " + moment.inWords() + ": add " + runs(found));
+                Why.SEVERAL_HISTORIES, "several clusters were writing it at " + moment.inWords() + ": add " + runs(found));
     }
 
     private static String runs(List<? extends Find> found) {
@@ -146,7 +151,10 @@ record Branches(List<Branch> all) {
                 why, "it can't restore " + moment.inWords() + ": " + lastGood(end -> !moment.isBefore(end)) + next);
     }
 
-    /** Names the last state before an object: in its own chain by number, and in others by time. */
+    /**
+     * Describes the last restorable state before an object. Within the object's chain it compares numbers, and in other
+     * chains times.
+     */
     String lastGoodBefore(Name name) {
         return lastGood(end -> end.run().chain().equals(name.run().chain())
                 ? end.number() < name.number()

@@ -72,7 +72,10 @@ record ByRevision(Branches branches, Contents contents) {
         return hits;
     }
 
-    /** A segment that was cut at its size limit has its predecessor's revision in its name. */
+    /**
+     * Whether the last segment has the revision although its name does not show it. A segment that was cut at its size
+     * limit is named with its predecessor's revision.
+     */
     private boolean hidesRevision(Branch branch, long revision) throws IOException {
         Name tip = branch.tip();
         return branch.segment(tip.number() - 1)

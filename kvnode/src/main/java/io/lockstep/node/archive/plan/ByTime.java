@@ -15,7 +15,7 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
-/** Plans the restore of a time (invariant A2). */
+/** Plans the restore to a point in time (invariant A2). */
 record ByTime(Branches branches, Contents contents, long nowMillis) {
     private record Offer(Plan plan, long revision, String words) {}
 
@@ -45,7 +45,10 @@ record ByTime(Branches branches, Contents contents, long nowMillis) {
                 .toList();
     }
 
-    /** Two branches share the segments before their fork. And wrong stamps alone are no rival to right ones. */
+    /**
+     * Removes duplicates, because two branches share the segments before their fork. If there is a certain match, it
+     * also removes those that only wrong timestamps produce.
+     */
     private static List<Crossings> distinct(List<Crossings> found) {
         boolean hasCertain = found.stream().anyMatch(each -> !each.isDoubtful());
         Map<List<Name>, Crossings> distinct = new LinkedHashMap<>();
@@ -68,7 +71,7 @@ record ByTime(Branches branches, Contents contents, long nowMillis) {
         List<Offer> offers = offers(List.of(only));
         if (isInside && offers.size() == 1 && offers.get(0).plan().stop() instanceof Plan.AtEntry) {
             notes.accept(
-                    "a leader's clock was wrong at that time, but no key changed meanwhile, so the earliest state of it is taken");
+                    "a leader's clock was wrong, so several states match that time. They have the same keys, and the earliest one is used");
             return offers.get(0).plan();
         }
         throw wrongClock(time, offers);
@@ -86,7 +89,7 @@ record ByTime(Branches branches, Contents contents, long nowMillis) {
         return offers;
     }
 
-    /** A point that no base leads to is replaced by the first state after it. */
+    /** If no base precedes the point, offers the first restorable state after it instead. */
     private Optional<Offer> offer(Crossings found, Crossings.Point point) throws IOException {
         Optional<Plan> plan = found.planTo(point);
         Optional<Contents.Reached> reached = plan.isEmpty() ? Optional.empty() : contents.reach(plan.get());
@@ -122,7 +125,7 @@ record ByTime(Branches branches, Contents contents, long nowMillis) {
         }
         return new PlanRefusedException(
                 Why.WRONG_CLOCK,
-                "a leader's clock was wrong, so it can't tell which state is that of " + time
+                "a leader's clock was wrong, so it can't tell which state the cluster had at " + time
                         + ": choose a revision with "
                         + offers.stream().map(this::advice).distinct().collect(Collectors.joining(" or "))
                         + (offers.size() > 1 ? ", or one between them" : ""));

@@ -8,9 +8,12 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
 
-/** What the planner needs to know beyond the names. It asks about few objects. */
+/**
+ * Gives the planner the facts that only an object's content shows, and not its name. The planner asks about few
+ * objects.
+ */
 public interface Contents {
-    /** @param entries each with its index in the log as its place */
+    /** @param entries the time of each entry, with its log index as the place */
     record Outline(long afterIndex, List<Placement.Stamped> entries) {
         long lastIndex() {
             return entries.isEmpty()
@@ -23,7 +26,10 @@ public interface Contents {
 
     Outline outline(Name segment) throws IOException;
 
-    /** Whether a segment has, or directly follows, the last entry of another one, byte for byte. */
+    /**
+     * Whether a segment contains, or directly follows, the last entry of another segment. Entries are compared byte for
+     * byte.
+     */
     boolean hasEndOf(Name segment, Name other) throws IOException;
 
     /** Describes the first request of an entry; empty if the segment has none there. */
@@ -32,7 +38,7 @@ public interface Contents {
     /** Returns the history at a branch's end; empty if it can't be read. */
     Optional<History> history(Branch branch) throws IOException;
 
-    /** Says why a branch's history can't be read, if the operator can mend that, as with a missing key. */
+    /** Says why a branch's history can't be read, if the operator can fix that, as with a missing encryption key. */
     default Optional<String> obstacle(Branch branch) {
         return Optional.empty();
     }

@@ -11,7 +11,8 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * What an archive has and lacks from a moment on, by its names. Where a time is in doubt, its earliest place counts.
+ * What an archive can and cannot restore since a given time or revision, judged by the names of its objects. If a time
+ * matches several positions, the earliest counts.
  */
 public final class Coverage {
     private final Branches branches;
@@ -19,7 +20,7 @@ public final class Coverage {
     private final long nowMillis;
     private final List<Stretch> stretches = new ArrayList<>();
 
-    /** The branches that can't restore the start of their part of the span. */
+    /** The branches whose first base is too late to restore the start of their part of the span. */
     private final List<Branch> late = new ArrayList<>();
 
     Coverage(Branches branches, Moment since, long nowMillis) {
@@ -80,14 +81,14 @@ public final class Coverage {
                 .toList();
     }
 
-    /** Describes each part of the span that no base leads to. A cluster has nothing to restore from before its first write. */
+    /** Describes each part of the span that no base precedes. The time before a cluster's first write is not a gap. */
     public List<String> gaps() {
         return late.stream()
                 .flatMap(branch -> branch.bases().stream().limit(1))
                 .filter(base -> base.number() > 1
                         || base.revision() > Timelines.EMPTY
                         || branches.all().size() > 1)
-                .map(base -> "it can't restore all since " + since.inWords()
+                .map(base -> "it can't restore everything since " + since.inWords()
                         + ", because a base or the log is missing before " + base.inWords() + "; "
                         + branches.lastGoodBefore(base))
                 .distinct()

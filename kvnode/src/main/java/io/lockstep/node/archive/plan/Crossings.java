@@ -20,11 +20,12 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /**
- * Where a time lies on one branch. It asks {@link TimeToPosition} twice: about the names, and then about the entries of
- * each segment that may hold the time. A segment completes the archive until its name's time, whatever stamps it holds.
+ * Finds the log positions on one branch that match a time. It runs {@link TimeToPosition} twice: over the segments'
+ * names, and then over the entries of each segment that may hold the time. A segment completes the archive up to the
+ * time in its name, whatever the timestamps of its entries.
  */
 final class Crossings implements Branches.Find {
-    /** How far an entry's stamp may lie outside its segment's times: each may have waited for a majority. */
+    /** How far an entry's timestamp may lie outside its segment's time span: both may have waited for a majority. */
     private static final long LATE_MILLIS = 15_000;
 
     private final Branch branch;
@@ -91,7 +92,10 @@ final class Crossings implements Branches.Find {
         return taken(byNames).stream().anyMatch(point -> point.next() == null);
     }
 
-    /** Whether two credible names enclose the time. If not, only wrong stamps make it a candidate. */
+    /**
+     * Whether the time lies between two segment names with plausible times. If not, it matches only through wrong
+     * timestamps.
+     */
     boolean isEnclosed() {
         return (!mayBeEarlier() && !mayBeLater())
                 || byNames.candidates().stream()
@@ -102,7 +106,7 @@ final class Crossings implements Branches.Find {
                                 && !TimeToPosition.isFuture(point.next().millis(), nowMillis));
     }
 
-    /** Returns the different points that may be meant, in the log's order. */
+    /** Returns the distinct points that match the time, in log order. */
     List<Point> points(Contents contents) throws IOException {
         SortedMap<Long, Point> points = new TreeMap<>();
         for (Name segment : segments()) {
@@ -117,7 +121,10 @@ final class Crossings implements Branches.Find {
         return List.copyOf(points.values());
     }
 
-    /** For a time outside the branch, returns its start or end. The entries there may still reach beyond the names. */
+    /**
+     * For a time outside the branch, returns its start or end. The entries there may lie a little outside the times in
+     * the names.
+     */
     List<Point> pointsAtEdge(Contents contents) throws IOException {
         Name edge = mayBeEarlier() ? branch.first() : branch.tip();
         return Math.abs(edge.millis() - millis) > LATE_MILLIS
@@ -180,14 +187,14 @@ final class Crossings implements Branches.Find {
                 .map(way -> new Plan(way, new Plan.AtEntry(point.index(), millis)));
     }
 
-    /** Says what {@link #points} has passed over. */
+    /** Tells the user which timestamps {@link #points} has ignored, and whether it chose among several matches. */
     void explain(Consumer<String> notes) {
         if (byNames.passedOver() != null) {
             notes.accept("a leader's clock was ahead, so times in the future, such as "
                     + Times.of(byNames.passedOver().millis()) + ", were passed over");
         }
         if (hasTakenEarliest || byNames.verdict() == Verdict.EARLIEST) {
-            notes.accept("two leaders' clocks differed a little at that time, so the earliest state of it is taken");
+            notes.accept("two leaders' clocks differed a little, so several states match that time. The earliest one is used");
         }
     }
 }

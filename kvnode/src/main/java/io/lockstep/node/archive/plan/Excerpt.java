@@ -8,9 +8,15 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 
-/** The entries of one branch that follow one index, up to another, and the segments that hold them. */
+/**
+ * A range of log entries on one branch, from after {@code afterIndex} up to {@code lastIndex}, and the segments that
+ * hold them.
+ */
 public record Excerpt(Branch branch, List<Name> segments, long afterIndex, long lastIndex) {
-    /** Finds the excerpts between two moments, both included. Where a time is in doubt, it takes all that may be meant. */
+    /**
+     * Finds the excerpts between two targets, both included. If a time matches several positions, it takes the widest
+     * range.
+     */
     record Finder(Branches branches, Contents contents, long nowMillis, Consumer<String> notes) {
         List<Excerpt> between(Moment since, Moment until) throws IOException {
             List<Excerpt> excerpts = new ArrayList<>();
@@ -63,7 +69,7 @@ public record Excerpt(Branch branch, List<Name> segments, long afterIndex, long 
             List<Crossings.Point> points = found.points(contents);
             if (points.size() > 1) {
                 notes.accept(
-                        "a leader's clock was wrong around " + time + ", so all requests that may be meant are listed");
+                        "a leader's clock was wrong around " + time + ", so the list may include requests from before or after that time");
             }
             return points.isEmpty() ? found.pointsAtEdge(contents) : points;
         }

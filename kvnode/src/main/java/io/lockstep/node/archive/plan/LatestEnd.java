@@ -19,10 +19,11 @@ import java.util.stream.Collectors;
 import java.util.stream.LongStream;
 
 /**
- * Plans the restore of the newest state: the end of the one branch that no other supersedes.
+ * Plans the restore of the newest state: the end of the only branch that no other supersedes.
  *
- * <p>A branch supersedes another if it has all its changes, or if an operator has left the other by a recovery, after which
- * it did not continue. Times never rank two histories: a disk that was set back or wiped writes the newest objects.
+ * <p>A branch supersedes another if it has all the other's changes, or if an operator abandoned the other in a recovery
+ * and it did not continue afterwards. Timestamps never rank two histories, because a member whose disk was rolled back
+ * or wiped writes the newest objects.
  */
 record LatestEnd(Branches branches, Contents contents, long nowMillis) {
     private record End(Branch branch) implements Branches.Find {
@@ -66,24 +67,27 @@ record LatestEnd(Branches branches, Contents contents, long nowMillis) {
 
     private boolean supersedes(Branch later, Branch earlier) throws IOException {
         History history = contents.history(later).orElse(null);
-        History rivals = contents.history(earlier).orElse(null);
-        if (history == null || rivals == null) {
+        History earlierHistory = contents.history(earlier).orElse(null);
+        if (history == null || earlierHistory == null) {
             return (later.bases().isEmpty() || earlier.bases().isEmpty())
                     && followsByName(later.first(), earlier.end());
         }
-        return switch (Kinship.of(history, rivals)) {
+        return switch (Kinship.of(history, earlierHistory)) {
             case CONTAINS -> true;
             case EQUAL -> isFurther(later, earlier);
             case IS_CONTAINED -> false;
             case FORKED, UNKNOWN ->
-                Timelines.lastShared(history.getTimelinesList(), rivals.getTimelinesList()) < 0
-                        ? (wasEmptyBefore(rivals, earlier, later) && history.getRevision() > Timelines.EMPTY)
+                Timelines.lastShared(history.getTimelinesList(), earlierHistory.getTimelinesList()) < 0
+                        ? (wasEmptyBefore(earlierHistory, earlier, later) && history.getRevision() > Timelines.EMPTY)
                                 || history.getTimelinesList().stream().anyMatch(next -> hasLeft(next, later, earlier))
-                        : Kinship.departure(history, rivals).stream().anyMatch(next -> hasLeft(next, later, earlier));
+                        : Kinship.departure(history, earlierHistory).stream().anyMatch(next -> hasLeft(next, later, earlier));
         };
     }
 
-    /** A cluster that never had a key is no rival of the next one. A standby is such a cluster until it follows. */
+    /**
+     * A cluster that never had a key does not compete with the next one. A standby has no keys until it follows its
+     * source.
+     */
     private static boolean wasEmptyBefore(History history, Branch branch, Branch next) {
         return history.getRevision() <= Timelines.EMPTY
                 && branch.end().millis() < next.first().millis();
@@ -117,7 +121,10 @@ record LatestEnd(Branches branches, Contents contents, long nowMillis) {
                 : one.millis() > other.millis();
     }
 
-    /** Only clocks can tell that the branch had ended before the recovery, so any sign of a wrong one counts against it. */
+    /**
+     * Whether the branch was abandoned in a recovery. Only clocks can show that it ended before the recovery, so any
+     * sign of a wrong clock gives false.
+     */
     private boolean hasLeft(Timeline next, Branch recovered, Branch left) {
         long startMillis = stamps(recovered).reduce(next.getStartedMillis(), Math::min);
         long endMillis = left.end().millis();
@@ -134,7 +141,7 @@ record LatestEnd(Branches branches, Contents contents, long nowMillis) {
     }
 
     private String stranded(Branch branch) {
-        return "its log in " + branch.tip().run().chain() + "/ goes on until "
+        return "its log in " + branch.tip().run().chain() + "/ continues until "
                 + Times.of(branch.tip().millis()) + ", but a base or a segment for that is missing or not yet written; "
                 + branches.lastGoodBefore(branch.tip());
     }
@@ -150,7 +157,7 @@ record LatestEnd(Branches branches, Contents contents, long nowMillis) {
         return new PlanRefusedException(
                 why,
                 (areKnown ? "it holds" : "it may hold")
-                        + " several histories, so choose one for a restore, or move the folder of a wrong one away: "
+                        + " several histories, so choose one to restore, or move the folders of the unwanted ones away: "
                         + rivals.stream().map(this::advice).collect(Collectors.joining("; ")));
     }
 

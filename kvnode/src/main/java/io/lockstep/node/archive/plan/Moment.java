@@ -3,7 +3,10 @@ package io.lockstep.node.archive.plan;
 import io.lockstep.node.archive.Name;
 import io.lockstep.proto.time.Times;
 
-/** What a person asks of an archive. Its text is what {@code --at} takes. */
+/**
+ * The point in an archive that the user asks for: a time, a revision, or the latest state. Its text is what
+ * {@code --at} takes.
+ */
 public record Moment(Kind kind, long value) {
     /** The end of the log, whatever its time. */
     public static final Moment LATEST = new Moment(Kind.LATEST, 0);
@@ -22,7 +25,7 @@ public record Moment(Kind kind, long value) {
         return new Moment(Kind.REVISION, revision);
     }
 
-    /** Whether an object's name says that it is later than this. */
+    /** Whether the object is later than this target, according to its name. */
     boolean isBefore(Name name) {
         return kind != Kind.LATEST && value < (kind == Kind.TIME ? name.millis() : name.revision());
     }

@@ -6,7 +6,10 @@ import io.lockstep.node.archive.Stretch;
 import io.lockstep.node.position.TimeToPosition;
 import java.util.Optional;
 
-/** A position in an archive, and the objects that lead to it. A restore takes the newest base that is sound and not beyond it. */
+/**
+ * A position in an archive, and the objects that are needed to restore it. A restore starts from the newest base that
+ * is intact and not beyond the position.
+ */
 public record Plan(Stretch way, Stop stop) {
     /** Where the replay ends. */
     public sealed interface Stop {}
@@ -16,7 +19,10 @@ public record Plan(Stretch way, Stop stop) {
     /** @param millis the time that was asked for */
     public record AtEntry(long index, long millis) implements Stop {}
 
-    /** @param afterNumber the segments up to this one are applied whole: a standby's revision falls when it takes a copy */
+    /**
+     * @param afterNumber the segments up to this number are applied in full, because a standby's revision can decrease
+     * when it copies its source
+     */
     public record AtRevision(long revision, long afterNumber) implements Stop {}
 
     static Plan toEndOf(Stretch way) {
@@ -28,7 +34,10 @@ public record Plan(Stretch way, Stop stop) {
         return branch.until(branch.tip(), base -> true).map(Plan::toEndOf);
     }
 
-    /** Whether a base with this last entry will do. One of just that time may have writes that were in flight then. */
+    /**
+     * Whether a restore can start from a base whose last entry has this index. A base from just the requested time is
+     * accepted even if it is beyond the position: its extra writes were in flight then.
+     */
     public boolean canStartAt(Name base, long index) {
         return !(stop instanceof AtEntry entry)
                 || index <= entry.index()

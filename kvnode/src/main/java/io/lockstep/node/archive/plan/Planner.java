@@ -11,7 +11,10 @@ import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
 
-/** Answers what an archive can restore, and how. Each plan leads to the true state; in doubt it refuses, with the choices. */
+/**
+ * Plans point-in-time recovery: what an archive can restore, and from which objects. Each plan leads to the state that
+ * the cluster really had. In doubt, the planner refuses and lists the choices.
+ */
 public final class Planner {
     private static final int MAX_FALLS = 10;
 
@@ -75,7 +78,10 @@ public final class Planner {
         return branches.lastGoodBefore(name);
     }
 
-    /** Describes the times that the stretches don't tell the whole truth about. */
+    /**
+     * Describes the times at which a restore may fail although they are in the archive: no base precedes them, or a
+     * clock was wrong.
+     */
     public List<String> warnings() {
         Set<String> lines = new LinkedHashSet<>();
         for (Branch branch : branches.all()) {

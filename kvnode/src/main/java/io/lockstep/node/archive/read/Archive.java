@@ -14,7 +14,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
-/** An archive as one listing has found it. A leader may add to it meanwhile. */
+/** Reads an archive, as it was listed when it was opened. A leader may add to it meanwhile. */
 public final class Archive implements Closeable {
     final Vault vault;
     private final Catalog catalog;
@@ -44,14 +44,17 @@ public final class Archive implements Closeable {
         return catalog;
     }
 
-    /** Fails if a key was given, and it does not open this object. */
+    /** Fails if an encryption key was given and can't decrypt this object. */
     public void tryKey(Name object) throws IOException {
         if (vault.hasKey()) {
             var unused = vault.get(object.toString());
         }
     }
 
-    /** Returns a planner that reads a few segments, and never replays. It knows no history that release 0.4.0 wrote. */
+    /**
+     * Returns a planner that reads a few segments, and never replays. So it can't compare the histories that release
+     * 0.4.0 wrote.
+     */
     public Planner planner() throws IOException {
         return planner(null);
     }

@@ -20,7 +20,10 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 
-/** Reads objects in order, a few ahead: a day has thousands of segments, and each takes a round trip. */
+/**
+ * Returns objects in order, and downloads the next few in advance: a day has thousands of segments, and each takes a
+ * round trip.
+ */
 final class Downloads implements AutoCloseable {
     private static final int AHEAD = 4;
 
@@ -59,7 +62,7 @@ final class Downloads implements AutoCloseable {
             in.enableAliasing(true);
             return LogSegment.parseFrom(in);
         } catch (InvalidProtocolBufferException e) {
-            throw new DamagedObjectException(name.toString(), "is no segment");
+            throw new DamagedObjectException(name.toString(), "is not a valid segment");
         }
     }
 

@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** Carries out plans, and checks that each reaches its position. */
+/** Executes restore plans, and checks that each reaches its position. */
 record Rebuilder(Archive archive, Path parent, ReadListener listener) {
     /**
      * Returns empty if all bases are beyond the position.
@@ -94,7 +94,9 @@ record Rebuilder(Archive archive, Path parent, ReadListener listener) {
         }
     }
 
-    /** Looking at the revision after each entry is slow, so only the segments that may reach it have that limit. */
+    /**
+     * Checking the revision after each entry is slow, so only the segments that may reach the revision get that limit.
+     */
     private static Replay.Limit limit(Plan plan, Name segment, long splitIndex) {
         if (plan.stop() instanceof Plan.AtEntry stop) {
             return new Replay.Limit(stop.index(), Long.MAX_VALUE, splitIndex);

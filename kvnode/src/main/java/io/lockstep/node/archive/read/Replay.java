@@ -39,8 +39,8 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A base, and the entries that were applied to it. They pass no client port, and the state has no clock. So no limit
- * refuses them, and no lease expires other than by an entry.
+ * The state that results from a base and the archived entries that were applied to it. The entries bypass the client
+ * port, and the state has no clock. So no limit refuses them, and only an entry can expire a lease.
  */
 public final class Replay implements Closeable {
     private static final int PAGE_BYTES = 4 << 20;
@@ -83,7 +83,7 @@ public final class Replay implements Closeable {
         } catch (IOException | RuntimeException e) {
             DurableFiles.delete(scratch);
             if (e instanceof BackupException) {
-                throw new DamagedObjectException(base.toString(), "is no whole backup");
+                throw new DamagedObjectException(base.toString(), "is not a complete backup");
             }
             throw e;
         }
@@ -161,7 +161,7 @@ public final class Replay implements Closeable {
         }
     }
 
-    /** Returns the last entry of which the state has anything. */
+    /** Returns the index of the last entry that the state has applied, fully or in part. */
     long index() {
         try (ReadView view = member.state().acquireView()) {
             return splitIndex == 0 ? view.begunIndex() : splitIndex;
@@ -182,7 +182,7 @@ public final class Replay implements Closeable {
         return Relation.history(member.site(), revision());
     }
 
-    /** Whether this is a standby that shows an empty store, because nothing of its source has arrived whole. */
+    /** Whether this is a standby that shows an empty store, because its first copy of the source is not complete. */
     boolean awaitsFirstCopy() {
         return member.site().getRole() == SiteRecord.Role.FOLLOWS && revision() <= Timelines.EMPTY;
     }
@@ -222,12 +222,12 @@ public final class Replay implements Closeable {
         }
     }
 
-    /** Says what an operator may not expect of a cluster that goes back to this state. */
+    /** Returns warnings about what may surprise an operator who rolls a cluster back to this state. */
     public List<String> warnings() {
         List<String> lines = new ArrayList<>();
         try (ReadView view = member.state().acquireView()) {
             if (view.permissions().enabled()) {
-                lines.add("users, passwords and permissions are those of that time too");
+                lines.add("users, passwords and permissions also go back to that time");
             }
             if (member.site().getCopiedRevision() != 0) {
                 lines.add(
@@ -235,7 +235,7 @@ public final class Replay implements Closeable {
             }
             if (!view.shares().isEmpty()) {
                 lines.add(
-                        "the other sites will send their later changes of shared keys again: take those back with \"kv undo --archive\"");
+                        "the other sites will send their later changes of shared keys again: revert those with \"kv undo --archive\"");
             }
         }
         return lines;

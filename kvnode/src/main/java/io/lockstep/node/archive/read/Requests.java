@@ -15,7 +15,10 @@ import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Turns a command into lines of the audit trail: one for each key that it names. The cluster's routine work has none. */
+/**
+ * Turns a command into records of the audit trail: one for each key that it names. The cluster's background maintenance
+ * yields none.
+ */
 record Requests(long millis, String author, Consumer<Request> reader) {
     void of(Command command) {
         switch (command.getCommandCase()) {
@@ -68,7 +71,7 @@ record Requests(long millis, String author, Consumer<Request> reader) {
         }
     }
 
-    /** A standby has the source's authors, with the times of arrival. */
+    /** A standby's records have the source's authors, but the times at which the changes arrived. */
     private void follow(List<Event> events) {
         for (Event event : events) {
             new Requests(millis, events.get(0).getAuthor(), reader)

@@ -16,7 +16,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 
-/** Reads every object of a stretch, replays its log, and compares the result with each later base (invariant A1). */
+/**
+ * Reads every object of a restorable range, replays its log, and compares the result with each later base (invariant
+ * A1).
+ */
 public final class Verification implements Closeable {
     private final Archive archive;
     private final Path parent;
@@ -32,7 +35,7 @@ public final class Verification implements Closeable {
     }
 
     /**
-     * Returns the revision at the end of the stretch.
+     * Returns the revision at the end of the range.
      *
      * @param parent a folder with space for three times the state
      * @throws IOException if an object is damaged, or a base differs

@@ -2,7 +2,7 @@ package io.lockstep.node.archive.store;
 
 import java.io.IOException;
 
-/** An object is missing or damaged. Unlike with other failures, it is no use to try again. */
+/** An object is missing or damaged. Unlike other failures, a retry can't succeed. */
 public final class DamagedObjectException extends IOException {
     private static final long serialVersionUID = 1L;
 

@@ -25,7 +25,7 @@ import javax.crypto.spec.GCMParameterSpec;
 import javax.crypto.spec.SecretKeySpec;
 
 /**
- * Protects an object against damage, and with a key also against readers.
+ * The stored format of an object. A checksum detects damage, and with a key the content is also encrypted.
  *
  * <pre>
  * "LSAR", format 1          5 bytes
@@ -62,7 +62,7 @@ final class Seal {
     private void read(Path file) throws IOException {
         String text;
         try (InputStream in = Files.newInputStream(file)) {
-            // A key is ASCII, so UTF-16 differs only in its mark and its zero bytes.
+            // A key is ASCII, so UTF-16 differs only in its byte order mark and its zero bytes.
             text = new String(in.readNBytes(MAX_FILE_BYTES), StandardCharsets.UTF_8)
                     .replaceAll("[\\x00\ufeff\ufffd]", "");
         } catch (IOException e) {

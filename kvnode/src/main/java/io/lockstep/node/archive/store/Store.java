@@ -6,7 +6,10 @@ import java.net.URI;
 import java.util.Optional;
 import java.util.SortedMap;
 
-/** A place for named objects. A name is a relative path with slashes. Each call ends in bounded time, if the store allows. */
+/**
+ * An object store, such as a folder or an S3 bucket. A name is a relative path with slashes. Each call ends in bounded
+ * time, if the store allows.
+ */
 public interface Store extends Closeable {
     /** More than any object has: a segment ends with at most one log entry of the largest size. */
     int MAX_OBJECT_BYTES = 128 << 20;

@@ -10,12 +10,18 @@ import java.util.Optional;
 import java.util.ServiceLoader;
 import java.util.SortedMap;
 
-/** The {@link Store} that a URL names, with a {@link Seal} on each object. */
+/**
+ * The {@link Store} that a URL names. It wraps each object in a {@link Seal}, which adds a checksum, and encrypts it if
+ * there is a key.
+ */
 public final class Vault implements Closeable {
     private final Store store;
     private final Seal seal;
 
-    /** An object that is ready to be stored. Each attempt has the same bytes, so nothing is replaced by something else. */
+    /**
+     * An object that is ready to be stored. A retry sends the same bytes, so it never replaces an object by a different
+     * one.
+     */
     public record Sealed(String name, byte[] bytes) {}
 
     private Vault(Store store, Seal seal) {
@@ -49,7 +55,7 @@ public final class Vault implements Closeable {
                     .toAbsolutePath()
                     .normalize());
         } catch (IllegalArgumentException e) {
-            throw new IOException("the archive " + url + " is no folder: write /PATH or file:///PATH");
+            throw new IOException("the archive " + url + " is not a valid path: write /PATH or file:///PATH");
         }
     }
 

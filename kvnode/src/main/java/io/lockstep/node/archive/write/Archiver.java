@@ -152,7 +152,7 @@ public final class Archiver implements AutoCloseable {
         failures.incrementAndGet();
         boolean isLasting = !problem.isEmpty() && source.clock().nanoTime() - reportedNanos >= PATIENCE_NANOS;
         if (problem.isEmpty() || isLasting) {
-            LOG.warn("the archive {} can't be written, so its newest time gets older: {}", settings.url(), why);
+            LOG.warn("the archive {} can't be written, so it lacks the newest changes: {}", settings.url(), why);
             reportedNanos = source.clock().nanoTime();
         }
         problem = why;
@@ -175,7 +175,7 @@ public final class Archiver implements AutoCloseable {
         }
         if (writer != null && writer.isBroken()) {
             LOG.warn(
-                    "the archive has a gap after {}: the log was cut before the store had taken it",
+                    "the archive has a gap after {}: the log was truncated before its entries were uploaded",
                     Times.of(restorableMillis));
             beforeGap = writer.retention();
             endRun();
@@ -193,7 +193,7 @@ public final class Archiver implements AutoCloseable {
         return current != null && (store(current) || deleteOne());
     }
 
-    /** The others may have stopped first. The last changes are then still this member's to store, before it stops too. */
+    /** The other members may have stopped first. This member must then store the last changes before it stops too. */
     private boolean awaitSuccessor(RunWriter run) throws IOException {
         run.dropBase();
         endExpiry();
@@ -250,7 +250,7 @@ public final class Archiver implements AutoCloseable {
             isExpiryOwed |= isBase;
             run.check();
             if (!problem.isEmpty()) {
-                LOG.info("the archive is written again");
+                LOG.info("the archive can be written again");
                 problem = "";
             }
         } else if (stored.isPresent() && !isClosing) {
@@ -282,7 +282,7 @@ public final class Archiver implements AutoCloseable {
                 expiry = null;
             }
         } catch (IOException e) {
-            LOG.warn("expired objects stay in the archive {}: {}", settings.url(), Reason.of(e));
+            LOG.warn("expired objects can't be deleted from the archive {}: {}", settings.url(), Reason.of(e));
             undeleted = expired.size();
             endExpiry();
         }
@@ -306,7 +306,7 @@ public final class Archiver implements AutoCloseable {
             warnOfLastChanges(
                     last != null && !last.hasBase()
                             ? "it has no base for them yet"
-                            : "the store has not taken them in time");
+                            : "their upload did not finish in time");
         }
         if (last != null) {
             last.abandon();

@@ -20,8 +20,8 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * A backup on its way into the archive. A thread of its own makes and verifies the checkpoint, which takes long for a
- * large state, so that the segments keep flowing.
+ * A base (a full backup) that is being uploaded to the archive, piece by piece. Making and verifying the checkpoint
+ * takes long for a large state. So a separate thread does that, while segments are still uploaded.
  */
 final class Base implements Closeable {
     private final Path checkpoint;

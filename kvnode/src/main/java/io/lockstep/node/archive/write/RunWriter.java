@@ -21,10 +21,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Writes one run, object by object, and decides which comes next. It holds one object in memory, and repeats that until
- * the store has it. The log is the only buffer: if it is cut meanwhile, the run ends (invariant A4).
+ * Uploads the objects of one run, and decides which comes next. It holds one object in memory, and retries until the
+ * store has it. The Raft log is the only buffer: if unarchived entries are truncated meanwhile, the run ends (invariant
+ * A4).
  *
- * <p>Segments and the pieces of a base take turns, so that neither starves on a slow store.
+ * <p>Segments and the pieces of a base alternate, so that neither starves on a slow store.
  */
 final class RunWriter implements Closeable {
     private static final Logger LOG = LoggerFactory.getLogger(RunWriter.class);
@@ -32,7 +33,10 @@ final class RunWriter implements Closeable {
     /** The size at which an object is closed. The heap holds it three times for a moment. */
     private static final int OBJECT_BYTES = 8 << 20;
 
-    /** Segments outweigh a smaller base only from this size on. Replaying them takes about a minute. */
+    /**
+     * A new base is due early once the segments since the last one exceed both its size and this. Replaying this much
+     * takes about a minute.
+     */
     private static final long MIN_BYTES_BETWEEN_BASES = 256 << 20;
 
     private static final long BASE_MILLIS = TimeUnit.DAYS.toMillis(1);
@@ -44,7 +48,10 @@ final class RunWriter implements Closeable {
     /** A run ends after so many segments, since a file system lists a folder only as a whole, and limits its size. */
     private static final int MAX_SEGMENTS = 100_000;
 
-    /** How many names the full checks may list for each new segment. A day after a base, one is due every 15 minutes. */
+    /**
+     * How many names the full checks may list for each new segment. A day after a base, that allows a check every 15
+     * minutes.
+     */
     private static final int NAMES_PER_SEGMENT = 100;
 
     final long term;
@@ -96,7 +103,7 @@ final class RunWriter implements Closeable {
         this.checkedNanos = baseAllowedNanos;
     }
 
-    /** Takes over what the earlier runs of the chain have written. */
+    /** Continues from the base and segments that the earlier runs of the chain have written. */
     void continueChain() throws IOException {
         NewestBase.before(segments.newest(), firstNumber - MAX_SEGMENTS, new StoredNames(vault))
                 .ifPresent(found -> {
@@ -107,7 +114,9 @@ final class RunWriter implements Closeable {
                 });
     }
 
-    /** Begins a new base if the store has lost what leads up to the newest segment, as when its disk was replaced. */
+    /**
+     * Schedules a new base if the store has lost objects that the newest segment needs, as when its disk was replaced.
+     */
     void check() throws IOException {
         Name needed = newestBase;
         checkedNanos = source.clock().nanoTime();
@@ -189,12 +198,15 @@ final class RunWriter implements Closeable {
                 && !isFinishing;
     }
 
-    /** Whether the log was cut before it was archived, and nothing is left to do for this run. */
+    /** Whether the log was truncated before it was archived, and this run has nothing left to upload. */
     boolean isBroken() {
         return hasGap && base == null && upload == null;
     }
 
-    /** From now on, only what is applied is stored, and at once. No majority is asked, since the others may be stopping too. */
+    /**
+     * From now on, it uploads only the applied entries, and without delay. It asks no majority, since the other members
+     * may be stopping too.
+     */
     void finish() {
         isFinishing = true;
     }
@@ -305,7 +317,10 @@ final class RunWriter implements Closeable {
         close();
     }
 
-    /** Any thread may call this. Afterwards the writer leaves the data directory alone, whenever its store answers. */
+    /**
+     * Any thread may call this. Afterwards the writer does not touch the data directory, however late its store
+     * answers.
+     */
     synchronized void abandon() throws IOException {
         finish();
         close();

@@ -32,7 +32,7 @@ import org.slf4j.LoggerFactory;
  * Cuts the log into the segments of one run.
  *
  * <p><b>Problem.</b> A new leader does not know who wrote the archive before. It may be its predecessor, but also the
- * cluster from before a restore, a forced start, or a disk that was set back.
+ * cluster from before a restore, a forced start, or a rollback of a disk.
  *
  * <p><b>Rule.</b> A leader continues after a segment only if its own log has that segment's last entry, byte for byte.
  * Otherwise it begins a new chain, which needs a base.
@@ -49,14 +49,14 @@ final class Segments {
     private final Source source;
     final Run run;
 
-    /** The newest segment so far, or an imagined one before the first of a chain. */
+    /** The newest segment so far, or a placeholder before the first segment of a chain. */
     private Name newest;
 
     private LogPosition position;
     private RetentionClock retention;
     private long advancedNanos;
 
-    /** The timelines and marks that were last written. */
+    /** The timelines and term ids that were last written. */
     private @Nullable History history;
 
     private long historyNumber;
@@ -114,7 +114,9 @@ final class Segments {
         return new Segments(source, run, new Start(imagined, Source.positionOf(entry), retention));
     }
 
-    /** @throws IOException if this member would put a readable copy of the store next to an encrypted one */
+    /**
+     * @throws IOException if the archive is encrypted and this member has no key, so that it would add unencrypted data
+     */
     private static Optional<LogSegment> read(Name segment, Vault vault) throws IOException {
         try {
             return Optional.of(LogSegment.parseFrom(vault.get(segment.toString())));
@@ -124,7 +126,7 @@ final class Segments {
                         "it is encrypted, and this member has no key: restart it with --archive-key-file FILE,"
                                 + " or choose another --archive to do without encryption");
             }
-            LOG.warn("the archive is not continued after {}: {}", segment, Reason.of(e));
+            LOG.warn("the archive can't be continued after {}: {}", segment, Reason.of(e));
             return Optional.empty();
         }
     }

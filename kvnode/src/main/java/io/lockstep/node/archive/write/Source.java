@@ -53,8 +53,8 @@ public record Source(
     }
 
     /**
-     * Returns a time before which every acknowledged write is applied here (invariant A2), and no later leader was
-     * elected. Empty if a majority does not confirm that this member leads in the term.
+     * Confirms with a majority that this member leads in the term, and returns a time; empty if that fails. Every write
+     * that was acknowledged before that time is applied here (invariant A2), and no later leader was elected before it.
      */
     OptionalLong confirm(long term) {
         long millis = clock.wallMillis();
