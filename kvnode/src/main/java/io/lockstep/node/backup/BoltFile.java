@@ -16,13 +16,13 @@ import org.jspecify.annotations.Nullable;
 /**
  * Reads a bbolt file, which is etcd's database: named buckets, each a B+ tree of rows. One node is in memory at a time.
  *
- * <pre>
  * page            its number (8 bytes), kind (2), elements (2), further pages that it takes (4); little-endian like all
- * numbers pages 0 and 1   magic (4), version (4), page size (4), flags (4), root page (8), 16 other bytes, pages in use
- * (8), transaction (8), FNV-1a of all that (8). The intact page with the later transaction counts branch element
- * offset of its key (4), length of the key (4), page of the child (8) leaf element    flags (4), offset of its key (4),
- * length of the key (4), length of the value that follows the key (4) bucket          a row of the root tree. Its
- * value: root page (8), 8 other bytes, and a leaf if the root page is 0
+ *                 numbers
+ * pages 0 and 1   magic (4), version (4), page size (4), flags (4), root page (8), 16 other bytes, pages in use (8),
+ *                 transaction (8), FNV-1a of all that (8). The intact page with the later transaction counts
+ * branch element  offset of its key (4), length of the key (4), page of the child (8)
+ * leaf element    flags (4), offset of its key (4), length of the key (4), length of the value that follows the key (4)
+ * bucket          a row of the root tree. Its value: root page (8), 8 other bytes, and a leaf if the root page is 0
  * </pre>
  *
  * Only the first two pages have a checksum, so every number is checked before it is used. A walk reads no more pages

@@ -8,8 +8,8 @@ import java.nio.file.Path;
 import java.util.stream.Stream;
 
 /**
- * Recognises a data directory that etcd wrote. An operator who replaces etcd by Lockstep and keeps the settings will
- * pass such a directory.
+ * Refuses a data directory that etcd wrote, and says how to convert it. An operator who replaces etcd by Lockstep and
+ * keeps the settings will pass such a directory.
  */
 final class EtcdData {
     private EtcdData() {}

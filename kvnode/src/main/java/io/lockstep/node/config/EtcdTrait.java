@@ -1,6 +1,6 @@
 package io.lockstep.node.config;
 
-/** How a row of {@link Settings} takes values that come from etcd's habits. */
+/** A way in which a row of {@link Settings} accepts the values that are usual in etcd's configurations. */
 enum EtcdTrait {
     /** A value out of range becomes the nearest bound, and 0 or less the default. */
     BOUNDED,

@@ -7,8 +7,8 @@ import java.util.Locale;
 import java.util.Optional;
 
 /**
- * Replaces values with which etcd starts, but which Lockstep does not accept. It does so only where the meaning
- * is clear. A setting that protects is never guessed.
+ * Replaces values with which etcd starts, but which Lockstep does not accept. It does so only where the meaning is
+ * clear, and never guesses the value of a setting that protects the cluster.
  */
 final class EtcdValues {
     private EtcdValues() {}
@@ -46,7 +46,9 @@ final class EtcdValues {
                         : Optional.of(nearestBound(setting, wanted, isTime ? "ms" : "")));
     }
 
-    /** etcd takes a time for a number of revisions, one for each nanosecond, and so never compacts. */
+    /**
+     * In revision mode, etcd reads a duration as a number of revisions, one for each nanosecond, and so never compacts.
+     */
     static Optional<String> revisions(String retention) {
         return GoDuration.parse(retention)
                 .filter(time -> !retention.equals("0"))

@@ -3,7 +3,10 @@ package io.lockstep.node.config;
 import java.util.Locale;
 import java.util.Set;
 
-/** Values that mean something else in etcd's file than on a command line, because etcd reads the file as typed YAML. */
+/**
+ * Converts the values that mean something else in etcd's file than on a command line, because etcd reads the file as
+ * typed YAML.
+ */
 final class FileValues {
     private static final Set<String> NULL = Set.of("null", "Null", "NULL", "~");
 

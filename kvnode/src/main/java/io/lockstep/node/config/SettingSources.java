@@ -112,7 +112,7 @@ public final class SettingSources implements IDefaultValueProvider {
         }
     }
 
-    /** What was written for etcd, and starts it, starts a node too. */
+    /** Adapts values so that a configuration that starts etcd also starts a node. */
     private void adaptValues() {
         Given mode = given.get(Settings.AUTO_COMPACTION_MODE.name());
         boolean countsRevisions = mode != null && mode.value().equals("revision");

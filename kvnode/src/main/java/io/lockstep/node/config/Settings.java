@@ -29,7 +29,7 @@ public final class Settings {
     /** The settings in the order of the help. The fields below fill this list while the class loads. */
     private static final List<Setting<?>> TABLE = new ArrayList<>();
 
-    /** The traits of each row, by its name. They are not part of {@link Setting}, which is public. */
+    /** The quirks of each row, by its name. They are not part of {@link Setting}, which is public. */
     private static final Map<String, Set<EtcdTrait>> TRAITS = new HashMap<>();
 
     private static final long MAX_STATE_BYTES = 1L << 50;

@@ -194,7 +194,7 @@ public final class DataDirectory implements AutoCloseable {
         return new String(text.array(), 0, text.position(), StandardCharsets.US_ASCII).strip();
     }
 
-    /** Returns the path of the new state while it replaces the old one (see {@code identity.ClusterOfOne}); otherwise empty. */
+    /** Returns the path of the new state while it replaces the old one (see {@code ClusterOfOne}); otherwise empty. */
     public static Optional<Path> decidedState(Path directory) {
         Path next = DataEntry.NEXT.in(directory);
         if (!Files.exists(next)) {

@@ -65,7 +65,7 @@ public final class StoppedMember implements AutoCloseable {
     public static StoppedMember read(Path directory, Path parent) throws IOException {
         if (Files.isDirectory(directory) && EtcdStore.isAt(directory)) {
             throw new IOException(directory + " holds data of etcd, which \"kv snapshot restore "
-                    + ShellWord.of(directory) + "\" takes as it is (docs/operate/backups.md)");
+                    + ShellWord.of(directory) + "\" reads directly (docs/operate/backups.md)");
         }
         Closeable lock = DataDirectory.lockToRead(directory);
         try (lock) {

@@ -106,7 +106,7 @@ final class ClusterOfOne {
         }
         if (Files.exists(mark)) {
             LOG.warn(
-                    "--force-new-cluster has had its effect and is ignored: remove it from the settings. To force a new"
+                    "--force-new-cluster has already been applied and is ignored: remove it from the settings. To force a new"
                             + " cluster once more, delete {} and restart",
                     mark);
             return Optional.empty();
@@ -129,9 +129,9 @@ final class ClusterOfOne {
                     .build();
             decide(old, self, RestoredState.Cause.FORCED);
             LOG.warn(
-                    "--force-new-cluster: this member continues alone with all that {}, up to revision {}. Remove the"
+                    "--force-new-cluster: this member continues alone with everything in {}, up to revision {}. Remove the"
                             + " setting, and add the other members again",
-                    old.hasLog() ? "its log holds" : "its state holds (it has no log)",
+                    old.hasLog() ? "its log" : "its state (it has no log)",
                     old.revision());
         }
         return Optional.of(finish());

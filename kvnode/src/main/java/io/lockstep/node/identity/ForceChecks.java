@@ -17,8 +17,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Asks a member's peers whether {@code --force-new-cluster} would lose writes or split the cluster. The forced member
- * would tell them that they were removed.
+ * Asks a member's peers whether {@code --force-new-cluster} would lose writes or cause a split brain. After a forced
+ * start, the member would notify those peers that they were removed.
  */
 record ForceChecks(NodeConfig config, StoppedMember old) {
     List<PeerAddress> others() {
@@ -28,7 +28,7 @@ record ForceChecks(NodeConfig config, StoppedMember old) {
                 .toList();
     }
 
-    /** Returns why the flag is refused, and what to do; empty if nothing stands in the way. Blocks. */
+    /** Returns why the flag is refused, and what to do; empty if it may be applied. Blocks. */
     Optional<String> objection() throws IOException, RaftStartException {
         Path directory = config.dataDirectory();
         if (old.members().size() > 1 && new Holdings(directory).isRestored() && !Identity.hasTakenPart(directory)) {

@@ -10,11 +10,11 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A file that makes a node with an empty directory join a running cluster, although its settings are still those with
- * which it once bootstrapped. It has one line for the role, and one for each URL.
+ * A marker file that makes a node with an empty directory join a running cluster, although its settings still tell it
+ * to bootstrap one. It has one line for the role, and one for each URL.
  *
  * @param learner whether the replaced member was a learner, in case the replacement is interrupted after its removal
- * @param peerUrls those of the other members
+ * @param peerUrls the peer URLs of the other members
  */
 public record RejoinMark(boolean learner, List<String> peerUrls) {
     private static final String LEARNER = "learner";

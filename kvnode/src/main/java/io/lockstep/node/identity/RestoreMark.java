@@ -39,7 +39,7 @@ public final class RestoreMark {
                         .filter(founder -> isNamed(founder, config))
                         .findAny())
                 .orElseThrow(() -> new ConfigException("--initial-advertise-peer-urls: \"" + config.advertisePeerUrl()
-                        + "\" is none of the members in " + config.dataDirectory()
+                        + "\" is not the address of any member in " + config.dataDirectory()
                         + ": give this member's address, one of "
                         + founders.stream()
                                 .map(founder -> founder.getPeerUrls(0))

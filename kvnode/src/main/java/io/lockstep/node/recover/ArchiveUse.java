@@ -1,10 +1,13 @@
 package io.lockstep.node.recover;
 
-/** Why a recovery reads an archive. */
+/** How a recovery uses an archive. */
 public enum ArchiveUse {
-    /** Only the settings name it. Its end is a copy like any other, unless the operator goes back to a backup. */
+    /**
+     * Only the settings name it. Its latest state is a candidate like any other copy, unless the operator has named a
+     * backup.
+     */
     FOUND,
-    /** The operator has asked for its end, which is a copy like any other. */
+    /** The operator has asked for its latest state, which is a candidate like any other copy. */
     LATEST,
     /** The operator has asked for a time or a revision. No other copy may take its place. */
     EARLIER

@@ -19,13 +19,14 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Chooses the copy from which a cluster is recovered, or refuses. It has no threads, clock or I/O.
+ * Selects the copy of the data (a replica, a backup or the archive) from which a cluster is recovered, or refuses. It
+ * has no threads, clock or I/O.
  *
- * <p><b>Rule.</b> The best copy is the one that contains all others, according to {@link Copies}. If there is none, only
- * the operator can choose.
+ * <p><b>Rule.</b> The best copy is the one that contains all others, according to {@link Copies}. If there is none,
+ * only the operator can choose.
  *
- * <p><b>Why every member must be accounted for.</b> A member that nobody has looked at may have the best log, or be
- * recovered a second time on its own machine. So the operator shows its directory, or declares it lost.
+ * <p><b>Why every member must be accounted for.</b> A member that was not examined may have the best log, or be
+ * recovered a second time on its own machine. So the operator must supply its directory or report, or declare it lost.
  */
 final class Choice {
     static final String NO_ARCHIVE = "--archive ''";
@@ -166,7 +167,7 @@ final class Choice {
                         + Long.toHexString(best.getClusterId()) + "), so neither is the newer one"
                 : kinship == Kinship.UNKNOWN
                         ? " may have different histories: data of etcd and of older releases does not show that"
-                        : " have different histories, as after a new installation, a disk that was set back, a forced"
+                        : " have different histories, as after a new installation, a disk that was rolled back, a forced"
                                 + " start or a removal, so neither is the newer one";
         throw new Refused(copy.getName() + " and " + best.getName() + why + ". " + advice(best) + ". " + advice(copy));
     }
@@ -175,7 +176,7 @@ final class Choice {
         return "For " + copy.getName() + " (revision " + copy.getRevision() + "), " + toTake(copy);
     }
 
-    /** Says how to put aside each copy that this one does not contain. */
+    /** Says how to exclude each copy that the wanted one does not contain. */
     private String toTake(CopyReport wanted) {
         List<String> members = new ArrayList<>();
         List<String> steps = new ArrayList<>();
@@ -198,12 +199,12 @@ final class Choice {
         return String.join(" and ", steps);
     }
 
-    /** Such a copy has forgotten writes that it acknowledged, so it does not count towards a majority. */
+    /** A rolled-back copy has lost writes that it acknowledged, so it does not count towards a majority. */
     private static void requireNotSetBack(CopyReport copy, CopyReport witness) {
         String lacks = lacks(copy, witness);
         if (copy.getKind() == Kind.MEMBER && !lacks.isEmpty()) {
             throw new Refused(copy.getName() + " lacks " + lacks + ", which " + witness.getName() + " remembers. If its"
-                    + " report is outdated, make a new one. If its disk was set back, add --lost "
+                    + " report is outdated, make a new one. If its disk was rolled back, add --lost "
                     + ShellWord.of(copy.getName()));
         }
     }
@@ -240,7 +241,7 @@ final class Choice {
         }
     }
 
-    /** Whether something proves entries that none of the directories has. Then even a majority has lost writes. */
+    /** Whether there is proof of entries that none of the directories has. Then even a majority has lost writes. */
     private boolean haveAllForgotten() {
         return best.getKind() == Kind.BACKUP
                 || usable.stream()
@@ -280,7 +281,7 @@ final class Choice {
         }
     }
 
-    /** The members of which no directory or report is here. */
+    /** The members for which the operator has supplied neither a directory nor a report. */
     List<FormerMember> unseen() {
         return best.getMembersList().stream().filter(member -> !isShown(member)).toList();
     }
@@ -313,8 +314,8 @@ final class Choice {
     }
 
     /**
-     * Whether every acknowledged write is proven to be in the best copy: every majority has a member whose whole log is
-     * here, and no copy, be it used or not, shows otherwise.
+     * Whether the best copy provably has every acknowledged write. That holds if every majority includes a member whose
+     * whole log was examined, and no copy, used or not, shows a write that the best one lacks.
      */
     boolean losesNothing() {
         long whole = voters(this::isWhole);

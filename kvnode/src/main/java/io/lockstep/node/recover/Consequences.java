@@ -22,13 +22,13 @@ final class Consequences {
         if (site.getRole() == SiteRecord.Role.FOLLOWS) {
             lines.add("It stays a standby of " + endpoints(site.getSource()) + ".");
         } else if (site.getRole() == SiteRecord.Role.SUPERSEDED) {
-            lines.add("Another site has taken over, so it accepts no writes. Once it runs, \"kv recover\" with its"
+            lines.add("Another site was promoted, so it accepts no writes. Once it runs, \"kv recover\" with its"
                     + " --endpoints makes it a standby.");
         }
         for (Site standby : site.getStandbysList()) {
             lines.add(
                     "Its standby may have newer writes: see \"kv site status --endpoints " + endpoints(standby)
-                            + "\". If so, promote the standby instead. Otherwise that command says later how it follows again.");
+                            + "\". If so, promote the standby instead. Otherwise run that command again after the recovery, to see how the standby can follow again.");
         }
         data.warnings(quotaBytes).forEach(warning -> lines.add("Note: " + warning + "."));
         return lines;

@@ -10,14 +10,15 @@ import java.util.Comparator;
 import java.util.List;
 
 /**
- * Applies {@link Kinship} to copies that hold a Raft log. Pure.
+ * Decides whether one copy of a cluster's data contains another. It extends {@link Kinship} to copies that hold a Raft
+ * log. Pure.
  *
  * <p><b>Problem.</b> A partitioned leader keeps appending writes that nobody acknowledges, while the others elect a new
- * leader and acknowledge fewer. That looks like a fork, but only one side counts. A disk that was set back or wiped
+ * leader and acknowledge fewer. That looks like a fork, but only one side counts. A disk that was rolled back or wiped
  * gives a true fork, and may have the higher term.
  *
- * <p><b>Rule.</b> Of two copies of one log, the later one is that whose last entry has the higher term, and then the
- * longer one, as in an election. It contains the other one only if it has all that the other knows to be committed.
+ * <p><b>Rule.</b> Two copies of one log are ranked as in an election: by the term of the last entry, and then by
+ * length. The later copy contains the other only if it has everything that the other knows to be committed.
  */
 final class Copies {
     private static final Comparator<CopyReport> LATER = Comparator.comparingLong(CopyReport::getTerm)
@@ -68,7 +69,10 @@ final class Copies {
                 || one.getMembersList().stream().anyMatch(member -> member.getId() == other.getMemberId());
     }
 
-    /** Without timelines, only directories show by their disks and runs that they are of one installation. */
+    /**
+     * Without timelines, only two directories can show that they belong to one installation, by their disks' nonces and
+     * their boot ids.
+     */
     private static boolean hasCommitted(CopyReport later, CopyReport earlier) {
         Kinship kinship = Kinship.of(later.getHistory(), committed(earlier));
         if (kinship != Kinship.UNKNOWN) {

@@ -29,8 +29,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * One of the things that are left of a cluster: a data directory, a backup, or the report of a directory on another
- * machine. Whoever reads a copy closes its data.
+ * One surviving copy of a cluster's data: a data directory, a backup, or the report of a directory on another machine.
+ * The caller that reads a copy must close its data.
  *
  * @param place the directory, if it is on this machine
  * @param data the state with the whole log applied, if it is on this machine and readable
@@ -108,7 +108,7 @@ record DataCopy(CopyReport report, Optional<Place> place, Optional<StoppedMember
         member.members().forEach(m -> add(report, m.getMemberId(), m.getName(), m.getPeerUrlsList(), m.getLearner()));
     }
 
-    /** A member whose name is missing or taken goes by its id. */
+    /** A member whose name is missing or already in use is named by its id. */
     private static void add(CopyReport.Builder report, long id, String name, List<String> urls, boolean learner) {
         boolean isTaken =
                 report.getMembersList().stream().anyMatch(m -> m.getName().equals(name));

@@ -11,7 +11,7 @@ import java.util.Optional;
 
 /** The data directory of a member that is replaced while the rest of its cluster runs. */
 public record LostDisk(Path directory) {
-    /** Returns whose data it holds; empty if it has none, or the file that says so is damaged. */
+    /** Returns the member whose data it holds; empty if it has no data, or the identity file is damaged. */
     public Optional<Identity.Owner> owner() {
         try {
             return Identity.owner(directory);

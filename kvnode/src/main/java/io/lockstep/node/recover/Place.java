@@ -32,7 +32,7 @@ public record Place(
         return read(List.of(), environment).given(Settings.DATA_DIR).isPresent();
     }
 
-    /** Finds the place as a node does, from flags, variables and the settings file. */
+    /** Finds the directory as a node does, from flags, variables and the settings file. */
     public static Place ofSettings(List<String> arguments, Map<String, String> environment, Path folder) {
         SettingFlags flags = read(arguments, environment);
         Path directory = flags.given(Settings.DATA_DIR)

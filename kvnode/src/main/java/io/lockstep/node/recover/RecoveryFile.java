@@ -10,9 +10,12 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 
-/** A file that a recovery has written for the other machines. */
+/** The backup that a recovery writes for the other machines, and the plan in its manifest. */
 record RecoveryFile(Path file, RecoveryPlan plan) {
-    /** A recovery that is repeated replaces the earlier ones, whose files a wildcard finds too. */
+    /**
+     * Returns the newest such file. A repeated recovery supersedes the earlier ones, but a wildcard matches their files
+     * too.
+     */
     static Optional<RecoveryFile> newest(List<Path> files) throws IOException {
         List<RecoveryFile> results = new ArrayList<>();
         for (Path file : files) {
@@ -23,7 +26,7 @@ record RecoveryFile(Path file, RecoveryPlan plan) {
         }
         results.removeIf(result -> result.plan().getWaitingCount() == 0);
         if (!results.isEmpty() && results.size() < files.size()) {
-            throw new Choice.Refused(results.get(0).file() + " is the result of a recovery, and goes with no report or"
+            throw new Choice.Refused(results.get(0).file() + " is the result of a recovery, and can't be combined with a report or"
                     + " backup: name only the file that \"kv recover\" has printed last");
         }
         return results.stream().max(Comparator.comparing(result -> result.plan().getToken()));

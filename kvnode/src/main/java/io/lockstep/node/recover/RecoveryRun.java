@@ -44,9 +44,9 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One run of {@code kv recover} on stopped members. The machine with the best copy makes a plan with a random token,
- * and writes it into a backup for the other machines. So each recovery has its own cluster id, and members of two
- * recoveries refuse each other.
+ * Runs {@code kv recover} on stopped members: disaster recovery after the loss of a majority. The machine with the best
+ * copy makes a plan with a random token, and writes it into a backup for the other machines. So each recovery has its
+ * own cluster id, and members of two recoveries refuse each other.
  */
 public final class RecoveryRun implements AutoCloseable {
     private static final String SCRATCH = "kv-recover";
@@ -307,7 +307,7 @@ public final class RecoveryRun implements AutoCloseable {
         return plan.build();
     }
 
-    /** Carries out the plan of another machine. Returns false if the files hold no plan that includes this place. */
+    /** Executes the plan of another machine. Returns false if the files hold no plan that includes this directory. */
     private boolean join(Place place, List<Path> files, String options) throws IOException {
         Optional<RecoveryFile> newest = RecoveryFile.newest(files);
         if (newest.isEmpty()) {
@@ -379,7 +379,7 @@ public final class RecoveryRun implements AutoCloseable {
                 .collect(Collectors.joining(" ", "kv recover " + files + " ", ""));
     }
 
-    /** A plain connection needs no certificate, and finds an etcd too. */
+    /** Whether something listens at the URL. A plain TCP connection needs no certificate, and also detects an etcd. */
     public static boolean answers(String peerUrl) {
         HostPort peer = HostPort.parse("peer-urls", peerUrl);
         try (Socket socket = new Socket()) {

@@ -8,7 +8,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 
-/** Says what is left, which copy is best, and what is lost. */
+/** Tells the operator which copies have survived, which is best, and what is lost. */
 record Story(Choice choice) {
     List<String> lines() {
         CopyReport best = choice.best();

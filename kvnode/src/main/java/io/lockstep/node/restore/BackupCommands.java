@@ -176,7 +176,10 @@ public class BackupCommands {
                     + " or empty. Restore each member from the same file and with the same options, then start"
                     + " them. Reads the same variables and settings file as a node.")
     static final class Restored implements Callable<Integer> {
-        /** More than a year at 30,000 writes a second. All members must skip the same, so no clock may decide it. */
+        /**
+         * More than a year at 30,000 writes a second. All members must skip the same number, so it can't depend on a
+         * clock.
+         */
         private static final long STANDARD_BUMP = 1_000_000_000_000L;
 
         @ParentCommand

@@ -11,7 +11,10 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/** Verifies the tables in a backup. Releases before 0.4.0 made backups of damaged tables, with correct checksums. */
+/**
+ * Verifies RocksDB's tables (SST files) in a backup. Releases before 0.4.0 could back up damaged tables, in a file
+ * whose own checksums were correct.
+ */
 public final class BackupTables {
     private BackupTables() {}
 
@@ -37,7 +40,7 @@ public final class BackupTables {
         } catch (Tables.Damaged e) {
             throw damaged(file, e);
         } catch (IOException e) {
-            listener.warning("the file is whole, but the tables in it were not checked: " + Reason.of(e));
+            listener.warning("the file is intact, but the tables in it were not checked: " + Reason.of(e));
         } finally {
             if (scratch != null) {
                 DurableFiles.delete(scratch);

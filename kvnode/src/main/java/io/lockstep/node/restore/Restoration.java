@@ -128,7 +128,10 @@ public record Restoration(
         return converted.manifest();
     }
 
-    /** Returns how many revisions the restore skips. A backup from an archive asks for that, but a standby must not. */
+    /**
+     * Returns how many revisions the restore skips. A backup from an archive requests a skip, but a standby never
+     * skips.
+     */
     long skipped(BackupManifest manifest) {
         return source.isEmpty() ? Math.max(bumpRevisions, manifest.getSkippedRevisions()) : 0;
     }

@@ -10,7 +10,7 @@ public final class BitnamiVariables {
     private BitnamiVariables() {}
 
     /**
-     * Returns the fate of a variable, or empty if the script does not read it.
+     * Returns how Lockstep treats a variable, or empty if the script does not read it.
      *
      * @param name the variable without {@code ETCD_}, spelled like a flag
      * @param own the names of Lockstep's settings

@@ -13,7 +13,7 @@ import java.util.Set;
  * Fate}. It applies alike to flags, variables and lines of the file. docs/operate/settings.md is generated from it.
  */
 public final class EtcdSettings {
-    /** Settings that share a fate. */
+    /** Settings that are treated alike. */
     public record Row(List<String> names, Fate fate) {}
 
     private static final String EXPERIMENTAL = "experimental-";
@@ -182,7 +182,7 @@ public final class EtcdSettings {
     }
 
     /**
-     * Returns the fate of a setting, or empty if it is one of Lockstep's own or etcd has no such setting.
+     * Returns how Lockstep treats a setting, or empty if it is one of Lockstep's own or etcd has no such setting.
      *
      * @param flag a name as {@link #flag} returns it
      */

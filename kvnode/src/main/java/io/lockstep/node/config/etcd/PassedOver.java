@@ -32,7 +32,7 @@ public final class PassedOver {
     public void addGates(List<String> ignoredGates, List<String> unknownGates, String place) {
         ignored.addAll(ignoredGates);
         unknownGates.forEach(
-                gate -> unmet.add(place + ": \"" + gate + "\" is no feature gate of etcd 3.6 or 3.7: remove it"));
+                gate -> unmet.add(place + ": \"" + gate + "\" is not a feature gate of etcd 3.6 or 3.7: remove it"));
     }
 
     /** Returns the reasons to refuse a first start; empty if there is none. */
