@@ -27,7 +27,10 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 
-/** Runs the most common commands once against a fake server, so that the JVM can archive the classes that they load. */
+/**
+ * The training run for the command line's class archive (CDS or AOT cache). It runs the most common commands once
+ * against a fake server, so that the JVM can archive the classes that they load.
+ */
 public final class CommandRehearsal {
     private static final KeyValue KEY_VALUE = KeyValue.newBuilder()
             .setKey(Bytes.of("greeting"))

@@ -13,8 +13,8 @@ import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Runs a typical workload on a cluster, so that the JVM can archive the classes that a node loads and, from JDK 25 on,
- * the profiles of its hot methods.
+ * The training run for a node's class archive (CDS or AOT cache). It runs a typical workload on a cluster, so that the
+ * JVM can archive the classes that a node loads and, from JDK 25 on, the profiles of its hot methods.
  *
  * <p>Three members run in this JVM, and the leader is killed and restarted once. The clients run in another process, to
  * keep their code out of the archive.

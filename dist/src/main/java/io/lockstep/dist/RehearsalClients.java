@@ -38,7 +38,7 @@ final class RehearsalClients {
     private static final int KEYS = 1_000;
     private static final Duration TTL = Duration.ofSeconds(10);
 
-    /** On a busy build machine the rehearsal stops after this time, even if puts are left. */
+    /** On a busy build machine the training run stops after this time, even if puts are left. */
     private static final Duration MAX_TIME = Duration.ofSeconds(30);
 
     private static final Duration TIMEOUT = Duration.ofSeconds(20);
@@ -173,7 +173,7 @@ final class RehearsalClients {
         return PREFIX.concat(Bytes.of(Integer.toString(number % KEYS)));
     }
 
-    /** Ignores events, since only the server's side of the watch is rehearsed. */
+    /** Ignores events, because only the server's side of the watch is trained. */
     private static final class Silent implements WatchListener {
         @Override
         public void onAnswer(WatchResponse answer) {}

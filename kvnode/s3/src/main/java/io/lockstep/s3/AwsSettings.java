@@ -83,7 +83,7 @@ record AwsSettings(Map<String, String> variables, Supplier<ProfileFile> files) {
     /** A URL that is refused may hold a password, so the message does not quote it. */
     private static URI url(String source, String text) {
         if (!text.matches(S3Url.ENDPOINT)) {
-            throw new SetupException(source + " is no plain URL: write https://HOST or http://HOST:PORT");
+            throw new SetupException(source + " is not a plain URL: write https://HOST or http://HOST:PORT");
         }
         return URI.create(text);
     }

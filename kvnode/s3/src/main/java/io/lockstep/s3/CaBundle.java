@@ -15,7 +15,7 @@ import javax.net.ssl.TrustManagerFactory;
 import javax.net.ssl.X509TrustManager;
 import org.jspecify.annotations.Nullable;
 
-/** A file of private authorities. The JVM's own stay trusted, since its trust store may be what a member relies on. */
+/** A PEM file of private CAs. The JVM's own CAs stay trusted, because a member may rely on its trust store. */
 record CaBundle(String file, String setting) {
     static Optional<CaBundle> of(AwsSettings settings) {
         return settings.variable("AWS_CA_BUNDLE")

@@ -21,7 +21,7 @@ import software.amazon.awssdk.utils.SdkAutoCloseable;
 
 /** The SDK's clients for one URL, set up from its options and the {@link AwsSettings}. The SDK repeats calls that fail. */
 final class Connection implements AutoCloseable {
-    /** Servers differ in how they say it. */
+    /** Matches the refusal of a path-style request, which servers word differently. */
     private static final Pattern WANTS_VIRTUAL_HOST =
             Pattern.compile("(?i)virtual.?host|path.?style|SecondLevelDomain|InvalidPathAccess");
 
@@ -62,7 +62,10 @@ final class Connection implements AutoCloseable {
         return style.equals("auto") && endpoint.isPresent();
     }
 
-    /** Other servers than Amazon's often reject the SDK's trailing checksums and its signed chunks. All check an MD5. */
+    /**
+     * Servers other than Amazon's often reject the SDK's trailing checksums and signed chunks. All of them check an
+     * MD5.
+     */
     private S3Client client(boolean isPathStyle) {
         S3ClientBuilder builder = S3Client.builder()
                 .credentialsProvider(credentials)
@@ -79,7 +82,7 @@ final class Connection implements AutoCloseable {
                 .build());
     }
 
-    /** Without any region, the SDK asks the machine for its own. */
+    /** If no region is configured, the SDK looks up the region of this machine. */
     private <B extends AwsClientBuilder<B, ?> & AwsSyncClientBuilder<B, ?>> B configure(
             B builder, Optional<URI> at, Optional<Region> defaultRegion) {
         at.ifPresent(builder::endpointOverride);

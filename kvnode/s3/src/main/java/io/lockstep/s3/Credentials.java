@@ -24,8 +24,9 @@ import software.amazon.awssdk.services.sts.auth.StsAssumeRoleWithWebIdentityCred
 import software.amazon.awssdk.services.sts.model.AssumeRoleWithWebIdentityRequest;
 
 /**
- * Takes the first source of credentials that is configured. The SDK's own chain would pass over one that fails, and call it
- * missing or continue as somebody else. It would also ask for roles without the proxy and the private authority.
+ * Uses the first source of credentials that is configured. The SDK's own chain would skip a source that fails, and then
+ * report missing credentials or continue with another identity. It would also assume roles without the proxy and the
+ * private CA.
  */
 record Credentials(AwsSettings settings, Connection connection) {
     private static final int MAX_CHAINED_ROLES = 10;

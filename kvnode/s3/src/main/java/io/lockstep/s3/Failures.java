@@ -17,7 +17,10 @@ import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLPeerUnverifiedException;
 import software.amazon.awssdk.awscore.exception.AwsServiceException;
 
-/** Words the failure of a call. Of a response it uses only the code, because some servers repeat the request's headers in the text. */
+/**
+ * Turns the failure of a call into a message for the operator. It quotes only a response's error code, because some
+ * servers repeat the request's headers in the text.
+ */
 record Failures(S3Url url, Optional<URI> endpoint, Proxies proxies, Optional<CaBundle> bundle) {
     String ofStore(String permission, RuntimeException failed) {
         String store = "the store" + endpoint.map(at -> " at " + at).orElse("");

@@ -12,13 +12,14 @@ import software.amazon.awssdk.services.s3.model.S3Object;
 import software.amazon.awssdk.services.s3.model.S3Response;
 
 /**
- * One listing of a folder, page by page. Only the server's word ends it, since a cut listing looks like an older archive.
+ * Lists one folder, page by page. The listing ends only when the server says so, because a truncated listing would look
+ * like an older archive.
  *
- * <p>Some servers know only the first version of ListObjects, and answer the second with a first page that has no token.
- * They are asked for the rest by a marker.
+ * <p>Some servers know only the first version of ListObjects, and answer the second with a first page that has no
+ * continuation token. The rest is then requested with a marker.
  *
- * <p>Others, such as rclone's, sort by time, and start only after a key that exists. So the start is never such a key, and
- * once a name is out of order, the whole folder is read.
+ * <p>Others, such as rclone's, sort by time, and honour the start key only if it exists. So the start key is never that
+ * of an object, and once a name is out of order, the whole folder is read.
  */
 final class FolderPages {
     private static final int MAX_PAGE = 1_000;
@@ -68,12 +69,12 @@ final class FolderPages {
         return new Page(page.contents(), page.commonPrefixes(), isTruncated(page, page.isTruncated(), token), token);
     }
 
-    /** The SDK takes any web page for an empty listing. */
+    /** The SDK parses any web page as an empty listing. */
     private static boolean isTruncated(S3Response page, @Nullable Boolean said, String token) {
         String type = page.sdkHttpResponse().firstMatchingHeader("Content-Type").orElse("xml");
         if (said == null && token.isEmpty() && type.contains("html")) {
             throw new SetupException(
-                    "the answer is no listing of a bucket: check that the endpoint is the address of S3's API");
+                    "the response is not a bucket listing: check that the endpoint is the address of S3's API");
         }
         return Objects.requireNonNullElse(said, !token.isEmpty());
     }

@@ -26,7 +26,7 @@ record S3Url(String bucket, String prefix, Map<String, String> options) {
         }
         String prefix = url.getPath().replaceAll("^/+|/+$", "");
         S3Url parsed = new S3Url(bucket, prefix.isEmpty() ? "" : prefix + "/", options(url));
-        parsed.require("endpoint", ENDPOINT, "is no URL: write https://HOST or http://HOST:PORT");
+        parsed.require("endpoint", ENDPOINT, "is not a URL: write https://HOST or http://HOST:PORT");
         parsed.require("addressing_style", STYLE, "is unknown: write path or virtual");
         return parsed;
     }

@@ -6,7 +6,7 @@ import software.amazon.awssdk.services.s3.model.ObjectVersion;
 
 /** The versions of one object. In a bucket with versioning, a deletion only hides them behind a marker. */
 record Versions(String bucket, String key) {
-    /** The markers go last, and only after all versions, since the object would otherwise return. */
+    /** Deletes the delete markers last, after all versions are gone. Otherwise the object would reappear. */
     void delete(S3Client s3) {
         var page = s3.listObjectVersions(list -> list.bucket(bucket).prefix(key));
         for (ObjectVersion version : page.versions()) {

@@ -14,10 +14,12 @@ import software.amazon.awssdk.http.HttpExecuteResponse;
 import software.amazon.awssdk.http.SdkHttpClient;
 
 /**
- * One attempt of a call. It may take any time while bytes move, and ends after a silence.
+ * One attempt of an HTTP call, with an idle timeout. It may take any time while bytes move, and is aborted when none
+ * have moved for too long.
  *
- * <p>The progress of an upload is hidden while its bytes wait in the buffers of the kernel or of a proxy, which hold
- * megabytes. So its silence may be longer, by the time that a slow link needs for them. Each further attempt assumes a slower link.
+ * <p>An upload shows no progress while its bytes wait in the buffers of the kernel or of a proxy, which hold megabytes.
+ * So its timeout is extended by the time that a slow link needs for those bytes. Each further attempt assumes a slower
+ * link.
  */
 final class WatchedCall implements ExecutableHttpRequest {
     /** In 20 s, this is 64 KiB a second. */

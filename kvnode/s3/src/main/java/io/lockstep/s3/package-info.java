@@ -1,5 +1,6 @@
 /**
- * Keeps an archive in S3, or in a server with the same API. A node finds this module on its class path; nobody calls it.
+ * Stores an archive in S3, or in a server with the same API. A node finds this module on its class path; no code calls
+ * it directly.
  */
 @NullMarked
 package io.lockstep.s3;

@@ -10,7 +10,7 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.extension.ExtensionContext;
 
-/** What a test can ask for with the type of a parameter. */
+/** The kinds of parameter that the extension can inject into a test, recognised by their types. */
 enum Argument {
     CLUSTER,
     CHANNEL,

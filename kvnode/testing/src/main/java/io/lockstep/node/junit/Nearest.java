@@ -5,8 +5,8 @@ import org.junit.jupiter.api.extension.ExtensionContext;
 import org.junit.platform.commons.support.AnnotationSupport;
 
 /**
- * The class annotation that counts for a test: that of its own class, or else of the nearest class around it. The search
- * follows JUnit's contexts, since an inherited nested class runs within another class than the one that declares it.
+ * The class annotation that applies to a test: that of its own class, or else of the nearest enclosing class. The
+ * search follows JUnit's contexts, because an inherited nested class does not run within the class that declares it.
  */
 record Nearest(Class<?> annotated, Lockstep annotation) {
     static Optional<Nearest> to(ExtensionContext context) {

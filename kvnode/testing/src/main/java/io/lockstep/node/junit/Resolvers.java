@@ -11,7 +11,7 @@ import org.junit.jupiter.api.extension.ParameterResolver;
 /**
  * Finds the parameter resolvers of a test. JUnit fails a test if two of them support a parameter, and a list of strings
  * or a client may well come from a parameterized test's source, from Spring, or from the application's own extension.
- * Only they can tell, and JUnit has no API that lists them, so this class reads its registry.
+ * Only those resolvers know what they support, and JUnit has no API that lists them, so this class reads its registry.
  */
 final class Resolvers {
     private Resolvers() {}
