@@ -153,7 +153,7 @@ final class CompareCommand extends Measurement {
         for (ServerSystem system : List.of(subjectSystem, peerSystem)) {
             requireServed(loads, system);
             if (followers && !system.hasFollowers()) {
-                throw usage("--followers: " + system.label() + " has none that could be told apart");
+                throw usage("--followers: " + system.label() + " does not report which members are followers");
             }
             if (light && !system.hasFollowers()) {
                 throw usage("--light: " + system.label() + " does not name its leader; use --clients 1");

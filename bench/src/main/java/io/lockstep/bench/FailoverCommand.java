@@ -42,7 +42,7 @@ final class FailoverCommand extends ClusterCommand {
             int leader = cluster.leader();
             return kill.hit(leader, since -> {
                 double millis = writer.awaitWriteSince(since, TIMEOUT_SECONDS) / 1e6;
-                say("%2d: n%d led and was killed; written again after %,.0f ms", round, leader + 1, millis);
+                say("%2d: killed the leader n%d; writes resumed after %,.0f ms", round, leader + 1, millis);
                 return millis;
             });
         });

@@ -116,7 +116,7 @@ final class GrowthCommand extends ClusterCommand {
                 generator.run(load(mix, load.keys().count()).lasting(Math.max(1, warmupSeconds / LOADS.size())));
             }
         }
-        say("at rest after %.0f s more", secondsOf(cluster::settle));
+        say("idle after another %.0f s", secondsOf(cluster::settle));
     }
 
     private void loads(LoopbackCluster small, LoopbackCluster large) throws IOException, InterruptedException {
@@ -210,7 +210,7 @@ final class GrowthCommand extends ClusterCommand {
     private void queue(KVGrpc.KVBlockingStub kv) throws IOException, InterruptedException {
         int part = Math.min(keys / TAKEN_SHARE, MOST_TAKEN) / LISTED / QUEUE_PARTS;
         int roundsPerLook = Math.max(1, part / QUEUE_LOOKS);
-        TextTable table = new TextTable("from a queue just served, median ms", "its first key", "a get");
+        TextTable table = new TextTable("reading a queue while it is consumed, median ms", "its first key", "a get");
         RangeRequest first = list(keys, 1);
         RangeRequest last = RangeRequest.newBuilder()
                 .setKey(KeySpec.key(keys - 1))
@@ -231,7 +231,7 @@ final class GrowthCommand extends ClusterCommand {
             }
             kv.put(PutRequest.newBuilder().setKey(KeySpec.key(end - 1)).build());
             if (round % part == 0) {
-                table.row(figure("up to %,d taken", end), median(firsts), median(gets));
+                table.row(figure("up to %,d consumed", end), median(firsts), median(gets));
                 firsts.clear();
                 gets.clear();
             }

@@ -50,7 +50,7 @@ final class HungDiskCommand extends ClusterCommand {
             return hang.hit(leader, since -> {
                 Delays delays = awaitService(writer, lease);
                 say(
-                        "%2d: the disk of n%d hung; written again after %,.0f ms, the lease ended after %,.0f ms",
+                        "%2d: the disk of n%d hung; writes resumed after %,.0f ms, the lease expired after %,.0f ms",
                         round, leader + 1, delays.writeMillis(), delays.leaseMillis());
                 return delays;
             });

@@ -83,7 +83,7 @@ final class LargeCommand extends ClusterCommand {
             LoadResult result = measured.load();
             failed += result.failed();
             say(
-                    "  %s: %,.0f a second, p99 %,.0f ms, %,d failed; a member has %,d MiB",
+                    "  %s: %,.0f a second, p99 %,.0f ms, %,d failed; memory of a member %,d MiB",
                     mix,
                     result.perSecond(),
                     result.p99Millis(),
@@ -127,7 +127,7 @@ final class LargeCommand extends ClusterCommand {
             throws IOException, InterruptedException {
         double taken = secondsOf(task);
         say(
-                "  %s: %,.1f s; a member has %,d MiB",
+                "  %s: %,.1f s; memory of a member %,d MiB",
                 what, taken, cluster.usage().residentMiB() / cluster.endpoints().size());
         cluster.settle();
     }

@@ -79,14 +79,14 @@ final class LeasesCommand extends ClusterCommand {
                 seconds, renewed / seconds, crowd.late(), endedMeanwhile, leases);
 
         crowd.leave();
-        say("left to expire ...");
+        say("letting the leases expire ...");
         Expiries expiries = crowd.expiries();
         expiries.await(1, ttlSeconds + TIMEOUT_SECONDS);
         LoadResult during = puts.run(spec(0, Math.max(1, leases / ENDS_PER_SECOND * 8 / 10)));
         int meanwhile = expiries.count();
         expiries.await(leases, leases / ENDS_PER_SECOND + TIMEOUT_SECONDS);
         say(
-                "all ended within %.1f s, %,d of them beside the counted puts; %,d too early%s",
+                "all expired within %.1f s, %,d of them while puts were measured; %,d too early%s",
                 expiries.seconds(),
                 meanwhile,
                 expiries.early(),
@@ -94,8 +94,8 @@ final class LeasesCommand extends ClusterCommand {
 
         TextTable table = tableOfPuts();
         row(table, "without leases", alone);
-        row(table, "beside the renewals", beside);
-        row(table, "beside the expiry", during);
+        row(table, "during the renewals", beside);
+        row(table, "during the expiry", during);
         say(table);
         boolean held = endedMeanwhile == 0
                 && expiries.early() == 0

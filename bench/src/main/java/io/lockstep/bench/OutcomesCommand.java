@@ -8,7 +8,7 @@ import java.io.IOException;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** Kills and freezes the member that the Java client uses, and checks that no write notices it. */
+/** Kills and freezes the member that the Java client uses, and checks that every write still succeeds exactly once. */
 @Command(
         name = "outcomes",
         description = {

@@ -112,7 +112,7 @@ final class OverloadCommand extends ClusterCommand {
         Flood flood = new Flood(connections, spec(clients, rate, 0, seconds));
         List<Flood.Second> flooded = flood.run();
         double kept = print(flooded) / before.perSecond();
-        say("status answered meanwhile: %s", observer.answered());
+        say("status requests answered during the overload: %s", observer.answered());
 
         int recovered = recovery(generator, before);
         flood.drain();
@@ -124,7 +124,7 @@ final class OverloadCommand extends ClusterCommand {
         int recovered = 0;
         for (int second = 1; second <= RECOVERY_SECONDS; second++) {
             LoadResult now = generator.run(spec(clients, 0, 0, 1));
-            say("second %2d after it: %,8.0f/s, p99 %,.0f ms", second, now.perSecond(), now.p99Millis());
+            say("second %2d after the overload: %,8.0f/s, p99 %,.0f ms", second, now.perSecond(), now.p99Millis());
             if (recovered == 0 && now.perSecond() >= KEPT * before.perSecond()) {
                 recovered = second;
             }
@@ -158,7 +158,7 @@ final class OverloadCommand extends ClusterCommand {
         int changes = observer.leaderChanges();
         long memory = observer.maxResidentMiB();
         List<Criterion> criteria = List.of(
-                new Criterion("members that ended", alive ? "none" : "some", "none", alive),
+                new Criterion("members that exited", alive ? "none" : "some", "none", alive),
                 new Criterion("leader changes", changes, "0", changes == 0),
                 new Criterion(
                         "memory of a member, MiB", memory, figure("<= %,d", maxMemoryMiB), memory <= maxMemoryMiB),

@@ -79,7 +79,7 @@ final class RestartsCommand extends ClusterCommand {
         members.add(leader);
         for (int member : members) {
             long stoppedNanos = Fault.stop(cluster).hit(member, since -> since);
-            say("n%d was away for %,.1f s", member + 1, (System.nanoTime() - stoppedNanos) / 1e9);
+            say("n%d was down for %,.1f s", member + 1, (System.nanoTime() - stoppedNanos) / 1e9);
             TimeUnit.SECONDS.sleep(pause);
         }
     }

@@ -66,9 +66,9 @@ final class UpkeepCommand extends ClusterCommand {
                 .setPhysical(true)
                 .build();
         LoadSpec meanwhile = puts.lasting(seconds);
-        row(table, "beside a compaction", generator.runBeside(meanwhile, () -> kv.compact(compaction)));
+        row(table, "during a compaction", generator.runBeside(meanwhile, () -> kv.compact(compaction)));
         row(table, "alone", generator.run(puts));
-        row(table, "beside snapshots", generator.runBeside(meanwhile, () -> takeSnapshots(connections)));
+        row(table, "during snapshots", generator.runBeside(meanwhile, () -> takeSnapshots(connections)));
         say(table);
         return true;
     }

@@ -17,10 +17,11 @@ import java.util.function.Consumer;
  * Compares two systems under the load that most clusters have: one put at a time, or a hundred a second.
  *
  * <p>The speed of a virtual machine changes within seconds. So the systems take turns of less than a second, and only
- * neighbouring turns are compared. A put at a follower takes one more hop, so the roles are measured apart. The warm-up
- * counts lone puts, because a JVM compiles by counts, and many puts in flight share a few log entries.
+ * neighbouring turns are compared. A put at a follower takes one more hop, so the leader and a follower are measured
+ * separately. The warm-up is a fixed number of single puts, because a JVM compiles a method after a number of calls,
+ * and concurrent puts share a few log entries.
  *
- * @param warmUpSeconds ends the warm-up early
+ * @param warmUpSeconds the time limit of the warm-up
  */
 public record LightComparison(LoadSpec lone, int pairs, int warmUpSeconds, Path folder, Consumer<String> progress) {
     private static final int RATE_PER_SECOND = 100;
@@ -43,7 +44,7 @@ public record LightComparison(LoadSpec lone, int pairs, int warmUpSeconds, Path 
         }
     }
 
-    /** Otherwise the first system would pay for the compilers of this process. */
+    /** Otherwise the JIT compilation in this process would slow down the first system. */
     private void warmUpClient() throws IOException, InterruptedException {
         progress.accept("warming up the client");
         try (LoopbackCluster server = LoopbackCluster.start(new ServerSystem.Null(), folder);

@@ -13,7 +13,7 @@ import java.util.concurrent.TimeUnit;
 
 /** One system of a {@link LightComparison}, with a connection to its leader and one to a follower. */
 final class LightSide implements AutoCloseable {
-    /** etcd writes its database up to 0.1 s after a put. That belongs to its own turn. */
+    /** etcd commits its database up to 0.1 s after a put. This pause keeps that work out of the other system's turn. */
     private static final long PAUSE_MILLIS = 120;
 
     /** A turn at the leader and one at the follower, and the CPU time of all members for both. */
@@ -51,7 +51,7 @@ final class LightSide implements AutoCloseable {
         return new Visit(first, second, cluster.usage().cpuSeconds() - before);
     }
 
-    /** Waits for the compilers, which would slow the other system's turns too. */
+    /** Waits until the JIT compilers are idle, because they would slow down the other system's turns too. */
     void settle() throws IOException, InterruptedException {
         cluster.settle();
     }

@@ -91,7 +91,7 @@ public sealed interface ServerSystem extends LoopbackCluster.Servers {
                 }
                 Matcher matcher = ETCD_VERSION.matcher(output);
                 if (!matcher.find()) {
-                    throw new IllegalArgumentException(binary + "  is not etcd: --version prints no etcd version");
+                    throw new IllegalArgumentException(binary + " is not etcd: --version prints no etcd version");
                 }
                 return matcher.group(1);
             } catch (IOException e) {

@@ -7,7 +7,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
 
-/** How much of this virtual machine's CPU time its host has given to others, in ticks since the boot. */
+/** CPU steal time: how long the host ran other guests instead of this virtual machine, in ticks since the boot. */
 public record StolenTime(long stolen, long all) {
     private static final int STEAL_COLUMN = 7;
 

@@ -14,6 +14,6 @@ public final class LoadFailedException extends RuntimeException {
      */
     static LoadFailedException unanswered(long calls, long seconds) {
         return new LoadFailedException(
-                calls + " calls had no answer " + seconds + "  s after the load: a server hangs");
+                calls + " calls had no answer " + seconds + " s after the load: a server hangs");
     }
 }

@@ -54,7 +54,7 @@ public final class CpuProfile {
         return microsByStack.values().stream().mapToLong(Long::longValue).sum() / 1e6;
     }
 
-    /** Returns the CPU seconds spent on each purpose. */
+    /** Returns the CPU seconds spent in each category. */
     public Map<Purpose, Double> byPurpose() {
         Map<Purpose, Double> seconds = new EnumMap<>(Purpose.class);
         microsByStack.forEach((stack, micros) ->

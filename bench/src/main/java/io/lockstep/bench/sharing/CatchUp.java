@@ -9,7 +9,7 @@ import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
-/** Measures one run in which sites that are far apart converge, while puts continue. */
+/** Measures how two sites converge after a cut link or a first connection, while puts continue. */
 public final class CatchUp {
     private final Link link;
     private final Memory ofA = new Memory();

@@ -13,7 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
-/** One prefix between the sites a and b. Each part of the benchmark has a prefix of its own. */
+/** The link over which the sites a and b share one prefix. Each part of the benchmark has a prefix of its own. */
 public record Link(LoadedSite a, LoadedSite b, String prefix) {
     private static final long POLL_MILLIS = 50;
     private static final long TIMEOUT_MINUTES = 30;

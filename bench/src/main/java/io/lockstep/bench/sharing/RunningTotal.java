@@ -5,7 +5,7 @@ final class RunningTotal {
     private long beforeRestart;
     private long last;
 
-    /** Zero is ignored, because a member also reports it while it has no news from its leader. */
+    /** Zero is ignored, because a member also reports it while it has no figures from its leader. */
     void sample(long count) {
         if (count == 0) {
             return;
