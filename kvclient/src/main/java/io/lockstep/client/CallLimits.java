@@ -3,7 +3,7 @@ package io.lockstep.client;
 import com.google.errorprone.annotations.CheckReturnValue;
 
 /**
- * Limits what one client has in flight, so that a caller that outpaces the cluster waits instead of filling memory.
+ * The client's backpressure: a caller that outpaces the cluster waits, instead of filling memory with requests.
  * Calls beyond the limits wait in order, until their deadlines. If too many are waiting already, a call fails at once
  * with a {@link DefiniteFailure} (code {@code RESOURCE_EXHAUSTED}). When a server answers "too many requests", the
  * client lowers its limit for a while.
@@ -22,8 +22,8 @@ public record CallLimits(int maxCalls, long maxBytes, int maxWaiting) {
      */
     public CallLimits {
         if (maxCalls < 1 || maxBytes < 1 || maxWaiting < 0) {
-            throw new IllegalArgumentException("maxCalls is " + maxCalls + " and maxBytes " + maxBytes
-                    + "; both must be at least 1, and maxWaiting, which is " + maxWaiting + ", at least 0");
+            throw new IllegalArgumentException("maxCalls is " + maxCalls + ", maxBytes " + maxBytes + " and maxWaiting "
+            + maxWaiting + "; the first two must be at least 1, and maxWaiting at least 0");
         }
     }
 

@@ -15,7 +15,7 @@ import java.util.stream.Stream;
  */
 @CheckReturnValue
 public final class Compare {
-    /** All of them must hold. Only the condition of a lock has more than one. */
+    /** The comparisons, all of which must hold. Only the condition of a lock has more than one. */
     private final List<io.lockstep.api.Compare> messages;
 
     /** Whether the key already includes its prefix, so that no keyspace may add one. */

@@ -9,8 +9,9 @@ import io.lockstep.proto.write.AddRequest;
 import io.lockstep.proto.write.AddResponse;
 
 /**
- * An older twin of {@link Keyspace#add(String, long)}: a number that many clients add to. It is stored as decimal text under its own name, so every client can read it. With etcd, an older Lockstep or a site that has standbys, a client also writes
- * short-lived keys with the prefix {@code NAME.counter/}. Thread safe.
+ * A number that many clients add to. New code should use {@link Keyspace#add(String, long)}. The number is stored as
+ * decimal text under the counter's name, so every client can read it. With etcd, an older Lockstep or a site that has
+ * standbys, the client also writes short-lived idempotency keys with the prefix {@code NAME.counter/}. Thread safe.
  */
 public final class Counter {
     private final Keyspace keys;

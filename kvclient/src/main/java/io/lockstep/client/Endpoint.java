@@ -68,7 +68,7 @@ public record Endpoint(String host, int port, boolean tls) {
         if (scheme >= 0) {
             String name = rest.substring(0, scheme).toLowerCase(Locale.ROOT);
             if (!name.equals("http") && !name.equals("https")) {
-                throw bad(text, "the scheme " + name + " is none of http, https, unix and unixs");
+                throw bad(text, "the scheme " + name + " is not supported");
             }
             tls = name.equals("https");
             rest = rest.substring(scheme + 3);

@@ -142,11 +142,14 @@ public final class Keyspace {
     }
 
     /**
-     * Returns the revision that the store had at this time, by the leaders' clocks. Read at it with {@link
-     * GetOptions#revision}. The call fails with {@code OUT_OF_RANGE} if the time is compacted, or lies before the first
-     * change whose time is known. Times in this machine's future are wrong, and are passed over. If a wrong clock has
-     * made the time ambiguous, it fails with {@code FAILED_PRECONDITION}, and the message names the candidates. A member
-     * that has just started with a history of millions of revisions may answer {@code ABORTED}: call again.
+     * Returns the revision that the store had at this time, by the leaders' clocks. Read at it with
+     * {@link GetOptions#revision}. Recorded times that lie in this machine's future come from a wrong clock, and are
+     * ignored.
+     *
+     * <p>The call fails with {@code OUT_OF_RANGE} if the time is compacted, or lies before the first change whose time
+     * is known. If a wrong clock has made the time ambiguous, it fails with {@code FAILED_PRECONDITION}, and the
+     * message names the candidates. A member that has just started with a history of millions of revisions may answer
+     * {@code ABORTED}: call again.
      */
     public long revisionAt(Instant time) {
         return await(keys -> keys.revisionAt(time));
@@ -221,7 +224,9 @@ public final class Keyspace {
         return await(keys -> keys.delete(range));
     }
 
-    /** Runs the transaction, once even if a member dies meanwhile. The result says whether its conditions held. */
+    /**
+     * Runs the transaction exactly once, even if a member dies meanwhile. The result says whether its conditions held.
+     */
     public TxnResult commit(Txn txn) {
         return await(keys -> keys.commit(txn));
     }
@@ -508,18 +513,18 @@ public final class Keyspace {
     }
 
     /**
-     * An older twin of {@link #commit}, which new code should use. This one waits for minutes to learn its outcome, also
-     * from etcd or from a standby that takes over.
+     * Like {@link #commit}, which new code should use, but waits for minutes to learn the outcome. That also works with
+     * etcd, and across a failover to a standby.
      *
      * @throws IllegalArgumentException if a read stands between two writes, or in a nested transaction. The client
-     *     could not reproduce such a read after a lost answer
+     * could not reproduce such a read after a lost answer
      * @throws UnknownOutcome if the cluster was unreachable for minutes, or the reads could not be reproduced
      */
     public TxnResult commitOnce(Txn txn) {
         return await(keys -> keys.commitOnce(txn));
     }
 
-    /** Returns an older twin of {@link #add(String, long)}, which new code should use. This sends no request. */
+    /** Returns a handle to a counter, without sending a request. New code should use {@link #add(String, long)}. */
     public Counter counter(String name) {
         return async().counter(name);
     }

@@ -97,9 +97,10 @@ public final class KvClientBuilder {
     }
 
     /**
-     * Sets whether writes are numbered and sent in batches, where the cluster supports that. They then take effect exactly
-     * once and in order, and are repeated if a member dies. The default is true, unless there are {@link #interceptors}:
-     * those would see {@code lockstep.write.v1.Writes/Batch} instead of the puts that they may rely on.
+     * Sets whether writes are numbered and sent in batches, where the cluster supports that. The cluster deduplicates
+     * numbered writes, so the client retries them if a member dies, and they take effect exactly once and in order. The
+     * default is true, unless there are {@link #interceptors}: those would see {@code lockstep.write.v1.Writes/Batch}
+     * instead of the puts that they may rely on.
      */
     public KvClientBuilder numberedWrites(boolean numberedWrites) {
         this.numberedWrites = numberedWrites;

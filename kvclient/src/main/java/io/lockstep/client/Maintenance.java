@@ -137,7 +137,7 @@ public final class Maintenance {
                 remaining.accept(left);
             }
             if (left != 0) {
-                throw new IOException(member + " ended the backup before all of it had come");
+                throw new IOException(member + " ended the backup before it was complete");
             }
         } catch (StatusRuntimeException failed) {
             throw new IOException(
@@ -152,7 +152,7 @@ public final class Maintenance {
         for (int refused = 0; ; refused++) {
             Status logIn = caller.logIn(member).join();
             if (!logIn.isOk()) {
-                // Without a cause: that is how kv tells a failed log-in from a failed stream.
+                // Omit the cause: kv tells a failed log-in from a failed stream by its absence.
                 throw new IOException("cannot get a backup from " + member + ": " + logIn.getDescription());
             }
             Iterator<SnapshotResponse> pieces = ClientCalls.blockingServerStreamingCall(

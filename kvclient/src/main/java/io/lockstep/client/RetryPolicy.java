@@ -26,7 +26,7 @@ public record RetryPolicy(int maxAttempts, int maxUnreached, Duration firstBacko
         }
         if (firstBackoff.isNegative() || firstBackoff.isZero() || maxBackoff.compareTo(firstBackoff) < 0) {
             throw new IllegalArgumentException("firstBackoff is " + firstBackoff + " and maxBackoff " + maxBackoff
-                    + "; the first must be above 0 and the second not below it");
+                    + "; firstBackoff must be above 0, and maxBackoff at least as long");
         }
     }
 

@@ -19,7 +19,7 @@ import java.util.Optional;
  * @param revision the revision of the state that was read
  */
 public record Served(Path path, Optional<Duration> staleness, long member, long revision) {
-    /** The ways in which a member answers a read. */
+    /** How a member has answered a read. */
     public enum Path {
         /** The server did not report the path, as is the case with etcd. */
         UNKNOWN,

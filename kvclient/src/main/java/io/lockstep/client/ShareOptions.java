@@ -89,9 +89,10 @@ public final class ShareOptions {
     }
 
     /**
-     * Sets who saves this site's keys before {@link ExistingKeys#COPY} replaces them. The saver gets the revision at which
-     * to read them, and may block. It runs before anything changes, and can prevent the copy by throwing. If the site was
-     * written to meanwhile, it runs once more. Without a saver, only the history has the old keys, until a compaction.
+     * Sets a callback that saves this site's keys before {@link ExistingKeys#COPY} replaces them. The saver gets the
+     * revision at which to read them, and may block. It runs before anything changes, and can prevent the copy by
+     * throwing. If the site was written to meanwhile, it runs once more. Without a saver, only the history has the old
+     * keys, until a compaction.
      */
     public ShareOptions withSaver(LongConsumer saver) {
         return changed(copy -> copy.saver = saver);

@@ -14,9 +14,10 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Manages shared prefixes, whose keys several sites write at the same time. "This site" is the cluster that the
- * client's endpoints belong to. Changes need the role root if auth is on. Except for {@link #share} and {@link #change}, they affect only
- * this site, and return all of its shared prefixes. Thread safe; nothing blocks.
+ * Manages shared prefixes, whose keys several sites write at the same time (active-active replication). "This site" is
+ * the cluster that the client's endpoints belong to. Changes need the role root if auth is on. Except for
+ * {@link #share} and {@link #change}, they affect only this site, and return all of its shared prefixes. Thread safe;
+ * nothing blocks.
  */
 public final class Shares {
     private final KvClient client;
@@ -62,9 +63,10 @@ public final class Shares {
     }
 
     /**
-     * Gives all sites of a shared prefix the rule and the retention of the options. What the options leave open stays as
-     * it is at this site. All sites must be reachable, and need release 0.4.0. The call fails like {@link #share}, and
-     * can be repeated; the links stop while the sites disagree. For open conflicts, the retention counts anew.
+     * Sets the rule and the retention of a shared prefix at all of its sites. A setting that the options omit keeps the
+     * value that it has at this site. All sites must be reachable, and run release 0.4.0 or newer. The call fails like
+     * {@link #share}, and can be repeated; the links stop while the sites disagree. The retention of open conflicts
+     * restarts.
      */
     public CompletableFuture<SharedPrefix> change(String prefix, ShareOptions options) {
         ShareSetup setup = new ShareSetup(options.wish(ByteString.copyFromUtf8(prefix)), entry());
@@ -98,7 +100,10 @@ public final class Shares {
         return setLinks(prefix, List.of(peers), true);
     }
 
-    /** Restores the links that {@link #cut} or a restore has cut at this site: to these peers, or to all if none is named. */
+    /**
+     * Reconnects the links to these peers, or to all peers if none is named. This undoes a {@link #cut} at this site,
+     * and also turns on the links that are off after a restore.
+     */
     public CompletableFuture<List<SharedPrefix>> heal(String prefix, String... peers) {
         return setLinks(prefix, List.of(peers), false);
     }

@@ -24,9 +24,10 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Manages sites. A site is a whole cluster; one site accepts writes, and the others follow it revision by revision.
- * "This site" is the site that the client's endpoints belong to. All methods except {@link #status} need a client whose
- * endpoints are all of one site, and the role root if auth is on. Thread safe; nothing blocks.
+ * Manages sites, for failover and disaster recovery. A site is a whole cluster; one site accepts writes, and the others
+ * follow it revision by revision. "This site" is the site that the client's endpoints belong to. All methods except
+ * {@link #status} need a client whose endpoints all belong to one site, and the role root if auth is on. Thread safe;
+ * nothing blocks.
  */
 public final class Sites {
     private final Caller caller;
@@ -267,10 +268,10 @@ public final class Sites {
     }
 
     /**
-     * Makes this leading site skip past the revision of a site that it has replaced, so that the other one can follow
-     * it. Does nothing if this site is ahead. As in a promotion, the history counts as compacted, watches end, and leases
-     * restart. Writes are refused for a moment. Repeat the call after an {@link UnknownOutcome}, which may leave them
-     * refused.
+     * Raises this leading site's revision past that of a site that it has replaced, so that the other site can follow
+     * it. Does nothing if this site is ahead. As in a promotion, the history counts as compacted, watches end, and
+     * leases restart. Writes are refused for a moment. Repeat the call after an {@link UnknownOutcome}, or they may
+     * stay refused.
      *
      * @param returned a client of the other site
      */

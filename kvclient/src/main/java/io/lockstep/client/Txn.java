@@ -26,7 +26,9 @@ public final class Txn {
     /** A request that holds only the consistency and the acknowledgement level. */
     private final TxnRequest settings;
 
-    /** The newest copy that has more steps. It and the next field only serve a warning, so races do no harm. */
+    /**
+     * The newest copy that has more steps. This field and the next are used only for a warning, so races do no harm.
+     */
     private @Nullable Txn extended;
 
     private boolean used;

@@ -5,10 +5,9 @@ import io.lockstep.client.internal.call.Failure;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A write was sent, but no final answer arrived: it may have happened, or may still happen. A numbered write
- * ends this way only if its retries got no answer either; a plain one is never retried.
- * Before you retry it, read the key to see from its mod revision whether it was written, or make the
- * write conditional.
+ * A write was sent, but no final answer arrived: it may have happened, or may still happen. A numbered write ends this
+ * way only if its retries got no answer either; a plain write is never retried. Before you retry it, read the key to
+ * see from its mod revision whether it was written, or make the write conditional.
  */
 public final class UnknownOutcome extends ClientException {
     private static final long serialVersionUID = 1L;

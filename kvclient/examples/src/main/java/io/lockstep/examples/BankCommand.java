@@ -53,7 +53,8 @@ final class BankCommand extends Show {
         }
         out.print(audits.toString().indent(2));
         out.printf(
-                "  %,d transfers in %.1f s; %,d given up as an account had changed; %,d calls failed, %,d unknown%n",
+                "  %,d transfers in %.1f s; %,d abandoned because an account had changed; %,d calls failed,"
+                + " %,d unknown%n",
                 result.transfers(),
                 result.took().toMillis() / 1e3,
                 result.conflicts(),
@@ -64,7 +65,7 @@ final class BankCommand extends Show {
                         .ifPresent(wrong -> out.println("  wrong sum: " + wrong + " (" + each.consistency() + ")")));
         out.println(verdict(
                 result.holds(),
-                "every audit must come to " + result.expectedSum() + "; in the end there is " + result.finalSum()));
+                "every audit must come to " + result.expectedSum() + "; the final sum is " + result.finalSum()));
         return result.holds();
     }
 }

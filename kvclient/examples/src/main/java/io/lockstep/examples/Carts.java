@@ -29,7 +29,7 @@ public final class Carts {
     private Carts() {}
 
     /**
-     * Shares a fresh prefix between the sites, tells the story, and removes the prefix. Blocks.
+     * Shares a fresh prefix between the sites, runs the scenario, and removes the prefix. Blocks.
      *
      * @param news receives a line for each step
      * @throws ClientException if a call fails

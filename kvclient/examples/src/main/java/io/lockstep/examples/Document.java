@@ -60,8 +60,8 @@ public final class Document {
     public record Options(Way way, int editors, int paragraphs, Duration time) {
         public Options {
             if (editors < 1 || editors > NAMES.size() || paragraphs < 1 || paragraphs > 50) {
-                throw new IllegalArgumentException("editors is " + editors + " (1 to " + NAMES.size()
-                        + ") and paragraphs " + paragraphs + " (1 to 50)");
+                throw new IllegalArgumentException("editors is " + editors + " and paragraphs " + paragraphs
+                + "; editors must be 1 to " + NAMES.size() + ", and paragraphs 1 to 50");
             }
         }
     }

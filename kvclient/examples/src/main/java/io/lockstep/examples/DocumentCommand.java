@@ -91,7 +91,7 @@ final class DocumentCommand extends Show {
         out.print(table.toString().indent(2));
         out.println("  it begins: " + beginning(result));
         out.printf(
-                "  %,d changes of %,d paragraphs in %.1f s; %,d conflicts found and edited once more; %,d calls failed,"
+                "  %,d changes of %,d paragraphs in %.1f s; %,d edits retried after a conflict; %,d calls failed,"
                         + " %,d unknown%n",
                 result.changes(),
                 result.text().size(),
@@ -103,7 +103,7 @@ final class DocumentCommand extends Show {
             out.println(
                     result.lost() > 0
                             ? "lost: " + result.lost() + " words that were written are gone"
-                            : "nothing lost this time, by luck: give it more --editors, or fewer --paragraphs");
+                            : "nothing was lost this time, by luck: try more --editors, or fewer --paragraphs");
             return;
         }
         out.println(Show.verdict(

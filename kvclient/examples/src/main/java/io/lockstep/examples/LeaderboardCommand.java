@@ -35,7 +35,7 @@ final class LeaderboardCommand extends Show {
         }
         out.print(top.toString().indent(2));
         if (shown != null) {
-            out.println("  that board, of " + shown.endpoint() + ", was " + shown.served());
+            out.println("  that board, read at " + shown.endpoint() + ", was " + shown.served());
         }
         TextTable boards = new TextTable("board", "reads", "staleness: median", "highest");
         List<String> names = client.endpoints().stream().map(Object::toString).toList();
@@ -53,7 +53,8 @@ final class LeaderboardCommand extends Show {
                 result.written(), result.failed(), result.unknown());
         out.println(verdict(
                 result.holds(),
-                result.tooOld() + " boards were older than they said, " + result.wentBack() + " went back"));
+                result.tooOld() + " boards were staler than they reported, and " + result.wentBack()
+                + " went back in time"));
         return result.holds();
     }
 
@@ -62,6 +63,6 @@ final class LeaderboardCommand extends Show {
                 .filter(line -> line.player().equals(player))
                 .findFirst()
                 .map(line -> String.format("%,d", line.score()))
-                .orElse("not among the ten");
+                .orElse("not in the top ten");
     }
 }

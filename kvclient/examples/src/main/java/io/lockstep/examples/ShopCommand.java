@@ -93,8 +93,8 @@ final class ShopCommand extends Show {
         boolean holds = true;
         if (way != Ways.BLIND) {
             Shop.Result right = Shop.run(client, options(Shop.Way.COMPARE));
-            out.println("Bought with a transaction that compares; the stock seen is at most " + boundMillis
-                    + " ms old, or a quorum is asked:");
+            out.println("Bought with a transaction that compares, after a read of the stock that is at most "
+            + boundMillis + " ms stale:");
             print(right, out);
             out.println(verdict(right.holds(), "orders and stock left add up to the stock at the start"));
             holds = right.holds();
@@ -109,8 +109,8 @@ final class ShopCommand extends Show {
             out.println(
                     wrong.oversold() > 0
                             ? "oversold: " + wrong.oversold() + " of " + wrong.orders()
-                                    + " orders are for things that were not there"
-                            : "not oversold this time, by luck: give it more --buyers or --stock");
+                                    + " orders are for items that were out of stock"
+                                    : "not oversold this time, by luck: try more --buyers or --stock");
         }
         return holds;
     }
@@ -160,12 +160,12 @@ final class ShopCommand extends Show {
         out.print(stock.toString().indent(2));
         out.print(regions.toString().indent(2));
         out.printf(
-                "  %,d orders in %.1f s; %,d tried again as the stock had changed; %,d calls failed, %,d unknown%n",
+                "  %,d orders in %.1f s; %,d retried because the stock had changed; %,d calls failed, %,d unknown%n",
                 result.orders(), result.took().toMillis() / 1e3, result.conflicts(), result.failed(), result.unknown());
     }
 
     private static void print(TwoSites.Result result, PrintWriter out) {
-        TextTable reads = new TextTable("stock seen at", "read", "looked", "staleness: median", "highest");
+        TextTable reads = new TextTable("stock seen at", "consistency", "reads", "staleness: median", "highest");
         for (TwoSites.Reads each : result.reads()) {
             StalenessSummary staleness = each.staleness();
             reads.row(
@@ -180,8 +180,8 @@ final class ShopCommand extends Show {
                 "  %,d items sold, %,d left; the longest time without a sale was %,d ms%n",
                 result.receipts(), result.left(), result.longestPause().toMillis());
         out.printf(
-                "  %,d tried again as the stock had changed, %,d after a failure, %,d as the order was lost with its"
-                        + " site%n",
+                "  retried: %,d because the stock had changed, %,d after a failure, %,d because the order was lost"
+                + " with its site%n",
                 result.conflicts(), result.repeated(), result.lostOrders());
         out.println(verdict(result.holds(), "no item was sold twice, and no receipt is lost"));
     }

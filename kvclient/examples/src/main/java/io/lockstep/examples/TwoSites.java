@@ -29,8 +29,9 @@ import java.util.function.Supplier;
 import java.util.stream.IntStream;
 
 /**
- * A shop with two sites: site a leads, and site b follows it. Buyers read the stock at their own site, and buy through
- * a client that has the endpoints of both. Meanwhile site b takes over; later it is lost, or site a takes over again.
+ * A shop that keeps selling through a failover. Site a leads, and site b follows it. Buyers read the stock at their own
+ * site, and buy through a client that has the endpoints of both. Meanwhile a planned switch makes site b the leading
+ * site. Later site b is lost and site a is promoted, or the sites switch back.
  *
  * <p>No item is sold twice and no receipt is lost, because a buyer gets a receipt only after every remaining site has
  * the order. An order that is lost with its site has no receipt yet, and its item is back in stock.

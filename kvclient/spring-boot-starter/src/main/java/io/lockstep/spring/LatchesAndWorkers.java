@@ -46,7 +46,10 @@ final class LatchesAndWorkers implements SmartLifecycle {
         }
     }
 
-    /** A runner with a latch is a job that one instance does, after which the application is meant to end. */
+    /**
+     * Whether to keep the application alive. A latch next to a runner guards a one-off job, after which the application
+     * should end.
+     */
     private boolean hasLastingWork() {
         boolean isJob = !singletons(ApplicationRunner.class).isEmpty()
                 || !singletons(CommandLineRunner.class).isEmpty();

@@ -15,7 +15,10 @@ final class MutexRegistry implements LockRegistry {
         this.keys = keys;
     }
 
-    /** Slashes are escaped, so that the keys are those of 0.3.0, where a holder of {@code a/b} blocked {@code a}. */
+    /**
+     * Escapes slashes, to use the same keys as release 0.3.0. In that release a holder of {@code a/b} would block
+     * {@code a}.
+     */
     @Override
     public Mutex obtain(Object key) {
         return keys.mutex("locks/" + key.toString().replace("%", "%25").replace("/", "%2F"));

@@ -16,16 +16,18 @@ import org.jspecify.annotations.Nullable;
 /**
  * Decides which writes are sent next, and under which request id (invariants W1 and W4).
  *
- * <p>One batch is open at a time, and it is whatever had gathered when it was opened. Once an attempt may have arrived,
- * the batch is <i>in doubt</i>: it is repeated unchanged until it is answered, or all its callers have given up. The
- * next batch has a higher number, which stops late copies of this one. A write gets a new number only if it certainly
- * was not executed under the old one.
+ * <p>One batch is open at a time. It holds the writes that were queued when it was opened. Once an attempt may have
+ * arrived, the batch is <i>in doubt</i>: it is repeated unchanged until it is answered, or all its callers have given
+ * up. The next batch has a higher number, so the cluster rejects late copies of this one. A write gets a new number
+ * only if it certainly was not executed under the old one.
  */
 public final class WriteSequence<W extends WriteSequence.Entry> {
     /** Every member accepts a message of 512 KiB, whatever its settings. A larger write travels alone. */
     private static final int MAX_BATCH_BYTES = 480 << 10;
 
-    /** Of a ticket's ten minutes, this leaves six for the attempts of a batch. */
+    /**
+     * The age at which a ticket is renewed. A ticket is valid for ten minutes, which leaves six for a batch's attempts.
+     */
     private static final long TICKET_NANOS = TimeUnit.MINUTES.toNanos(4);
 
     private static final String TICKET_EXPIRED = "lockstep: the ticket has expired";
@@ -81,7 +83,7 @@ public final class WriteSequence<W extends WriteSequence.Entry> {
         return open;
     }
 
-    /** A caller that gave up without any doubt was notified that nothing will happen, so its write must not be resent. */
+    /** If the batch is not in doubt, a caller that gave up got a definite failure, so its write must not be resent. */
     private boolean isWanted(Batch<W> batch) {
         return inDoubt
                 ? !batch.writes().stream().allMatch(Entry::isDone)

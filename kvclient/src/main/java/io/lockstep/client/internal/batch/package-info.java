@@ -1,6 +1,7 @@
 /**
- * The rules by which a client numbers its writes and gathers them into batches. They have no threads, clock or I/O:
- * {@code call.Writer} drives them under its lock, and so does the simulation.
+ * The rules by which a client numbers its writes, so that the cluster can deduplicate them, and gathers them into
+ * batches. They have no threads, clock or I/O: the client's batch sender drives them under its lock, and so does the
+ * simulation.
  */
 @NullMarked
 package io.lockstep.client.internal.batch;

@@ -3,5 +3,8 @@ package io.lockstep.client.internal.call;
 import java.io.Serializable;
 import java.time.Duration;
 
-/** The call that failed, and how long it was allowed to take. */
+/**
+ * The method and the timeout of a call that has failed, for the message of its exception. The name is part of that
+ * exception's serialized form.
+ */
 public record Asked(String method, Duration deadline) implements Serializable {}

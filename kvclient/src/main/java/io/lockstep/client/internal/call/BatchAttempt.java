@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * provides the headers.
  */
 final class BatchAttempt<Q, A> implements Attempt.Owner<Q, A> {
-    /** A write waits this much beyond its deadline for the end of the attempt, which may tell that nothing happened. */
+    /** How long a write waits past its deadline for the attempt to end, which may show that the failure is definite. */
     private static final long GRACE_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
 
     private final Writer writer;
@@ -55,7 +55,7 @@ final class BatchAttempt<Q, A> implements Attempt.Owner<Q, A> {
                 .summaryStatistics();
         BatchRequest request = batch.request();
         if (request == null) {
-            // The shortest time, so that no write ends as unknown before it was even sent.
+            // Use the shortest remaining time, so that no write ends as unknown before it was even sent.
             long nanos = times.getCount() == 0 ? 1 : times.getMin();
             return new BatchAttempt<>(
                     writer,
@@ -77,7 +77,7 @@ final class BatchAttempt<Q, A> implements Attempt.Owner<Q, A> {
         Context.ROOT.run(attempt::start);
     }
 
-    /** Whether the write's time is over before this attempt's. */
+    /** Whether the write's deadline comes before this attempt's. */
     boolean outlasts(NumberedWrite write) {
         return endNanos - write.call().deadlineNanos() > GRACE_NANOS
                 && write.need() != Writers.Need.OUTCOME

@@ -62,7 +62,7 @@ public final class Call<Q, A> implements Attempt.Owner<Q, A> {
 
     private volatile int attempts;
 
-    /** Set before the call enters the turnstile; null for a plain call. */
+    /** Set before the call enters the {@link Turnstile}; null for a plain call. */
     private @Nullable NumberedWrite numbered;
 
     /** Extended by the event loop, and read by the threads that start attempts. */
@@ -227,7 +227,7 @@ public final class Call<Q, A> implements Attempt.Owner<Q, A> {
         return plan.insistsOnLeader();
     }
 
-    /** Runs under the turnstile's lock, so that numbered writes keep the order in which they were admitted. */
+    /** Runs under the lock of the {@link Turnstile}, so that numbered writes keep the order of their admission. */
     void admitted() {
         if (numbered != null) {
             numbered.writer().add(numbered);
@@ -245,7 +245,10 @@ public final class Call<Q, A> implements Attempt.Owner<Q, A> {
         }
     }
 
-    /** Continues a numbered write that has certainly not happened, because the cluster can't serve it. */
+    /**
+     * Resends a numbered write as a plain call, because the cluster does not support numbered writes. The write has
+     * certainly not happened.
+     */
     void sendUnnumbered() {
         if (needs(Writers.Need.NOTHING)) {
             channels.attemptAfter(0, this);

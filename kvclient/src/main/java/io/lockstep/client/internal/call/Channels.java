@@ -22,8 +22,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Writes and linearizable reads stay with one endpoint until it fails, and then all move to the next. They need the
  * leader and a quorum whichever member receives them, so another endpoint would hardly be faster than one that is known
- * to work. Reads that a member may answer by itself go to the {@link Nearness nearest} endpoint. Separate probes
- * measure the distances, so that no call is wasted on an endpoint that may be dead or far away.
+ * to work. Reads that a member may answer by itself go to the endpoint with the lowest {@link Nearness}. Probes
+ * measure the latencies, so that no call is wasted on an endpoint that may be dead or far away.
  */
 public final class Channels {
     /**

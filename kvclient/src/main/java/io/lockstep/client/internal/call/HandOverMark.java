@@ -5,10 +5,10 @@ import io.grpc.ClientStreamTracer;
 import io.grpc.Metadata;
 
 /**
- * Records whether an attempt was handed to a live connection. Before the hand-over, nothing can have been sent. After
- * the hand-over, the request may have been sent, whatever the attempt's status says: bytes that are in a socket's
- * buffer when a call reaches its deadline are still sent. So the mark is set when gRPC creates the stream on a
- * connection, and not when the headers leave.
+ * Records whether an attempt may have been sent, because it was handed to a live connection. Before the hand-over,
+ * nothing can have been sent. After it, the request may have been sent, whatever the attempt's status says: bytes that
+ * are in a socket's buffer when a call reaches its deadline are still sent. So the flag is set when gRPC creates the
+ * stream on a connection, and not when the headers leave.
  *
  * <p>Set by the event loop or the thread that starts the attempt; read on the event loop when the attempt ends.
  */

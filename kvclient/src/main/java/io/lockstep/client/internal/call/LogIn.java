@@ -17,9 +17,9 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The credentials of a client, and the token that the servers issued for them. A call that finds no token requests one
- * first, and concurrent calls wait for the same request. A refused token is dropped, so the next attempt requests a new
- * token. Thread safe.
+ * Logs the client's user in, and adds the auth token to calls. A call that finds no token requests one first, and
+ * concurrent calls wait for the same request. A refused token is dropped, so the next attempt requests a new token.
+ * Thread safe.
  */
 public final class LogIn implements ClientInterceptor {
     private static final Metadata.Key<String> TOKEN = Metadata.Key.of("token", Metadata.ASCII_STRING_MARSHALLER);
@@ -165,7 +165,7 @@ public final class LogIn implements ClientInterceptor {
         return "LogIn[" + user + "]";
     }
 
-    /** Returns a log-in of the same user, for another cluster. */
+    /** Returns a copy with the same credentials and no token, for another cluster. */
     public LogIn withoutToken() {
         return new LogIn(user, password);
     }

@@ -6,8 +6,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 
 /**
- * Calls that do what they always did, but are probably a mistake. The first of each kind in a process is a warning, with
- * the caller's stack; later ones are logged at debug level.
+ * Warnings about uses of the API that are allowed, but probably a mistake. The first of each kind in a process is
+ * logged as a warning, with the caller's stack; later ones are logged at debug level.
  */
 public enum Misuse {
     NOT_TEXT,
@@ -39,7 +39,7 @@ public enum Misuse {
         return text;
     }
 
-    /** Whether the text has the character that stands for bytes which were not UTF-8. */
+    /** Whether the text contains U+FFFD, which replaces bytes that were not UTF-8. */
     public static boolean hasReplacement(String text) {
         return text.indexOf('\uFFFD') >= 0;
     }

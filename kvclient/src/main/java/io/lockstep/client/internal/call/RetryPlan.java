@@ -31,8 +31,8 @@ final class RetryPlan {
     private static final int WRITE_RESERVE_DIVISOR = 4;
 
     /**
-     * A member refuses a read with "no leader" only after it has waited out an election, so it is probably cut off. If it
-     * is the only endpoint, the read is not retried in this last part of its timeout (two thirds at most).
+     * A member refuses a read with "no leader" only after it has waited for an election, so it is probably partitioned.
+     * If it is the only endpoint, the read is not retried in this last part of its timeout (two thirds at most).
      */
     private static final long CUT_OFF_RESERVE_NANOS = TimeUnit.SECONDS.toNanos(3);
 
@@ -138,7 +138,7 @@ final class RetryPlan {
         insists = true;
     }
 
-    /** Counts the attempt that has brought the error of a numbered write. */
+    /** Counts the attempt whose answer contained this numbered write's error. */
     void answered(Endpoint endpoint) {
         attempts++;
         unreachable.remove(endpoint);
@@ -208,7 +208,10 @@ final class RetryPlan {
         return kind != Call.Kind.WRITE && mayGoElsewhere() ? halfOf(left) : left;
     }
 
-    /** Returns the timeout of a numbered write's next attempt. Later writes wait for it, so it leaves a silent member soon. */
+    /**
+     * Returns the timeout of a numbered write's next attempt. It is short, because later writes wait behind this one
+     * while a member is unresponsive.
+     */
     long repeatableAttemptNanos(long leftNanos) {
         long left = attemptNanos(Math.min(leftNanos, timeoutNanos));
         return endpoints > 1 && insists ? Math.min(halfOf(left), repeatableNanos) : left;

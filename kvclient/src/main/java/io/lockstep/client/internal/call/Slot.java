@@ -26,14 +26,14 @@ public final class Slot {
     private boolean closed;
     private boolean used;
 
-    /** Creates a slot that opens its own network channel. */
+    /** Opens its own network channel to the endpoint, on first use. */
     public Slot(Endpoint endpoint, Connector connector, List<ClientInterceptor> interceptors) {
         this.endpoint = endpoint;
         this.connector = connector;
         this.interceptors = interceptors;
     }
 
-    /** Creates a slot for a channel that the user provides and closes. */
+    /** Uses a channel that the user provides and closes. */
     public Slot(Endpoint endpoint, Channel given, List<ClientInterceptor> interceptors) {
         this.endpoint = endpoint;
         this.connector = null;

@@ -13,9 +13,9 @@ import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Limits how many calls are in flight; the others wait in order. See {@link CallLimits}. The limit adapts like TCP's
- * congestion window: it grows by one for each round of answers, and is halved when a server answers "too many
- * requests".
+ * Applies backpressure: limits how many calls are in flight, while the others wait in order. See {@link CallLimits}.
+ * The limit adapts like TCP's congestion window: it grows by one for each round of answers, and is halved when a server
+ * answers "too many requests".
  *
  * <p>The lock is shared by the calling threads, the event loop and the closing thread. Calls are started and ended
  * outside the lock.

@@ -20,7 +20,7 @@ public record Wait<R>(Caller caller, CompletableFuture<R> result) {
         return wait;
     }
 
-    /** Runs the task on the event loop after this time, unless the wait is over. */
+    /** Runs the task on the event loop after this time, unless the operation has ended. */
     public void after(long nanos, Runnable task) {
         ScheduledFuture<?> timer = caller.channels().later(nanos, task);
         if (timer != null) {
@@ -39,7 +39,7 @@ public record Wait<R>(Caller caller, CompletableFuture<R> result) {
     }
 
     /**
-     * Fails the wait because the cluster has not answered.
+     * Fails the operation because the cluster has not answered.
      *
      * @param last the latest failure of a call, or null if there was none
      */

@@ -34,7 +34,7 @@ final class Writer {
     /** The endpoint at which an attempt has timed out since the last answer. */
     private @Nullable Endpoint silent;
 
-    /** Ends the writes whose deadlines pass while they wait for an attempt that is not theirs alone. */
+    /** Fails the writes whose deadlines pass while they are queued, or share an attempt that lasts longer. */
     private @Nullable ScheduledFuture<?> timer;
 
     private long timerNanos;

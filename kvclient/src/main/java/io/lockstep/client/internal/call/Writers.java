@@ -13,9 +13,9 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides whether a write is numbered, and chooses its {@link Writer}. All ordinary writes of a client have the same one,
- * which keeps them in order. A write that waits for all members or sites borrows a writer of its own, so that it delays
- * no other. Thread safe.
+ * Decides whether a write is numbered, and chooses its {@link Writer}. All ordinary writes of a client share one
+ * sender, which keeps them in order. A write that waits for all members or sites borrows a sender of its own, so that
+ * it delays no other write. Thread safe.
  */
 public final class Writers {
     /** A batch adds levels to a message, and one that is too deep to parse would fail all its writes. */
@@ -25,11 +25,13 @@ public final class Writers {
     public enum Need {
         /** Where writes can't be numbered, the write is sent as a plain call. */
         NOTHING,
-        /** The write has no plain form, so its caller has another way. */
+        /**
+         * The write can't be sent as a plain call. Where writes can't be numbered, the caller uses its own fallback.
+         */
         NUMBERS,
         /**
-         * The caller waits for minutes to learn the outcome, also from a standby that takes over. Only marker keys reach
-         * a standby, so the caller uses those if there is one.
+         * The caller waits for minutes to learn the outcome, even across a failover. A standby replicates idempotency
+         * keys but not the deduplication table, so the caller uses idempotency keys if there is a standby.
          */
         OUTCOME
     }
@@ -47,7 +49,7 @@ public final class Writers {
     private final boolean enabled;
     private final Writer ordered;
 
-    /** The writers that are not borrowed now. The {@link Turnstile} bounds their number. */
+    /** The senders that are not borrowed now. The {@link Turnstile} bounds their number. */
     private final Deque<Writer> spare = new ConcurrentLinkedDeque<>();
 
     /** The event loop writes these two fields, and the calling threads read them. */
@@ -97,7 +99,7 @@ public final class Writers {
         hasStandbys = ticket.getHasStandbys();
     }
 
-    /** Sends plain calls for a while. A member that knows about numbered writes may have them at any moment. */
+    /** Falls back to plain calls for a while. A member that knows the service may enable it at any moment. */
     void unsupported(Failure why) {
         plainUntilNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(why.isServersOwn() ? 1 : 30);
     }

@@ -90,8 +90,8 @@ public record ConflictCalls(Caller caller, Port port) {
                 .setWaitMillis(wait.toMillis())
                 .build();
         // The first attempt of a read gets only half of the timeout, and that half must cover the wait.
-        Caller patient = caller.withTimeout(caller.timeout().plus(wait.multipliedBy(2)));
-        return Futures.map(patient.read(SharesGrpc.getNextConflictsMethod(), request), answer -> {
+        Caller longPoll = caller.withTimeout(caller.timeout().plus(wait.multipliedBy(2)));
+        return Futures.map(longPoll.read(SharesGrpc.getNextConflictsMethod(), request), answer -> {
             port.saw(answer.getHeader().getRevision());
             return new News(shown(answer.getConflictsList()), answer.getCursor());
         });

@@ -85,7 +85,7 @@ public final class ConflictFeed implements Registration {
         }
     }
 
-    /** Reports only the first of several refusals in a row. An operator may mend the cause, so the feed continues. */
+    /** Reports only the first of several refusals in a row. An operator may fix the cause, so the feed continues. */
     private void pauseAfter(Throwable failure) {
         boolean refusal = needsReport(failure);
         if (refusal && !refused) {
@@ -102,7 +102,7 @@ public final class ConflictFeed implements Registration {
         }
     }
 
-    /** Whether the user must hear of a call's failure, because neither an outage nor the feed's end explains it. */
+    /** Whether to report a call's failure to the user, because neither an outage nor the feed's end explains it. */
     boolean needsReport(Throwable failure) {
         return isOpen()
                 && !calls.caller().channels().isClosed()

@@ -27,7 +27,7 @@ final class MergeSchedule {
     static final long MAX_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(5);
     static final long MEMORY_NANOS = TimeUnit.SECONDS.toNanos(10);
 
-    /** How long keys wait that did not fit into the schedule. */
+    /** The delay before the resolver rereads all conflicts, after some keys did not fit into the schedule. */
     static final long REWIND_NANOS = TimeUnit.SECONDS.toNanos(30);
 
     private final DoubleSupplier jitter;
@@ -69,8 +69,8 @@ final class MergeSchedule {
     /**
      * Records that the key may still have a conflict, and makes it due later.
      *
-     * @param mistake whether the cause is one that the user should hear of
-     * @return whether to report the mistake, which is so only for the first of several in a row
+     * @param mistake whether the cause is an error that should be reported to the user
+     * @return whether to report the error; true only for the first of several in a row
      */
     boolean failed(ByteString key, boolean mistake, long nowNanos) {
         Merge last = recent.get(key);

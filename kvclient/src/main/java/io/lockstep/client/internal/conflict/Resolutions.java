@@ -14,8 +14,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.regex.Pattern;
 
 /**
- * Sends a resolution. A site that accepts larger requests may have written the version to keep, so a resolution that is
- * too large is repeated without its value. Older releases know only the first form.
+ * Sends the request that resolves a conflict. The version to keep may come from a site that accepts larger requests
+ * than this one. So a request that is too large is repeated without its value, and refers to that version instead.
+ * Older releases know only the form with the value.
  */
 public final class Resolutions {
     /** How a member and gRPC refuse a request for its size. */

@@ -62,7 +62,7 @@ public final class ReplicaFeed implements AutoCloseable {
     private boolean closed;
 
     /**
-     * @param port a port whose reads are linearizable
+     * @param port a backend whose reads are linearizable
      */
     public ReplicaFeed(Caller caller, Port port, String prefix) {
         this.caller = caller;

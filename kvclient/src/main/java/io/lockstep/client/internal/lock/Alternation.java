@@ -6,8 +6,8 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 
 /**
- * Notifies a listener each time a boolean state flips, one call at a time. A slow listener costs no memory, since its
- * backlog is just a count.
+ * Notifies a listener each time a candidate wins or loses the leadership, one call at a time. The two states alternate,
+ * so the backlog of a slow listener is just a count, and costs no memory.
  */
 final class Alternation {
     private final Executor threads;

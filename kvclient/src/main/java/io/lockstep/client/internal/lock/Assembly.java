@@ -93,8 +93,8 @@ public record Assembly(Entrants entrants, int size) implements Turn {
     }
 
     /**
-     * Returns the create revision of the newest admitted party, or 0 if none was admitted. A door value that no party
-     * can have written, such as one copied from another cluster, counts as 0.
+     * Returns the create revision of the newest admitted party, or 0 if none was admitted. If no party can have written
+     * the door's value, as when it was copied from another cluster, it counts as 0.
      */
     public static long newestInside(Look look) {
         RangeResponse found = look.reads().get(0);

@@ -14,8 +14,9 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds all callers in a range, if other keys have filled the limit of a first read. It reads the range in pages and
- * keeps only the callers, so the name may have any amount of data below it. Its steps run one at a time.
+ * Finds all waiters and holders in a range, when unrelated keys have used up the limit of the first read. It reads the
+ * range in pages and keeps only the waiters' keys, so the lock's name may have any amount of data below it. Its steps
+ * run one at a time.
  */
 final class Census {
     private static final int PAGE_KEYS = 500;
@@ -33,7 +34,7 @@ final class Census {
     }
 
     /**
-     * Returns the callers that the first read would have found without its limit, in no particular order.
+     * Returns the waiters that the first read would have found without its limit, in no particular order.
      *
      * @param revision the revision of the first read
      */
@@ -49,7 +50,10 @@ final class Census {
         return census.result;
     }
 
-    /** Whether the failure is a compaction of the census's revision, after which a new first read helps. */
+    /**
+     * Whether the scan failed because its revision was compacted. The caller can then start again with a new first
+     * read.
+     */
     static boolean isOutdated(@Nullable Throwable failure) {
         return failure instanceof ClientException known && known.code() == Status.Code.OUT_OF_RANGE;
     }

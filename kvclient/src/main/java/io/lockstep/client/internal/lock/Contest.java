@@ -7,12 +7,12 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * What a caller competes for: the key with which it queues, and the rule that decides when its turn comes. All names
- * include the keyspace's prefix.
+ * A request for a lock, a permit, a leadership or entry to a barrier: the key with which the caller queues, and the
+ * rule that decides when its turn comes. All names include the keyspace's prefix.
  */
 public record Contest(KeptLease lease, QueueKey key, Turn turn) {
     /**
-     * Returns the contest for a lock or an election, with the same keys as etcd's client libraries use.
+     * Returns the request for a lock or an election, with the same keys as etcd's client libraries use.
      *
      * @param owner callers with the same lease and owner share one turn, which makes the lock re-entrant
      */

@@ -11,7 +11,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Tells the callers of a name from other keys below it. A caller's key ends with the id of its own lease:
+ * The keys of a lock's waiters and holders (its callers), as opposed to other keys below its name. A caller's key
+ * ends with the id of its own lease:
  *
  * <pre>
  * NAME/ID, NAME/ID-N   a lock or a candidate; the first form is that of etcd's client libraries

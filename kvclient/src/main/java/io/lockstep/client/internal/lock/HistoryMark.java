@@ -3,10 +3,11 @@ package io.lockstep.client.internal.lock;
 import io.lockstep.api.ResponseHeader;
 
 /**
- * The cluster id and the revision in the server's latest response about a lease.
+ * The cluster id and the revision in the server's latest response about a lease. Comparing two of them reveals a break
+ * in the cluster's history.
  *
- * <p>A restore, a promotion or a forced cluster can bring back a key that this client has deleted, together with its lease. No thread
- * would hold that lock or item, but the client would keep it alive. So the managed lease ends when the cluster's
+ * <p>A restore, a promotion or a forced cluster can bring back a key that this client has deleted, together with its
+ * lease. No thread would hold that lock or item, but the client would keep it alive. So the managed lease ends when the
  * history breaks. The lease also ends if a break is merely possible, which costs no more than any other lost lease.
  */
 record HistoryMark(long clusterId, long revision) {
@@ -24,7 +25,7 @@ record HistoryMark(long clusterId, long revision) {
     }
 
     /**
-     * Whether the later mark belongs to the same history as this one.
+     * Whether the later response belongs to the same history as this one.
      *
      * @param knowsSites whether the client has seen several sites. Only a planned switch between them keeps the history
      */

@@ -11,9 +11,10 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Notices when a holder's key is gone although its lease is alive: another client has deleted the key or taken the lease
- * off it, or a promoted site never had it. It reads the keys of all holders of one lease about once a second. A watch would be quicker, but
- * would cost each lock a stream. With polling, a lock that is held briefly costs no call at all.
+ * Notices when a holder's key is gone although its lease is alive: another client has deleted the key or detached it
+ * from the lease, or a promoted site never had it. It reads the keys of all holders of one lease about once a second. A
+ * watch would be quicker, but would cost each lock a stream. With polling, a lock that is held briefly costs no call at
+ * all.
  *
  * <p>The lock is shared by the event loop and the threads that add and remove holders.
  */

@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  * Finds and follows the leader of an election, which is the oldest caller of its name. The server's election service is
  * unsuitable: like etcd's, it mistakes other keys for leaders, and never reports that there is no leader.
  *
- * <p>The feed reads the leader, notifies the listener, waits for a change, and reads again. These actions never
+ * <p>The observer reads the leader, notifies the listener, waits for a change, and reads again. These actions never
  * overlap, so a slow listener skips states.
  */
 public final class LeaderFeed {

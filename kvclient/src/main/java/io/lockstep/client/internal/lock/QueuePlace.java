@@ -269,10 +269,7 @@ public final class QueuePlace {
         });
     }
 
-    /**
-     * Tells the participants behind this place that its turn has come. That is needed only if this place had to wait
-     * for its turn.
-     */
+    /** Notifies the participants behind this place that its turn has come. That is needed only if it had to wait. */
     private void announce(Turn.Look look) {
         List<Op> announcement = turn.announcement(key());
         if (look.revision() > created && !announcement.isEmpty()) {
@@ -285,7 +282,9 @@ public final class QueuePlace {
         return counts(won);
     }
 
-    /** A put may take the lease off the key. The other callers then ignore the key, so its owner must not count on it. */
+    /**
+     * A put may detach the key from its lease. The other callers then ignore the key, so its owner has lost its turn.
+     */
     private Compare[] counts(long createRevision) {
         return new Compare[] {
             Compare.createRevision(key()).equalTo(createRevision),

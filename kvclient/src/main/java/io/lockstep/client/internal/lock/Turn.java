@@ -125,7 +125,7 @@ public interface Turn {
         }
     }
 
-    /** Take a {@link Census}, since other keys may hide participants behind the limit of a read. */
+    /** Run a {@link Census}, since unrelated keys may have used up the limit of a read and hidden participants. */
     record LookDeeper() implements Verdict {}
 
     /** Give up: the participants disagree about the recipe. */

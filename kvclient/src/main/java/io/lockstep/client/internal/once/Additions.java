@@ -22,10 +22,10 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Adds to numbers. Where the cluster has no such call, it uses transactions with marker keys.
+ * Adds to counters exactly once. Where the cluster has no call for that, it uses transactions with idempotency keys.
  *
- * <p>One transaction at a time is in flight for each counter; additions
- * that arrive meanwhile wait, and share the next transaction. Thread safe.
+ * <p>One such transaction at a time is in flight for each counter. Additions that arrive meanwhile wait, and share the
+ * next transaction. Thread safe.
  */
 public final class Additions {
     private static final String CANNOT_ADD = "lockstep: cannot add to the key: its value ";
@@ -37,7 +37,7 @@ public final class Additions {
      * Where a counter is stored.
      *
      * @param name the counter's name in messages
-     * @param marks the key prefix of the counter's {@link Mark}s; null to choose it as for an update
+     * @param marks the prefix of the counter's {@link Mark}s; null to choose it as for an update
      */
     public record Place(
             ByteString key, String name, @Nullable ByteString marks) {
@@ -88,7 +88,7 @@ public final class Additions {
                         || refused.reason().startsWith("lockstep: add with a ttl needs"));
     }
 
-    /** Gives the server's error about a value the same words that it has with marker keys. */
+    /** Rewords the server's error about a value, so that it matches the error of the fallback with idempotency keys. */
     private static Throwable named(Throwable failure, Place place) {
         return Futures.cause(failure) instanceof DefiniteFailure refused
                         && refused.reason().startsWith(CANNOT_ADD)

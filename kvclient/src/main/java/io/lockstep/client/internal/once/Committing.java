@@ -17,8 +17,8 @@ import java.util.concurrent.CompletableFuture;
 
 /**
  * Runs a user's transaction exactly once. The transaction is nested in a {@link OnceTxn}, and each of its branches
- * writes a different value into the {@link Mark} key. So if the answer is lost, the mark still shows which branch has
- * run and at which revision, and the {@link TxnReads} are repeated as of that revision.
+ * writes a different value into the {@link Mark}. So if the answer is lost, that key still shows which branch has run
+ * and at which revision, and the {@link TxnReads} are repeated as of that revision.
  */
 public final class Committing {
     private static final ByteString THEN = ByteString.copyFromUtf8("then");
@@ -39,7 +39,7 @@ public final class Committing {
     /**
      * Starts the transaction. The future completes on the event loop.
      *
-     * @param txn a transaction whose keys already include the port's prefix
+     * @param txn a transaction whose keys already include the keyspace's prefix
      */
     public static CompletableFuture<TxnResult> start(OnceCaller once, Port port, Txn txn) {
         TxnRequest request = txn.toRequest();

@@ -12,7 +12,7 @@ import java.util.UUID;
  * transaction at a time borrows it from its {@link MarkLease}.
  */
 public final class Mark {
-    /** Stands in for a mark in a {@link NumberedTxn}. Its key is never sent, and no user can name it. */
+    /** The placeholder in a {@link NumberedTxn}. Its key is never sent, and no user can name it. */
     static final Mark NONE = new Mark(ByteString.copyFromUtf8(UUID.randomUUID().toString()), new MarkLease(0, 0));
 
     private final ByteString key;
@@ -32,13 +32,13 @@ public final class Mark {
         return lease;
     }
 
-    /** Returns the marker key as the last transaction left it. The mod revision is 0 if the key is unused. */
+    /** Returns the idempotency key as the last transaction left it. The mod revision is 0 if the key is unused. */
     KeyValue seen() {
         return seen;
     }
 
     /**
-     * Returns the condition that the marker key has not changed since its last use. Each transaction with this mark
+     * Returns the condition that the idempotency key has not changed since its last use. Each transaction that uses it
      * must include it.
      */
     public Compare isUnchanged() {
@@ -46,7 +46,7 @@ public final class Mark {
     }
 
     /**
-     * Returns the put of the marker key, which each transaction with this mark must run. The note is the value, and
+     * Returns the put of the idempotency key, which each transaction that uses it must run. The note is the value, and
      * records what the transaction did.
      */
     public Op change(ByteString note) {

@@ -7,7 +7,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.UUID;
 
-/** A lease that is never renewed, and the pool of unused {@link Mark} keys under it. Thread safe. */
+/** A lease that is never renewed, and the pool of unused idempotency keys that are attached to it. Thread safe. */
 final class MarkLease {
     private final long id;
     private final long grantedNanos;
@@ -29,7 +29,7 @@ final class MarkLease {
         return System.nanoTime() - grantedNanos;
     }
 
-    /** Returns an unused marker key with this prefix. */
+    /** Returns an unused idempotency key with this prefix. */
     synchronized Mark borrow(ByteString start) {
         Deque<Mark> known = free.get(start);
         Mark mark = known == null ? null : known.poll();
@@ -39,7 +39,7 @@ final class MarkLease {
                         start.concat(ByteString.copyFromUtf8(UUID.randomUUID().toString())), this);
     }
 
-    /** Returns a marker key to the pool. Call it only when no transaction with this key can still take effect. */
+    /** Returns an idempotency key to the pool. Call it only when no transaction with this key can still take effect. */
     synchronized void giveBack(ByteString start, Mark mark) {
         free.computeIfAbsent(start, none -> new ArrayDeque<>()).push(mark);
     }

@@ -6,15 +6,15 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Chooses the key prefix, or place, for the {@link Mark}s of updates and of the user's transactions. Thread safe.
+ * Chooses the prefix, or place, for the idempotency keys of updates and of the user's transactions. Thread safe.
  *
- * <p>Marks should be far from the user's data, so the first choice is the empty prefix. A user whose role is limited to
- * a prefix may not write there, and a client can't query its permissions. So it tries longer and longer prefixes of the
- * key that it writes: for {@code shop/stock/ink} these are {@code shop/}, {@code shop/stock/} and the key itself. It
- * remembers the places that have worked.
+ * <p>These keys should be far from the user's data, so the first choice is the empty prefix. A user whose role is
+ * limited to a prefix may not write there, and a client can't query its permissions. So it tries longer and longer
+ * prefixes of the key that it writes: for {@code shop/stock/ink} these are {@code shop/}, {@code shop/stock/} and the
+ * key itself. It remembers the prefixes that have worked.
  *
- * <p>Within its place, a mark starts with the highest Unicode code point. So it sorts after all other text, and only a
- * read of the whole place returns it. Even then, a keyspace {@linkplain #isMark hides} it.
+ * <p>After its prefix, an idempotency key starts with the highest Unicode code point. So it sorts after all other text,
+ * and only a read of the whole prefix returns it. Even then, a keyspace {@linkplain #isMark hides} it.
  */
 public final class MarkPlaces {
     private static final ByteString NAME =
@@ -24,12 +24,12 @@ public final class MarkPlaces {
     private static final int MAX_REMEMBERED = 64;
 
     /**
-     * The key prefixes under which marks were written successfully, oldest first. Guarded by this: callers and the
-     * event loop share it.
+     * The key prefixes under which idempotency keys were written successfully, oldest first. Guarded by this: callers
+     * and the event loop share it.
      */
     private final Set<ByteString> worked = new LinkedHashSet<>();
 
-    /** Whether the key is a {@link Mark} under one of these prefixes. The key may lack its keyspace's prefix. */
+    /** Whether the key is an {@link Mark} under one of these prefixes. The key may lack its keyspace's prefix. */
     public static boolean isMark(ByteString key) {
         int start = key.size() - UUID_BYTES - NAME.size();
         return start >= 0
@@ -41,7 +41,7 @@ public final class MarkPlaces {
         return place.concat(NAME);
     }
 
-    /** Returns the prefixes under which to try the mark for a write of this key, the best first. */
+    /** Returns the prefixes under which to try the idempotency key for a write of this key, the best first. */
     synchronized List<ByteString> candidates(ByteString key) {
         Set<ByteString> places = new LinkedHashSet<>();
         worked.stream().filter(key::startsWith).limit(1).forEach(places::add);

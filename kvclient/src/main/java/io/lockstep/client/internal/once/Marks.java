@@ -7,11 +7,11 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Provides the leases for a client's {@linkplain Mark marks}. Each lease is used for a minute and then left to expire.
- * So marks need no cleanup, even if their client has died or their counter or queue is no longer used.
+ * Provides the leases for a client's {@linkplain Mark idempotency keys}. Each lease is used for a minute and then left
+ * to expire. So the keys need no cleanup, even if their client has died or their counter or queue is no longer used.
  */
 public final class Marks {
-    /** The TTL of marker keys: how long a client can be cut off and still learn its transaction's outcome. */
+    /** The TTL of idempotency keys: how long a client can be cut off and still learn its transaction's outcome. */
     static final Duration TTL = Duration.ofMinutes(5);
 
     private static final long USE_NANOS = TimeUnit.MINUTES.toNanos(1);
@@ -19,7 +19,7 @@ public final class Marks {
     private final MarkPlaces places = new MarkPlaces();
     private @Nullable CompletableFuture<MarkLease> current;
 
-    /** Returns the current lease for marker keys, and grants a new lease if needed. Any failure is definite. */
+    /** Returns the current lease for idempotency keys, and grants a new lease if needed. Any failure is definite. */
     CompletableFuture<MarkLease> lease(Caller caller) {
         CompletableFuture<MarkLease> next = new CompletableFuture<>();
         synchronized (this) {

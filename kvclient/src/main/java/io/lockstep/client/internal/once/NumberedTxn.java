@@ -19,12 +19,12 @@ import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs the transaction of a recipe as a numbered write, so that it needs no marker key. The recipe builds it with
- * {@link Mark#NONE}. That mark's condition and puts are taken out, and the branches that ran tell which note would have
- * been written.
+ * Runs the transaction of a recipe as a numbered write, so that it needs no idempotency key. The recipe builds it with
+ * the placeholder {@link Mark#NONE}. This class removes the placeholder's condition and puts, and derives from the
+ * branches that ran which note would have been written.
  */
 final class NumberedTxn {
-    /** Takes the place of a mark's put, so that the other steps keep their positions. */
+    /** Replaces a put of the placeholder, so that the other steps keep their positions. */
     private static final RequestOp NOTHING = RequestOp.newBuilder()
             .setRequestTxn(TxnRequest.getDefaultInstance())
             .build();
@@ -40,7 +40,7 @@ final class NumberedTxn {
         this.isNeeded = isNeeded;
     }
 
-    /** Completes with empty if nothing has happened, because this cluster needs marker keys. */
+    /** Completes with empty if nothing has happened, because this cluster needs idempotency keys. */
     static CompletableFuture<Optional<Outcome>> run(Caller caller, Txn marked, BooleanSupplier isNeeded) {
         NumberedTxn txn = new NumberedTxn(caller, marked.toRequest(), isNeeded);
         txn.send();

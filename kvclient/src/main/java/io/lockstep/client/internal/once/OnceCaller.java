@@ -11,12 +11,15 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 
-/** Starts transactions that happen at most once: as a {@link NumberedTxn} where that is possible, else as a {@link OnceTxn}. */
+/**
+ * Starts transactions that happen at most once: as a {@link NumberedTxn} where that is possible, and otherwise as a
+ * {@link OnceTxn}.
+ */
 public record OnceCaller(Caller caller, Marks marks) {
     /**
      * Starts a transaction. The future completes on the event loop.
      *
-     * @param markPrefix the key prefix of the transaction's mark
+     * @param markPrefix the prefix of the transaction's idempotency key
      * @param form builds the transaction. It must have the condition {@link Mark#isUnchanged}, and must run the step
      *     {@link Mark#change} whenever its conditions hold
      * @param isNeeded whether to retry after a definite but transient failure
@@ -28,8 +31,8 @@ public record OnceCaller(Caller caller, Marks marks) {
     }
 
     /**
-     * Like {@link #run}, but chooses the mark's prefix: the first of this key's {@link MarkPlaces} that the user may
-     * write to.
+     * Like {@link #run}, but chooses the idempotency key's prefix: the first of this key's {@link MarkPlaces} that the
+     * user may write to.
      */
     CompletableFuture<Outcome> runFor(ByteString key, Function<Mark, Txn> form) {
         return Futures.orElse(

@@ -23,22 +23,22 @@ import java.util.function.Function;
  * <p><b>Problem.</b> If the answer to a write is lost, the client can't tell whether the write happened. A copy of the
  * request may even arrive later.
  *
- * <p><b>Rule.</b> Each transaction is conditional on the revision of a {@link Mark}, and changes that mark. The client
- * uses a mark for one transaction at a time, and reuses it only once it knows that transaction's outcome.
+ * <p><b>Rule.</b> Each transaction is conditional on the revision of an {@link Mark}, and changes that key. The client
+ * uses such a key for one transaction at a time, and reuses it only once it knows that transaction's outcome.
  *
- * <p><b>Why it is safe.</b> Revisions never repeat, so only one of all copies can find the mark unchanged. Each answer
- * includes the mark. If the mark has changed, the transaction has happened, since nobody else writes the mark. If it
- * has not, the transaction's conditions did not hold. A copy that is still in flight could find them true later, so the
- * client then changes the mark itself, which stops all copies.
+ * <p><b>Why it is safe.</b> Revisions never repeat, so only one of all copies can find the key unchanged. Each answer
+ * includes the key. If it has changed, the transaction has happened, since nobody else writes it. If it has not, the
+ * transaction's conditions did not hold. A copy that is still in flight could find them true later, so the client then
+ * changes the key itself, which stops all copies.
  *
- * <p><b>Why marks may expire.</b> A mark disappears only with its lease. Each copy puts the mark under the same lease,
- * and the server rejects the whole transaction if that lease has ended. So no copy can mistake an expired mark for a
- * mark that was never written. Only a client that can't reach the cluster for the lease's whole lifetime reports an
+ * <p><b>Why the key may expire.</b> It disappears only with its lease. Each copy puts it under the same lease, and the
+ * server rejects the whole transaction if that lease has ended. So no copy can mistake an expired key for one that was
+ * never written. Only a client that can't reach the cluster for the lease's whole lifetime reports an
  * {@link UnknownOutcome}.
  *
- * <p><b>Other changes of a mark.</b> A restore or a promotion may bring back an older mark, or an operator may import a
- * copy. If the mark is older, or no copy of the transaction can have happened, the client acts as if the lease had
- * ended, and starts again with new marks.
+ * <p><b>Other changes of the key.</b> A restore or a promotion may bring back an older version of it, or an operator
+ * may import a copy. If the key is older, or no copy of the transaction can have happened, the client acts as if the
+ * lease had ended, and starts again with new idempotency keys.
  */
 public final class OnceTxn {
     private static final ByteString STOPPED = ByteString.copyFromUtf8("stopped");
@@ -84,7 +84,7 @@ public final class OnceTxn {
         write.whenComplete((done, failure) -> caller.channels().unregister(closing));
     }
 
-    /** @param again whether to start once more if the lease of the marks is gone */
+    /** @param again whether to start once more if the lease of the idempotency keys is gone */
     private void start(boolean again) {
         leases.lease(caller).whenComplete((lease, failure) -> {
             if (lease == null) {
@@ -131,7 +131,7 @@ public final class OnceTxn {
             return isInDoubt() ? mark.lease().ageNanos() < Marks.TTL.toNanos() : isNeeded.getAsBoolean();
         }
 
-        /** Handles a failed attempt. If an earlier attempt may have taken effect, the marker key is checked. */
+        /** Handles a failed attempt. If an earlier attempt may have taken effect, the idempotency key is checked. */
         private void rejected(Throwable failure) {
             if (isInDoubt() && failure instanceof DefiniteFailure && !steps.isTransient(failure)) {
                 stopCopies(() -> outcome.completeExceptionally(failure));
@@ -141,7 +141,7 @@ public final class OnceTxn {
         }
 
         /**
-         * Changes the marker key, so that no attempt of the transaction that is still in flight can take effect.
+         * Changes the idempotency key, so that no attempt of the transaction that is still in flight can take effect.
          *
          * @param stopped runs if no attempt has taken effect
          */

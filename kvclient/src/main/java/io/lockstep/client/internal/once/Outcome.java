@@ -6,7 +6,7 @@ import io.lockstep.api.TxnResponse;
 /**
  * The outcome of a {@link OnceTxn}.
  *
- * @param note what the transaction wrote into its mark
+ * @param note what the transaction wrote into its idempotency key
  * @param revision the revision of its changes, or 0 if a condition did not hold, so that nothing has happened or will
  * @param answer the transaction's response. If the original response was lost, this is the response to a retry, and
  *     reports failed conditions although the transaction happened

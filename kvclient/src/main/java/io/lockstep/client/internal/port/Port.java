@@ -34,14 +34,14 @@ public interface Port {
     CompletableFuture<DeleteRangeResponse> delete(DeleteRangeRequest request);
 
     /**
-     * @param request builds the transaction for a prefix. The port can't add the prefix to a finished request, because
+     * @param request builds the transaction for a prefix. The backend can't add the prefix to a finished request, as
      *     a lock's condition already has its full key
      */
     CompletableFuture<TxnResponse> txn(Function<Prefix, TxnRequest> request);
 
     WatchStream watch(WatchCreateRequest request, WatchListener listener);
 
-    /** Returns the full prefix that this port adds to each key. */
+    /** Returns the full prefix that this backend adds to each key. */
     Prefix prefix();
 
     /**

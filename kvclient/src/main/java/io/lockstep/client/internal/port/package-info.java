@@ -1,4 +1,7 @@
-/** How a keyspace and its recipes reach the cluster: the interface {@code Port}, and its prefix. Any thread may call. */
+/**
+ * The interface through which a keyspace and its recipes reach the cluster, and the prefix that it adds to keys. Any
+ * thread may call it.
+ */
 @NullMarked
 package io.lockstep.client.internal.port;
 

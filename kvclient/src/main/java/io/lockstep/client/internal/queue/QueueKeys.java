@@ -16,10 +16,10 @@ import java.util.UUID;
  * items/ID           the value
  * taken/ID           a claim, under the lease of a consumer or of a delay
  * about/ID/claims    its version counts the claims
- * about/ID/refunds   its version counts those claims that were no attempt
+ * about/ID/refunds   its version counts the claims that don't count as attempts
  * about/ID/failure   why a dead letter has failed
  * takers/            the consumers that wait
- * clients/           marks
+ * clients/           idempotency keys
  * dead.queue/        the queue of dead letters
  * </pre>
  *
@@ -86,9 +86,9 @@ public record QueueKeys(ByteString start) {
     }
 
     /**
-     * Returns the operation that adds an item. A request that moves the item to the dead letters, or back, names more
-     * keys. So a large item brings that many bytes along in a branch that never runs, and the server refuses it now
-     * instead of then.
+     * Returns the operation that adds an item. A request that moves the item to the dead letters, or back, is larger,
+     * because it names more keys. So the operation for a large item is padded to that size, in a branch that never
+     * runs. The server then refuses an oversized item when it is added, and not when it must be moved.
      */
     public Op adding(ByteString id, ByteString value) {
         Op put = Op.put(item(id), value);
@@ -120,7 +120,7 @@ public record QueueKeys(ByteString start) {
 
     /**
      * Returns the range that an idle consumer watches: items, claims and waiting consumers. It excludes the clients'
-     * marker keys, which change with each transaction.
+     * idempotency keys, which change with each transaction.
      */
     KeyRange watched() {
         return KeyRange.between(items(), KeyRange.prefix(below("takers/")).end());

@@ -136,20 +136,20 @@ public final class Taking {
 
     private void claim(List<ByteString> free) {
         once.run(keys.marks(), mark -> Txn.when(mark.isUnchanged()).then(Op.txn(claim(free, mark))), this::isWanted)
-                .whenComplete((mark, failure) -> {
-                    if (mark == null) {
+                .whenComplete((outcome, failure) -> {
+                    if (outcome == null) {
                         result.completeExceptionally(failure);
-                    } else if (mark.note().isEmpty()) {
+                    } else if (outcome.note().isEmpty()) {
                         look(); // other consumers have taken all candidates
                     } else {
-                        fetch(new Hold(caller, keys, lease, mark.note(), mark.revision()));
+                        fetch(new Hold(caller, keys, lease, outcome.note(), outcome.revision()));
                     }
                 });
     }
 
     /**
      * Returns a transaction that claims the first candidate that exists and is free, and writes that item's id into the
-     * marker key.
+     * idempotency key.
      */
     private Txn claim(List<ByteString> free, Mark mark) {
         if (free.isEmpty()) {
@@ -208,7 +208,7 @@ public final class Taking {
 
     private void failIfUnanswered() {
         long graceNanos = Math.max(GRACE_NANOS, Durations.nanos(caller.timeout()));
-        String why = "the cluster did not say in time whether there is an item";
+        String why = "the cluster did not answer in time, so it is unknown whether the queue has an item";
         wait.after(leftNanos() + graceNanos, () -> wait.fail(Status.Code.DEADLINE_EXCEEDED, why));
     }
 

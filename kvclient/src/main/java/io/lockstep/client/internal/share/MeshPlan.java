@@ -19,7 +19,7 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
- * Decides what each site must be told so that all of them share a prefix, or refuses. It is pure.
+ * Decides which request each site needs so that all of them share a prefix, or refuses. It does no I/O.
  *
  * <p>A site that does not share the prefix yet joins last. So if the setup is interrupted, that site has received no
  * keys, and a repeated setup makes the same decision about the keys that it has.
@@ -97,7 +97,7 @@ final class MeshPlan {
                 .toList();
     }
 
-    /** Returns what the sites have read of this one's history, by which it can tell whether it was set back. */
+    /** Returns what the other sites have read of this site's history, so that it can detect a rollback of its disks. */
     private List<Peer> knownOf(SiteFacts site) {
         Share own = site.share().orElse(Share.getDefaultInstance());
         return all.stream()
@@ -225,7 +225,7 @@ final class MeshPlan {
                 .orElseGet(() -> defaultName(site));
     }
 
-    /** A site that joins anew may take another name, if no peer knows its old one any more. */
+    /** A site that rejoins may take another name, if no peer knows its old one any more. */
     private boolean mayRename(String old) {
         return wish.keys() != ExistingKeys.REFUSE
                 && here.hasMarks()
@@ -262,8 +262,8 @@ final class MeshPlan {
                 }
                 yield Join.Keys.OWN;
             }
-            // A site that merges begins a new history, which only the newcomer or the refused site needs. Its keys
-            // from before the sharing rank lowest.
+            // A site that merges starts a new history. Only a new site, or one that its peers refuse, needs that. Its
+            // keys from before the sharing rank lowest.
             case MERGE -> site.equals(there.share().isEmpty() ? there : here) ? Join.Keys.MERGE : Join.Keys.OWN;
             case COPY -> {
                 checkDirectionOfCopy();

@@ -56,12 +56,12 @@ public final class ShareSetup {
     private static final long PROBE_SECONDS = 60;
 
     /**
-     * How long a stopped link or a low feature level may be left over from an earlier moment. After that, the setup
-     * fails without waiting for its timeout.
+     * How long a stopped link or a low feature level may just be outdated status. If it lasts longer, the setup fails
+     * without waiting for its timeout.
      */
     private static final long SETTLE_NANOS = TimeUnit.SECONDS.toNanos(10);
 
-    /** One of the two sites, and the way to connect to its peers. */
+    /** One of the two sites, and a function that connects to its peers. */
     public record Entry(Caller caller, Function<List<Endpoint>, Visit> connect) {}
 
     /** A connection to a further peer, which the setup closes. */
@@ -88,7 +88,7 @@ public final class ShareSetup {
         return start(() -> run(there, saver));
     }
 
-    /** Gives all sites of the prefix the wished rule and retention, and otherwise those of this site. */
+    /** Sets the rule and the retention at all sites of the prefix: as requested, or else as they are at this site. */
     public CompletableFuture<ShareStatus> changeTerms() {
         return start(this::runChange);
     }
@@ -294,7 +294,7 @@ public final class ShareSetup {
         return response.getHeader().getRevision();
     }
 
-    /** Waits for no link while one is cut, which only a change of the terms allows. */
+    /** Waits for the links, unless one is cut. Only a change of the rule or the retention allows a cut link. */
     private void awaitLinks(List<SiteFacts> sites) {
         long startNanos = System.nanoTime();
         List<SiteFacts> joined = sites.stream().map(this::again).toList();

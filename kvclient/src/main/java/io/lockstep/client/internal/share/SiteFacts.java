@@ -55,9 +55,9 @@ record SiteFacts(String label, ByteString prefix, List<String> urls, ShareStatus
     }
 
     /**
-     * Refuses a change of other sites from a restored one whose links are off, since that may be a spare copy.
+     * Keeps a restored site whose links are off from changing other sites, since it may be a spare copy.
      *
-     * @throws MeshPlan.Refused if the site is such a one
+     * @throws MeshPlan.Refused if this site was restored and its links are off
      */
     void requireLinksOn() {
         if (!peersOff().isEmpty()) {
@@ -67,7 +67,7 @@ record SiteFacts(String label, ByteString prefix, List<String> urls, ShareStatus
         }
     }
 
-    /** Returns whether the site shares the prefix at feature level 4. */
+    /** Returns whether the site shares the prefix at feature level 4, which records term ids. */
     boolean hasMarks() {
         return share().filter(share -> share.getMarksCount() > 0).isPresent();
     }
@@ -97,7 +97,7 @@ record SiteFacts(String label, ByteString prefix, List<String> urls, ShareStatus
                                 .isPresent());
     }
 
-    /** Returns whether the site has returned to an earlier state, which this peer has not accepted. */
+    /** Returns whether the site was rolled back to an earlier state, which this peer has not accepted. */
     boolean isOutdatedFor(String name) {
         return share().filter(Share::getSetBack).isPresent()
                 || peer(name).filter(Peer::getRestored).isPresent();

@@ -8,7 +8,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the operator has asked for.
+ * The prefix that the operator wants to share, and the chosen settings.
  *
  * @param rule null if the operator has not chosen one
  * @param retentionMillis 0 if the operator has not chosen one

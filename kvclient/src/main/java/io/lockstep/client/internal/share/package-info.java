@@ -1,4 +1,7 @@
-/** Sets up a shared prefix at all of its sites. {@code MeshPlan} decides, and {@code ShareSetup} makes the calls. */
+/**
+ * Sets up a shared prefix at all of its sites. {@code MeshPlan} decides, and {@code ShareSetup} makes the calls, on a
+ * thread of its own.
+ */
 @NullMarked
 package io.lockstep.client.internal.share;
 

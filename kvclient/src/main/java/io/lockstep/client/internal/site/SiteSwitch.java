@@ -85,7 +85,7 @@ public final class SiteSwitch {
                 return;
             }
             if (here.role() == Role.SUPERSEDED) {
-                refuse("this site is not a standby: " + here.problem().orElse("another one has taken over from it"));
+                refuse("this site is not a standby: " + here.problem().orElse("another site has taken over from it"));
                 return;
             }
             there.whenComplete((other, unheard) -> {
@@ -107,7 +107,7 @@ public final class SiteSwitch {
     private void decide(SiteStatus here, SiteStatus there, long lookedNanos) {
         silentNanos = isCutOff(here) ? silentNanos : null;
         if (here.clusterId() == there.clusterId()) {
-            refuse("both clients are of the same site: a switch needs one of each");
+            refuse("both clients connect to the same site: a switch needs a client of each site");
         } else if (isOf(there, here)) {
             mayHaveYielded = true;
             finish(here);

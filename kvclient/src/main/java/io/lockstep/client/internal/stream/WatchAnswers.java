@@ -8,7 +8,10 @@ import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.TimeUnit;
 
-/** Lets a thread fetch the answers of a watch one by one. A compaction or a refusal is an answer that is cancelled. */
+/**
+ * Lets a thread poll the responses of a watch one by one. A compaction or a refusal arrives as a response with
+ * {@code canceled} set.
+ */
 public final class WatchAnswers implements WatchListener, AutoCloseable {
     /** Filled by the client's listener thread, emptied by the reader. */
     private final BlockingQueue<WatchResponse> answers = new ArrayBlockingQueue<>(1);
