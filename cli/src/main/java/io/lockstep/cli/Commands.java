@@ -22,7 +22,8 @@ import picocli.CommandLine.Model.OptionSpec;
 
 /**
  * The table of all commands, in the order of the help. To add a command, write its class and add a row here. The help,
- * completion and the manual pages are generated from this table.
+ * completion and the manual pages are generated from this table. The first topic has only the few commands that a new
+ * user needs in the first hour.
  *
  * <p>A row names its class as a string, because references to sixty constructors would have to be linked at every
  * start.
@@ -30,9 +31,23 @@ import picocli.CommandLine.Model.OptionSpec;
 public final class Commands {
     public static final List<Topic> TOPICS = List.of(
             topic(
-                    "Keys",
-                    command("get", "keys.GetCommand"),
+                    "Getting started",
+                    command("up", "local.UpCommand"),
                     command("put", "keys.PutCommand"),
+                    command("get", "keys.GetCommand"),
+                    command("watch", "keys.WatchCommand"),
+                    command("status", "local.StatusCommand"),
+                    delegated(
+                            "console",
+                            "io.lockstep.console.ConsoleCommand",
+                            "Shows the cluster and its keys in the browser."),
+                    delegated(
+                            "tour",
+                            "io.lockstep.console.TourCommand",
+                            "Starts throwaway clusters to break and heal in the browser, with a guided tour."),
+                    command("down", "local.DownCommand")),
+            topic(
+                    "More on keys",
                     command("add", "keys.AddCommand"),
                     command("del", "keys.DelCommand"),
                     command("ls", "keys.LsCommand"),
@@ -40,7 +55,6 @@ public final class Commands {
                     command("history", "keys.HistoryCommand"),
                     command("undo", "undo.UndoCommand"),
                     command("txn", "keys.TxnCommand"),
-                    command("watch", "keys.WatchCommand"),
                     command("export", "keys.ExportCommand"),
                     command("import", "keys.ImportKeysCommand")),
             topic(
@@ -54,25 +68,12 @@ public final class Commands {
                     command("lock", "lease.LockCommand"),
                     command("elect", "lease.ElectCommand")),
             topic(
-                    "A cluster on this machine",
-                    command("up", "local.UpCommand"),
-                    command("down", "local.DownCommand"),
-                    command("status", "local.StatusCommand"),
+                    "Logs and faults of the local cluster",
                     command("logs", "local.LogsCommand"),
                     command("kill", "local.KillCommand"),
                     command("start", "local.StartCommand"),
                     command("cut", "local.CutCommand"),
                     command("heal", "local.HealCommand")),
-            topic(
-                    "In the browser",
-                    delegated(
-                            "console",
-                            "io.lockstep.console.ConsoleCommand",
-                            "Shows the cluster and its keys in the browser."),
-                    delegated(
-                            "tour",
-                            "io.lockstep.console.TourCommand",
-                            "Starts throwaway clusters to break and heal in the browser, with a guided tour.")),
             topic(
                     "Operating a cluster",
                     delegated(

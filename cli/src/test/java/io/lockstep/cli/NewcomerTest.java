@@ -95,8 +95,24 @@ final class NewcomerTest {
     void help_listsEveryCommandUnderAHeading() {
         String help = run("help").out();
 
-        assertThat(help).containsSubsequence("\nKeys:\n  get ", "\nA cluster on this machine:\n  up ", "Examples:");
-        assertThat(Commands.all()).allSatisfy(command -> assertThat(help).contains("\n  " + command.name() + "  "));
+        assertThat(help)
+                .containsSubsequence("\nMore on keys:\n  add ", "\nOperating a cluster:\n  node ", "Examples:");
+        assertThat(Commands.all())
+                .allSatisfy(command -> assertThat(help).containsOnlyOnce("\n  " + command.name() + "  "));
+    }
+
+    @Test
+    void helpOption_ofKv_beginsWithTheCommandsOfTheFirstHour() {
+        List<String> firstTopic = run("--help")
+                .out()
+                .lines()
+                .dropWhile(line -> !line.endsWith(":"))
+                .takeWhile(line -> !line.isEmpty())
+                .toList();
+
+        assertThat(firstTopic).startsWith("Getting started:");
+        assertThat(firstTopic.stream().skip(1).map(line -> line.strip().replaceFirst(" .*", "")))
+                .containsExactly("up", "put", "get", "watch", "status", "console", "tour", "down");
     }
 
     @Test
