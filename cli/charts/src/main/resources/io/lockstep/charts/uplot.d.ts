@@ -1,3 +1,3 @@
-// The types of uplot.js, which ChartFiles takes from uPlot's WebJar.
+// The types of uplot.js, which ChartAssets takes from uPlot's WebJar.
 import uPlot from 'uplot';
 export default uPlot;

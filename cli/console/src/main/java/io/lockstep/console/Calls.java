@@ -78,7 +78,7 @@ final class Calls implements PageServer.Handler {
     private void changes(String name, Function<Arguments, Object> call) {
         rows.put(name, in -> {
             if (readOnly) {
-                throw new CommandFailed("this console changes nothing: start it without --read-only");
+                throw new CommandFailed("this console is read-only: start it without --read-only");
             }
             return call.apply(in);
         });
@@ -105,7 +105,7 @@ final class Calls implements PageServer.Handler {
                     + ": choose a prefix that the user's roles allow, or start the console with another --user";
         }
         if (failed instanceof DefiniteFailure && failed.code() == Status.Code.UNAVAILABLE) {
-            return failed.reason() + "; nothing was changed. The view Cluster shows what is wrong";
+            return failed.reason() + "; nothing was changed. The Cluster view shows what is wrong";
         }
         return Explain.failure(failed, false);
     }

@@ -115,7 +115,7 @@ final class ConsoleCommand implements Callable<Integer> {
             if (Explain.isRefusedCaller(failed)) {
                 throw new CommandFailed(why);
             }
-            console.error("the console keeps trying, but the cluster does not serve it yet: " + why);
+            console.error("the console keeps trying, but the cluster does not answer it yet: " + why);
         }
     }
 }

@@ -68,7 +68,7 @@ public final class UpgradeNote {
     private static String of(StatusResponse status) {
         int level = status.getFeatureLevel();
         if (!status.getMembersBehind().isEmpty()) {
-            return "feature level " + level + ": these members do not know all of the newest version yet: "
+            return "feature level " + level + ": these members do not support all features of the newest version yet: "
                     + status.getMembersBehind();
         }
         String gain = level < EXACTLY_ONCE_LEVEL ? "exactly-once writes" : "the new version's remaining features";

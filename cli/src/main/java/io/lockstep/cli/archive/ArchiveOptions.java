@@ -28,7 +28,7 @@ public final class ArchiveOptions {
     @Option(
             names = "--run",
             paramLabel = "ID",
-            description = "The history to use, if the archive has several. The refusal names their ids.")
+            description = "The history to use, if the archive has several. Without it, the error lists their ids.")
     String run = "";
 
     Asked at = Asked.LATEST;

@@ -63,7 +63,7 @@ record Inspection(String url, @Nullable String keyFile, Console console) {
             Optional<PlanRefusedException> refusal = refusalOfLatest(planner);
             if (refusal.filter(why -> why.why() == PlanRefusedException.Why.UNKNOWN_HISTORY)
                     .isPresent()) {
-                console.note("it has several logs: \"kv archive verify\" tells whether they are one history");
+                console.note("the archive has several logs: \"kv archive verify\" tells whether they are one history");
                 return CommandFailed.DONE;
             }
             return report(refusal.map(Reason::of).stream().toList());
@@ -118,7 +118,7 @@ record Inspection(String url, @Nullable String keyFile, Console console) {
                 }
                 long ageMillis = ageMillis(coverage.stretches());
                 if (ageMillis > ArchiveNote.MAX_LAG_MILLIS) {
-                    console.note("it has nothing of the last " + SitePrinter.number(ageMillis / 60_000)
+                    console.note("the archive has no changes from the last " + SitePrinter.number(ageMillis / 60_000)
                             + " minutes: if the cluster runs, see \"kv status\"");
                 }
                 return report(faults);
@@ -144,7 +144,7 @@ record Inspection(String url, @Nullable String keyFile, Console console) {
                 if (!since.equals(Asked.START)
                         && !excerpts.isEmpty()
                         && excerpts.get(0).afterIndex() < 0) {
-                    console.note("its log begins later than --since, at "
+                    console.note("the archive's log begins later than --since, at "
                             + excerpts.get(0).branch().first().inWords());
                 }
                 AuditTrail.read(archive, excerpts, reader, listener);

@@ -38,7 +38,7 @@ public final class Scratch implements AutoCloseable {
         try {
             path = Files.createTempDirectory(parent, OWN);
         } catch (IOException failed) {
-            throw new CommandFailed("no temporary folder can be made in " + parent + ": " + Reason.of(failed));
+            throw new CommandFailed("cannot create a temporary folder in " + parent + ": " + Reason.of(failed));
         }
         lock = lock(path);
         Runtime.getRuntime().addShutdownHook(atExit);
@@ -85,12 +85,12 @@ public final class Scratch implements AutoCloseable {
             try (FileChannel channel = FileChannel.open(old.resolve(LOCK), StandardOpenOption.WRITE)) {
                 if (channel.tryLock() != null) {
                     DurableFiles.delete(old);
-                    console.note("removed " + old + ", which a killed restore had left");
+                    console.note("removed " + old + ", which a killed restore had left behind");
                 }
             }
         } catch (IOException | UncheckedIOException | OverlappingFileLockException unknown) {
             if (Files.exists(old)) {
-                console.note(old + " holds the keys of another restore: if that was killed, delete it");
+                console.note(old + " holds the keys of another restore: if that restore was killed, delete the folder");
             }
         }
     }

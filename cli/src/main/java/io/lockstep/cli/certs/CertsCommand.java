@@ -139,7 +139,7 @@ final class CertsCommand implements Callable<Integer> {
             for (Path file : List.of(certificate(folder, name), key(folder, name))) {
                 if (Files.exists(file, LinkOption.NOFOLLOW_LINKS)) {
                     throw new CommandFailed("\"" + file
-                            + "\" is there already and is not overwritten: give another --out, or remove it");
+                            + "\" already exists and is not overwritten: give another --out, or remove it");
                 }
             }
         }

@@ -23,7 +23,7 @@ record Candidates(KvClient client, Past past, boolean namesNext) {
     CommandFailed refusal(List<Candidate> candidates, Console console) {
         candidates.forEach(each -> console.note(line(each)));
         return new CommandFailed("a leader's clock was wrong, so " + past.inWords()
-                + " fits several places in the history: run the command again with one of the options above, or with a"
+                + " matches several points in the history: run the command again with one of the options above, or with a"
                 + " revision between them");
     }
 

@@ -28,7 +28,7 @@ public final class Explain {
         }
         if (failed instanceof UnknownOutcome) {
             return line(failed.reason()) + " (" + failed.endpoint()
-                    + "); the write may or may not have happened, or may yet: read the key before you repeat it";
+                    + "); the write may or may not have happened, and may still take effect: read the key before you repeat it";
         }
         if (failed.code() == Status.Code.UNIMPLEMENTED && failed.reason().contains("lockstep.site.")) {
             return failed.endpoint()

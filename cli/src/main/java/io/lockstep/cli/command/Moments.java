@@ -58,13 +58,13 @@ public record Moments(KvClient client, Console console) {
         compareClocks(sentMillis, answer, candidates.past());
         if (answer.getPassedOverMillis() != 0) {
             console.note("a leader's clock was ahead, so times in the future, such as "
-                    + Times.of(answer.getPassedOverMillis()) + ", were passed over");
+                    + Times.of(answer.getPassedOverMillis()) + ", were ignored");
         }
         if (answer.getCandidatesCount() > 0) {
             throw candidates.refusal(answer.getCandidatesList(), console);
         }
         if (answer.getEarliest()) {
-            console.note("two leaders' clocks differed a little at that time, so the earliest state of it is taken");
+            console.note("two leaders' clocks differed a little at that time, so kv uses the earliest revision that matches");
         }
         return answer.getRevision();
     }
@@ -81,10 +81,10 @@ public record Moments(KvClient client, Console console) {
         boolean isNewest = answer.getRevision() != 0 && answer.getNextMillis() == 0;
         if (isNewest && millis > theirs && millis < sentMillis - CLOCK_ERROR_MILLIS) {
             throw new CommandFailed(
-                    clocks + ", where " + past.inWords() + " is in the future: set the wrong clock, or give "
+                    clocks + ", where " + past.inWords() + " is in the future: correct the clock that is wrong, or give "
                             + past.option() + " a revision; the newest is " + answer.getRevision());
         }
-        console.note(clocks + ": changes have the cluster's times");
+        console.note(clocks + ": changes are stamped with the cluster's time");
     }
 
     /** A member answers ABORTED while it reads the times of a long history. Each call takes that further. */
@@ -114,7 +114,7 @@ public record Moments(KvClient client, Console console) {
         }
         return failed.code() == Status.Code.UNIMPLEMENTED
                 ? new CommandFailed(
-                        "this server does not know the times of changes, which needs Lockstep 0.4.0: name a revision")
+                        "this server does not record the times of changes (that needs Lockstep 0.4.0 or newer): give a revision")
                 : failed;
     }
 }

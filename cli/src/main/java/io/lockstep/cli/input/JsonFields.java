@@ -27,10 +27,10 @@ public final class JsonFields {
     public Optional<ByteString> bytes(String name) {
         Optional<String> text = take(name);
         Optional<String> base64 = take(name + "_base64");
-        require(text.isEmpty() || base64.isEmpty(), "both \"" + name + "\" and \"" + name + "_base64\" are there");
+        require(text.isEmpty() || base64.isEmpty(), "both \"" + name + "\" and \"" + name + "_base64\" are present: keep one");
         require(
                 StandardCharsets.UTF_8.newEncoder().canEncode(text.orElse("")),
-                "\"" + name + "\" has half a character");
+                "\"" + name + "\" has an unpaired UTF-16 surrogate");
         try {
             return text.map(ByteString::copyFromUtf8)
                     .or(() -> base64.map(Base64.getDecoder()::decode).map(ByteString::copyFrom));

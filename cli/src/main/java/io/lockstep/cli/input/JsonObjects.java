@@ -61,7 +61,7 @@ public final class JsonObjects {
             boolean quoted = hasNext() && peek() == '"';
             String value = quoted ? string() : word();
             if ((quoted || !value.equals("null")) && fields.put(name, value) != null) {
-                throw new IllegalArgumentException("\"" + name + "\" is there twice");
+                throw new IllegalArgumentException("\"" + name + "\" appears twice");
             }
             JsonFields.require(fields.size() <= MAX_FIELDS, "the object has too many fields");
         } while (skip(','));

@@ -124,6 +124,6 @@ final class TextInput extends InputStream {
     }
 
     private static IOException halfACharacter() {
-        return new IOException("the input is UTF-16 with half a character: it is cut off or damaged");
+        return new IOException("the input is UTF-16 with an incomplete character: it is cut off or damaged");
     }
 }

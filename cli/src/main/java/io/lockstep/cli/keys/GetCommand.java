@@ -144,7 +144,7 @@ final class GetCommand extends ClientCommand {
                     + output.format.name().toLowerCase(Locale.ROOT));
         }
         if (at != null && revision != 0) {
-            throw CommandFailed.usage("--at and --rev both say when: choose one");
+            throw CommandFailed.usage("--at and --rev both select a revision: choose one");
         }
         past = at == null ? null : Past.of("--at", at);
         if (limit < 0) {

@@ -137,7 +137,7 @@ final class HistoryCommand extends ClientCommand {
                                     : ""));
         }
         if (compacted > 0 && (limit == 0 || changes < limit)) {
-            console().note("what was overwritten or deleted before revision " + compacted + " is compacted");
+            console().note("values that were overwritten or deleted before revision " + compacted + " are compacted");
         }
         return CommandFailed.DONE;
     }

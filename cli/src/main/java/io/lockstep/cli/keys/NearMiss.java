@@ -16,7 +16,7 @@ record NearMiss(KvClient client, Console console) {
         String prefix = withoutPattern(key);
         long keys = count(prefix);
         if (keys > 0) {
-            console.note("kv: no key is named " + Bytes.quoted(key) + (prefix.equals(key) ? "" : " (* is no pattern)")
+            console.note("kv: no key is named " + Bytes.quoted(key) + (prefix.equals(key) ? "" : " (* is not a wildcard)")
                     + ", but " + begin(keys, prefix) + ": " + ShellWord.of(Bytes.of(prefix)) + " --prefix selects "
                     + (keys == 1 ? "it" : "them"));
         }
@@ -28,7 +28,7 @@ record NearMiss(KvClient client, Console console) {
         long keys = prefix.equals(typed) ? 0 : count(prefix);
         if (keys > 0) {
             console.note(
-                    "kv: * is no pattern, but " + begin(keys, prefix) + ": write " + ShellWord.of(Bytes.of(prefix)));
+                    "kv: * is not a wildcard, but " + begin(keys, prefix) + ": write " + ShellWord.of(Bytes.of(prefix)));
         }
     }
 

@@ -88,7 +88,7 @@ final class TxnLine {
             return radix == 16 ? LeaseId.parse(text) : Long.parseLong(text, radix);
         } catch (NumberFormatException bad) {
             throw new IllegalArgumentException(
-                    Bytes.quoted(text) + " is no " + (radix == 16 ? "lease id in hexadecimal" : "number"), bad);
+                    Bytes.quoted(text) + " is not a " + (radix == 16 ? "lease id in hexadecimal" : "number"), bad);
         }
     }
 
@@ -178,7 +178,7 @@ final class TxnLine {
             default ->
                 throw new IllegalArgumentException("\\"
                         + Character.toString(Bytes.text(line.substring(at - 1)).codePointAt(0))
-                        + " is no escape; write \\\\ for a backslash");
+                        + " is not an escape sequence; write \\\\ for a backslash");
         };
     }
 
@@ -197,7 +197,7 @@ final class TxnLine {
     private static String character(long code) {
         require(
                 code <= Character.MAX_CODE_POINT && Character.getType((int) code) != Character.SURROGATE,
-                "an escape names no character; above \\uffff write \\UNNNNNNNN");
+                "an escape sequence is not a valid character; above \\uffff write \\UNNNNNNNN");
         return Bytes.ofText(Character.toString((int) code));
     }
 

@@ -73,7 +73,7 @@ final class CutCommand implements Callable<Integer> {
                 links.change(after);
             }
             named.forEach(node -> console.say(FaultFiles.name(node) + " is " + FaultText.of(after, node)));
-            console.say(outcome(local, after) + "; back with " + local.site().command("heal"));
+            console.say(outcome(local, after) + "; undo with " + local.site().command("heal"));
         }
         return CommandFailed.DONE;
     }

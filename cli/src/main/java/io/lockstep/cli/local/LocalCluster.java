@@ -114,7 +114,7 @@ public final class LocalCluster implements AutoCloseable {
                 boolean harmless =
                         List.of(LOCK_FILE, LocalSite.FOLDER, "lost+found").contains(name);
                 if (!harmless && !name.startsWith(ClusterFile.FILE)) {
-                    throw new CommandFailed(directory + " is not empty, and no cluster of \"kv up\": it has "
+                    throw new CommandFailed(directory + " is not empty, and is not a cluster of \"kv up\": it has "
                             + file.getFileName() + "; give a folder of its own with --dir");
                 }
             }
@@ -144,7 +144,7 @@ public final class LocalCluster implements AutoCloseable {
         }
         if (taken == null) {
             channel.close();
-            throw new CommandFailed("another kv is at work on " + directory + ": wait until it is done");
+            throw new CommandFailed("another kv command is changing the cluster in " + directory + ": wait until it is done");
         }
         return channel;
     }

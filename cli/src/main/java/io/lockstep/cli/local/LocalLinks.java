@@ -52,7 +52,7 @@ final class LocalLinks implements AutoCloseable {
         List<Integer> majority = cluster.majority(faults);
         for (LocalNode node : cluster.nodes()) {
             if (node.isPaused()) {
-                console.note(node.name() + " is paused, and follows once it continues: "
+                console.note(node.name() + " is paused, and applies the change once it continues: "
                         + cluster.site().command("start " + node.number()));
             } else if (node.isUp() && !node.ignoresFaults()) {
                 boolean mayHaveLeader = faults.cuts().isEmpty() || majority.contains(node.index());
@@ -69,7 +69,7 @@ final class LocalLinks implements AutoCloseable {
         for (LocalNode node : nodes) {
             if (!serving.contains(node)) {
                 await(node, receipt -> receipt.faults().equals(faults));
-                console.say(node.name() + " runs, but is still " + FaultText.of(faults, node.index()) + "; back with "
+                console.say(node.name() + " runs, but is still " + FaultText.of(faults, node.index()) + "; undo with "
                         + cluster.site().command("heal"));
             }
         }

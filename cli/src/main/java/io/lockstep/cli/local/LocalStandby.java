@@ -64,7 +64,7 @@ final class LocalStandby {
                         + site.typedCall("lag", console) + "; " + site.typedCall("site switch", console));
             }
         } catch (ClientException failed) {
-            throw new CommandFailed("site " + site.name() + " runs, but follows nobody: "
+            throw new CommandFailed("site " + site.name() + " runs, but has not become a standby: "
                     + Explain.failure(failed, new Connection().who(console).isPresent()));
         }
     }

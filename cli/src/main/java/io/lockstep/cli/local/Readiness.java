@@ -128,8 +128,8 @@ public final class Readiness implements AutoCloseable {
     private static Optional<StatusResponse> answer(@Nullable StatusResponse status, @Nullable Throwable error) {
         String reason = error == null ? "" : String.valueOf(error.getMessage());
         if (isAboutCaller(reason)) {
-            throw new CommandFailed((reason.contains(NO_USER) ? "the cluster answers users only" : reason)
-                    + ": say who asks, with LOCKSTEP_USER=NAME:PASSWORD");
+            throw new CommandFailed((reason.contains(NO_USER) ? "the cluster requires authentication" : reason)
+                    + ": set LOCKSTEP_USER=NAME:PASSWORD");
         }
         return Optional.ofNullable(status);
     }

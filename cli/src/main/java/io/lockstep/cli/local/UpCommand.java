@@ -193,7 +193,7 @@ final class UpCommand implements Callable<Integer> {
         }
         if (outcome == FirstUpload.Outcome.WRITTEN) {
             console.say(
-                    "It archives in " + used.url() + (used.keyFile().isEmpty() ? ", without a key." : ", encrypted."));
+                    "It archives to " + used.url() + (used.keyFile().isEmpty() ? ", without a key." : ", encrypted."));
         } else {
             console.note("the archive has no base yet: see " + local.site().command("status"));
         }

@@ -29,7 +29,7 @@ public final class SharePrinter {
                 : "; " + count(share.droppedVersions(), "losing version") + " dropped, since a key had too many";
         String stage = switch (share.stage()) {
             case READY -> "";
-            case ADOPTING -> "; still taking in the keys that it had before";
+            case ADOPTING -> "; still adding its existing keys to the shared prefix";
             case COPYING -> "; still copying the keys of a peer";
         };
         String first =
@@ -51,7 +51,7 @@ public final class SharePrinter {
         return state
                 + peer.behind()
                         .map(behind -> "at most " + SitePrinter.number(behind.toMillis()) + " ms behind")
-                        .orElse("no bound is proven");
+                        .orElse("lag unknown");
     }
 
     /**

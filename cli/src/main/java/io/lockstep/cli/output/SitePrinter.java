@@ -44,14 +44,14 @@ public record SitePrinter(Format format) {
                                 ? "; no site follows it"
                                 : "");
             case FOLLOWS -> site.name() + " follows " + site.other() + ": " + revision + distance(site);
-            case SUPERSEDED -> site.name() + " takes no writes, since " + site.other() + " has taken over: " + revision;
+            case SUPERSEDED -> site.name() + " accepts no writes, since " + site.other() + " has taken over: " + revision;
         };
     }
 
     private static String distance(SiteView site) {
         SiteStatus status = site.status();
         if (status.copiedRevision() > 0) {
-            return " while " + number(status.copiedRevision()) + " is copied";
+            return " while revision " + number(status.copiedRevision()) + " is copied";
         }
         Optional<Link> link = status.link().filter(known -> known.newestRevision() > 0);
         String behind = link.isEmpty() ? "" : ", " + number(status.behind()) + " behind";

@@ -48,7 +48,7 @@ public record SiteView(
             case FOLLOWS -> Stream.of(link());
             case SUPERSEDED ->
                 Stream.of(status.problem()
-                        .orElse(other + " has taken over: what it never received is listed by \"kv site lost\""));
+                        .orElse(other + " has taken over: \"kv site lost\" lists the changes that it never received"));
         };
         return all.filter(text -> !text.isEmpty()).toList();
     }
@@ -88,7 +88,7 @@ public record SiteView(
         return status.link()
                 .flatMap(Link::unregistered)
                 .map(why -> other + " will not find out if " + name
-                        + " is promoted, since it does not let it register (" + why + ")")
+                        + " is promoted, since it refuses to register the standby (" + why + ")")
                 .orElse("");
     }
 }

@@ -124,7 +124,7 @@ final class StoppedCluster implements RecoveryRun.Operator {
             throw noMember();
         }
         newPorts = LocalPlaces.portsOf(recovery.archivedMembers()).orElseThrow(StoppedCluster::noMember);
-        say("The archive is of a cluster of \"kv up\", which is made again in "
+        say("The archive belongs to a cluster of \"kv up\", which is recreated in "
                 + firstSite().directory() + ". To continue the archive, give \"kv up\" its options once more.");
         return LocalPlaces.in(firstSite().directory(), newPorts);
     }
@@ -142,7 +142,7 @@ final class StoppedCluster implements RecoveryRun.Operator {
         OutputFile file = OutputFile.ofText(Bytes.text(name), console);
         if (file.hasContent() && !RecoveryRun.isReport(command.path(name))) {
             throw CommandFailed.usage("--report would overwrite " + command.path(name)
-                    + ", which is no report: name a new file, or leave out --report to recover from this one");
+                    + ", which is not a report: name a new file, or leave out --report to recover from this one");
         }
         try (Scratch scratch = new Scratch(command.save.isEmpty() ? file.workFolder() : command.folder(), console);
                 RecoveryRun recovery = new RecoveryRun(scratch.path, this)) {

@@ -61,7 +61,7 @@ record Succession(Optional<Member> old, String peerUrl, List<Member> removed) {
         if (!down.isEmpty()) {
             String names = String.join(",", down);
             throw refused("no member can be added while a voter is down, and " + names + " can't be reached"
-                    + " from here: start what has its data. Only if it is gone for good, add --lost "
+                    + " from here: start every member that still has its data. Only for one that is gone for good, add --lost "
                     + ShellWord.of(names));
         }
         return new Succession(old, peerUrl, removed);
@@ -91,7 +91,7 @@ record Succession(Optional<Member> old, String peerUrl, List<Member> removed) {
             }
         }
         if (found.size() > 1) {
-            throw refused("the settings and the directory fit both the member at "
+            throw refused("the settings and the directory match both the member at "
                     + found.get(0).getPeerURLs(0) + " and that at "
                     + found.get(1).getPeerURLs(0) + ": correct the address or the directory");
         }

@@ -130,7 +130,7 @@ final class PrefixComparison {
             return "only " + SitePrinter.number(Suspects.MAX_KEYS)
                     + " unequal keys are read again: repeat the command when fewer keys are written";
         }
-        return suspects.undecided() == 0 ? "" : "writes kept changing them: repeat the command when they are at rest";
+        return suspects.undecided() == 0 ? "" : "writes kept changing them: repeat the command when the writes have stopped";
     }
 
     private void readAgain(List<ByteString> batch) {
@@ -164,7 +164,7 @@ final class PrefixComparison {
 
     private Optional<String> awaitMerge(KvClient receiver, SharedPrefix sender) {
         if (sender.stage() != Stage.READY) {
-            return Optional.of(sender.site() + " is still working through the keys that it had before");
+            return Optional.of(sender.site() + " is still adding its existing keys to the shared prefix");
         }
         Supplier<Optional<Peer>> link =
                 () -> SharesLook.require(receiver, between.prefix()).peer(sender.site());

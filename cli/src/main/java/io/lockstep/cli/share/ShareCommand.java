@@ -213,7 +213,7 @@ final class ShareCommand extends ChangeCommand {
             List<String> messages = new ArrayList<>(List.of(Sharing.line(share)));
             if ((merge || copy) && originsBefore.equals(origins(client, there))) {
                 messages.add("The sites had joined already, so " + (copy ? "--copy" : "--merge")
-                        + " has changed nothing. To join anew, first run \"kv site unshare "
+                        + " has changed nothing. To join again, first run \"kv site unshare "
                         + Words.escape(Bytes.text(prefix))
                         + " --force" + connection.typed() + "\".");
             } else if (copy) {
@@ -229,7 +229,7 @@ final class ShareCommand extends ChangeCommand {
             }
             if (share.stage() != Stage.READY
                     || share.peers().stream().anyMatch(peer -> peer.behind().isEmpty())) {
-                messages.add("Existing keys may still be on their way: \"kv site status" + connection.typed()
+                messages.add("Existing keys may still be in transit: \"kv site status" + connection.typed()
                         + "\" shows the progress.");
             }
             SharePrinter.changed(out, output.format, List.of(share), messages);

@@ -56,9 +56,9 @@ final class Prompt {
                         case UNAVAILABLE, DEADLINE_EXCEEDED -> false;
                         default -> true;
                     };
-            return answers ? "" : " (away)";
+            return answers ? "" : " (unreachable)";
         } catch (TimeoutException slow) {
-            return " (away)";
+            return " (unreachable)";
         } catch (InterruptedException ended) {
             Thread.currentThread().interrupt();
             return "";

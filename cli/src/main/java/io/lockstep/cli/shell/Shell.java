@@ -161,7 +161,7 @@ final class Shell {
                 return code.get(1, TimeUnit.SECONDS);
             } catch (TimeoutException stillRuns) {
                 if (givenUp()) {
-                    console.error("the command ignores Ctrl-C, and is left behind");
+                    console.error("the command ignores Ctrl-C, and keeps running in the background");
                     return CommandFailed.INTERRUPTED;
                 }
             } catch (ExecutionException impossible) {

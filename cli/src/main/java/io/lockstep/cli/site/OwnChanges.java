@@ -123,7 +123,7 @@ final class OwnChanges implements AutoCloseable {
     private static String doubt(Comparison comparison) {
         return comparison.kind() == Comparison.Kind.UNRELATED
                 ? ""
-                : "; the other site may have them too, but it did not answer this command or could not prove it";
+                : "; the other site may have them too, but it did not answer, or could not confirm that";
     }
 
     /** Saves the changes after the shared revision, and returns their number. Leaves no file if there are none. */

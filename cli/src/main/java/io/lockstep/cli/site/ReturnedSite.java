@@ -59,7 +59,7 @@ public record ReturnedSite(KvClient client, Connection connection, OtherSite oth
                             + " that needs a recovery: swap --endpoints and --other-endpoints");
                 }
             } catch (ClientException silent) {
-                console.note("the site at " + endpoints + " can't be asked: " + silent.reason());
+                console.note("the site at " + endpoints + " did not report its status: " + silent.reason());
             }
         }
         return Optional.empty();

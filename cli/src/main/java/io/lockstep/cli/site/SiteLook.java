@@ -102,7 +102,7 @@ public final class SiteLook {
             } catch (ClientException failed) {
                 String name = name(standby.endpoints());
                 if (Explain.isRefusedCaller(failed)) {
-                    refusals.add(name + " refuses the caller (" + failed.reason()
+                    refusals.add(name + " rejects your credentials (" + failed.reason()
                             + "): name a user of that site with --other-user");
                 } else {
                     silent.add(name);

@@ -101,7 +101,7 @@ final class SiteLostCommand extends ClientCommand {
             there = look.of(leads).status();
         } catch (ClientException silent) {
             throw new CommandFailed(
-                    name + " can't be asked which changes it has (" + silent.reason() + "): name the site that"
+                    name + " did not report which changes it has (" + silent.reason() + "): name the site that"
                             + " leads now with --other-endpoints, or the last shared revision with --since");
         }
         if (there.role() != Role.LEADS) {

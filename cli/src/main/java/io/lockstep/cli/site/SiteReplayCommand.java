@@ -168,7 +168,7 @@ final class SiteReplayCommand extends ClientCommand {
         if (newest > 0 && newest <= shared) {
             throw new CommandFailed("nothing was written: this list ends at revision " + SitePrinter.number(newest)
                     + ", but the site's newest promotion lost only changes after " + SitePrinter.number(shared)
-                    + ". If the list is of an earlier loss and was never replayed, add --force");
+                    + ". If the list is from an earlier failover and was never replayed, add --force");
         }
     }
 

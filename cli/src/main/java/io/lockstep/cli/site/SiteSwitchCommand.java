@@ -80,7 +80,7 @@ final class SiteSwitchCommand extends SiteCommand {
             Switched done = Waiting.on(client.sites().takeOver(source, timeout));
             out.line(site.name() + " leads from revision " + SitePrinter.number(done.revision()) + " on"
                     + done.withoutWrites()
-                            .map(pause -> "; no site took writes for " + pause.toMillis() + " ms")
+                            .map(pause -> "; no site accepted writes for " + pause.toMillis() + " ms")
                             .orElse(""));
         }
     }
@@ -93,11 +93,11 @@ final class SiteSwitchCommand extends SiteCommand {
             try {
                 Waiting.on(partner.sites().status());
             } catch (ClientException silent) {
-                throw new CommandFailed(site.other() + " can't be asked (" + silent.reason() + "), and may have taken"
+                throw new CommandFailed(site.other() + " did not report its status (" + silent.reason() + "), and may have taken"
                         + " over; if it is lost, run " + advice(client, "promote"));
             }
             SiteStatus leads = Waiting.on(client.sites().abortSwitch(partner));
-            out.line("the switch is taken back: "
+            out.line("the switch is aborted: "
                     + (leads.clusterId() == site.status().clusterId() ? site.name() : site.other())
                     + " leads again, at revision " + SitePrinter.number(leads.revision()));
         }

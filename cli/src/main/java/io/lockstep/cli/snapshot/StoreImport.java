@@ -70,7 +70,7 @@ final class StoreImport {
                     throw new IOException("the store compacted its history " + TRIES
                             + " times while it was being copied: pause its automatic compaction, then try again");
                 }
-                console.note("the store compacted revision " + revision + " meanwhile: copying starts again");
+                console.note("the store compacted revision " + revision + " meanwhile: restarting the copy");
             }
         }
     }

@@ -53,7 +53,7 @@ import picocli.CommandLine.Parameters;
                     + " interruption, run the command again.",
             "",
             "Examples:",
-            "  kv undo --revision 42                  takes back what revision 42 did, and keeps later changes",
+            "  kv undo --revision 42                  reverts what revision 42 did, and keeps later changes",
             "  kv undo app/ --prefix --to 14:05       all keys with the prefix app/, as they were at 14:05",
             "  kv undo app/ --prefix --to 14:05 --archive s3://backups/prod",
             "  kv undo greeting --to 7 --dry-run      only shows what would change"
@@ -77,11 +77,11 @@ final class UndoCommand extends ClientCommand {
     @Option(
             names = "--to",
             paramLabel = "N|TIME",
-            description = "Take back all changes after this revision, or after a time such as " + When.EXAMPLES + ".")
+            description = "Revert all changes after this revision, or after a time such as " + When.EXAMPLES + ".")
     @Nullable
     String to;
 
-    @Option(names = "--revision", paramLabel = "N", description = "Take back only this revision.")
+    @Option(names = "--revision", paramLabel = "N", description = "Revert only this revision.")
     @Nullable
     Long revision;
 
@@ -115,8 +115,8 @@ final class UndoCommand extends ClientCommand {
     public void check() {
         if ((to == null) == (revision == null)) {
             throw CommandFailed.usage(
-                    "give either --revision N, which takes back that revision, or --to N|TIME, which takes"
-                            + " back all after it; \"kv history KEY\" shows the revisions");
+                    "give either --revision N, which reverts that revision, or --to N|TIME, which reverts"
+                            + " everything after it; \"kv history KEY\" shows the revisions");
         }
         if (revision != null) {
             checkRevision(revision);
@@ -141,8 +141,8 @@ final class UndoCommand extends ClientCommand {
         }
         before = taken - 1;
         if (archive.isGiven()) {
-            throw CommandFailed.usage("--archive can't take back a single revision: give --to " + before
-                    + ", which takes back all after it");
+            throw CommandFailed.usage("--archive can't revert a single revision: give --to " + before
+                    + ", which reverts everything after it");
         }
     }
 
@@ -255,7 +255,7 @@ final class UndoCommand extends ClientCommand {
     private void confirm(long total) {
         if (!yes && !console().isTyped()) {
             throw new CommandFailed(
-                    "nothing was written: there is no terminal to ask at; add --yes to write " + keys(total));
+                    "nothing was written: there is no terminal to ask for confirmation; add --yes to write " + keys(total));
         }
         if (!yes && !Question.isAgreed("Write " + keys(total) + "?", console())) {
             throw new CommandFailed("nothing was written");

@@ -58,7 +58,7 @@ public final class When {
         try {
             time = parse().truncatedTo(ChronoUnit.MILLIS);
         } catch (DateTimeException e) {
-            throw refused("is no valid time: write it like " + EXAMPLES);
+            throw refused("is not a valid time: write it like " + EXAMPLES);
         }
         if (time.isAfter(now.toInstant().plus(CLOCK_ERROR))) {
             throw refused("is in the future, since it is " + now.toLocalTime().truncatedTo(ChronoUnit.SECONDS)
@@ -100,7 +100,7 @@ public final class When {
         if (text.matches("@?\\d+")) {
             throw refused("is a number, not a time: write it like " + EXAMPLES + ", or @SECONDS since 1970");
         }
-        return now.toInstant().minus(ago().orElseThrow(() -> refused("is no time: write it like " + EXAMPLES)));
+        return now.toInstant().minus(ago().orElseThrow(() -> refused("is not a time: write it like " + EXAMPLES)));
     }
 
     private Optional<Duration> ago() {
@@ -141,7 +141,7 @@ public final class When {
             throw refused(
                     offsets.isEmpty()
                             ? "did not exist in the zone " + zone + ", where the clocks were put forward"
-                            : "came twice in the zone " + zone + ": write " + local + offsets.get(0) + " or " + local
+                            : "occurred twice in the zone " + zone + ": write " + local + offsets.get(0) + " or " + local
                                     + offsets.get(1));
         }
         return local.toInstant(offsets.get(0));

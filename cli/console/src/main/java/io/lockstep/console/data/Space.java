@@ -21,7 +21,7 @@ public final class Space {
 
     public List<Row> count(KvClient client, ByteString prefix) {
         if (!counting.tryAcquire()) {
-            throw new CommandFailed("an earlier count is still running; this one follows it");
+            throw new CommandFailed("an earlier count is still running; this one starts after it");
         }
         try {
             UsageTree tree = new UsageTree(prefix, SHAPE);

@@ -235,7 +235,7 @@ public final class Story {
         if (!asExpected) {
             throw new CommandFailed("the " + answer.action() + " at " + answer.member()
                     + (answer.failure() == null
-                            ? " had another result than planned"
+                            ? " had an unexpected result"
                             : " failed with \"" + answer.failure().reason() + "\"")
                     + ". A button or a busy machine may have disturbed the step: run it again");
         }
@@ -247,7 +247,7 @@ public final class Story {
         while (!condition.getAsBoolean()) {
             if (System.nanoTime() - deadline > 0) {
                 throw new CommandFailed(
-                        "waited " + TourSite.TIMEOUT.toSeconds() + " s in vain until " + what + ": try again");
+                        "timed out after " + TourSite.TIMEOUT.toSeconds() + " s of waiting until " + what + ": try again");
             }
             sleep(RETRY_PAUSE);
         }

@@ -1,4 +1,4 @@
-// What to do about each kind of problem. The class Problems names these entries, and the manual has the whole procedures.
+// What to do about each kind of problem. The class ProblemDetector names these entries, and the manual has the whole procedures.
 
 /** @type {Record<string, {title: string, steps: {text: string, command?: string}[], manual: string}>} */
 export const ADVICE = {
@@ -31,7 +31,7 @@ export const ADVICE = {
   site: {
     title: 'No member of a site answers',
     steps: [
-      { text: 'The site may be sound, and only unreachable from here. Check the addresses and the certificates.', command: 'kv endpoint health' },
+      { text: 'The site may be healthy, and only unreachable from here. Check the addresses and the certificates.', command: 'kv endpoint health' },
       { text: 'If the members are down, start them; "kv up" does that for a cluster on this machine. Nothing is lost while a majority of their disks is intact.' },
       { text: 'If the site is gone, promote its standby, or restore a backup. Sites that share a prefix with it continue by themselves.' },
     ],
@@ -47,9 +47,9 @@ export const ADVICE = {
     manual: 'docs/operate/archive.md#monitoring',
   },
   link: {
-    title: 'The sites are out of step',
+    title: 'Replication between sites is broken or late',
     steps: [
-      { text: 'Ask the site what is wrong. The line "problem" names the command that ends it.', command: 'kv site status' },
+      { text: 'Ask the site what is wrong. The line "problem" names the command that fixes it.', command: 'kv site status' },
       { text: 'After an outage, the sites catch up by themselves. A link that somebody has cut stays down until "kv site heal" at that site.' },
     ],
     manual: 'docs/operate/sites.md',

@@ -13,7 +13,7 @@ const SECTIONS = [
   { name: 'Tour', views: ['tour'], component: Tour },
   { name: 'Cluster', views: ['cluster'], component: Cluster },
   { name: 'Data', views: Object.keys(DATA_VIEWS), component: Data },
-  { name: 'Dial', views: ['dial'], component: Dial },
+  { name: 'Consistency', views: ['dial'], component: Dial },
   { name: 'Help', views: ['help'], component: Help },
 ];
 

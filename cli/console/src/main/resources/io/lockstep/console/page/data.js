@@ -8,7 +8,7 @@ import { SiteChoice } from './site-choice.js';
 import { Space } from './space.js';
 import { Watch } from './watch.js';
 
-/** A sound member proves its state about once a second. */
+/** A healthy member renews its staleness bound about once a second. */
 const USUAL_STALENESS_MILLIS = 5000;
 
 /** @type {Record<string, {title: string, component: (props: {view: View}) => unknown}>} */

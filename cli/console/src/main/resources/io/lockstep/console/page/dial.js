@@ -1,4 +1,4 @@
-// The view Dial: a key, a member, a consistency, a button.
+// The view Consistency: reads or writes a key at a chosen member and consistency level.
 import { call, useAction } from './api.js';
 import { SteadyLoad } from './load.js';
 import { Card, Notice, submitted, typed } from './parts.js';
@@ -52,7 +52,7 @@ export function Dial({ view }) {
     });
   return html`
     <header class="heading">
-      <h1>The dial</h1>
+      <h1>Consistency levels</h1>
       <p class="muted">Each read chooses between an answer that is up to date and one that is always available.</p>
     </header>
     <div class="split dial">

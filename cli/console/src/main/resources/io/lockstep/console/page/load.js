@@ -1,4 +1,4 @@
-// A steady load at every point of the dial at once.
+// A steady load of reads at all consistency levels at once.
 import { call } from './api.js';
 import { Chart, Notice } from './parts.js';
 import { html, useEffect, useRef, useState } from './preact.js';

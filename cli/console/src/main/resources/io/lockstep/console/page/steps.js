@@ -1,4 +1,4 @@
-// The texts of the guided tour. The class Story runs the steps.
+// The texts of the guided tour. The class TourStepRunner runs the steps.
 
 /** @type {{title: string, texts: string[], run?: string, button?: string, lesson?: string}[]} */
 export const STEPS = [
@@ -76,7 +76,7 @@ export const STEPS = [
     texts: [
       'Synchronise where a wrong answer is worse than none. Replicate where no answer is worse than an old one.',
       'Two more kinds of read lie in between. A bounded read is stale only up to a limit that you set. Each write gets a number, its revision, and a read can insist on including it.',
-      'These clusters are yours to break. Use the buttons in the picture, and try all four kinds of read in the view Dial.',
+      'These clusters are yours to break. Use the buttons in the picture, and try all four kinds of read in the Consistency view.',
     ],
   },
 ];

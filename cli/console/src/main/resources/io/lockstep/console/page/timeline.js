@@ -1,4 +1,4 @@
-// Answers to reads and writes, each with its cost, its proof, and the commands that do the same.
+// Answers to reads and writes, each with its latency, its staleness bound, and the commands that do the same.
 import { Badge, bound, figure, grouped } from './parts.js';
 import { html } from './preact.js';
 
@@ -8,7 +8,7 @@ function Proof({ answer: { action, result, failure }, harm }) {
   if (!result) return html`<${Badge} tone="bad">${failure?.unknown ? 'May have happened' : 'Refused'}<//>`;
   if (action === 'write') return html`<${Badge} tone="good">Stored by a majority<//>`;
   if (result.stalenessMillis === 0 || action === 'linearizable read') return html`<${Badge} tone="good">Newest at this site<//>`;
-  return html`<${Badge} tone="warn">${result.stalenessMillis ? `At most ${bound(result.stalenessMillis)} old` : 'Age not proven'}<//>`;
+  return html`<${Badge} tone="warn">${result.stalenessMillis ? `At most ${bound(result.stalenessMillis)} old` : 'Age unknown'}<//>`;
 }
 
 /** @param {{recipe: Answer['recipe']}} props */

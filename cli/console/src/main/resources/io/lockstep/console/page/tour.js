@@ -72,7 +72,7 @@ function Step({ index, outcome, setOutcome }) {
         <div class="lesson ${isHarmful(outcome) ? 'bad' : ''}" role="status"><p><b>${outcome.conclusion}</b></p><p>${lesson}</p></div>`}
       <p class="row onward">
         <a class="button ${outcome || !run ? 'primary' : ''}" href=${isLast ? address('dial') : stepAt(index + 1)}>
-          ${isLast ? 'Open the dial' : index === 0 ? 'Start the tour' : 'Next'}
+          ${isLast ? 'Try the consistency levels' : index === 0 ? 'Start the tour' : 'Next'}
         </a>
         ${index > 0 && html`<a href=${stepAt(index - 1)}>Back</a>`}
       </p>

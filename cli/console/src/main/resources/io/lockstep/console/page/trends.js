@@ -12,7 +12,7 @@ const RATE_MOMENTS = 4;
 const MAX_RATE = 1e6;
 
 /**
- * An idle member proves its state about once a second, so its bound rises and falls below this. The chart shows how far a
+ * An idle member renews its staleness bound about once a second, so the bound rises and falls below this. The chart shows how far a
  * member is above it.
  */
 const IDLE_STALENESS_MILLIS = 2000;

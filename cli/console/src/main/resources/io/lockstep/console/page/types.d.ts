@@ -38,7 +38,7 @@ type Answer = {
 };
 type Second = { level: string; sent: number; answered: number; latencyMillis?: number; stalenessMillis?: number };
 
-/** The result of each call of the class Calls. */
+/** The result of each call of the class ApiRoutes. */
 type Results = {
   update: Update;
   list: Listing;
