@@ -7,8 +7,8 @@ import java.nio.file.Path;
 import java.util.Arrays;
 
 /**
- * Runs a main class from a folder that is not on the class path. The build starts its rehearsals through this class,
- * because the JVM uses an AOT cache only with the class path that the cache was recorded with.
+ * Runs a main class from a folder that is not on the class path. The build starts its AOT training runs through this
+ * class, because the JVM uses an AOT cache only with the class path that the cache was recorded with.
  */
 final class Trampoline {
     private Trampoline() {}

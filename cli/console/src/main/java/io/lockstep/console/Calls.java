@@ -28,7 +28,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
 
-/** The table of the page's calls. Each row says whether the call changes anything, so {@code --read-only} can refuse it. */
+/**
+ * Routes the page's API calls by name. Each route says whether it changes anything, so that {@code --read-only} can
+ * refuse it.
+ */
 final class Calls implements PageServer.Handler {
     private final Map<String, Function<Arguments, Object>> rows = new HashMap<>();
     private final Monitor monitor;

@@ -7,7 +7,7 @@ import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
 import java.util.function.IntFunction;
 
-/** The line below a status table that reports an archive that fails. */
+/** The warning below a status table that the archive fails or lags. */
 public final class ArchiveNote {
     /** The lag at which the alert fires too. */
     public static final long MAX_LAG_MILLIS = TimeUnit.MINUTES.toMillis(5);

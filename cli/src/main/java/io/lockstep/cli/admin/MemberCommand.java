@@ -88,7 +88,7 @@ abstract sealed class MemberCommand extends ClientCommand {
             members().added(added, answer, Bytes.text(name), texts(peerUrls));
             tryPrint(added);
             if (output.format == Format.simple) {
-                // Not on standard output: in a script's hands, they would override the URLs of a settings file.
+                // Not on standard output: a script that exports them would override the URLs of a settings file.
                 MemberPrinter.listenVariables(answer).forEach(console()::note);
                 MemberPrinter.nodeCommand(answer, Bytes.text(name)).ifPresent(this::advise);
             }

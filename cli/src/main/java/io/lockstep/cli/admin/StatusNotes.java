@@ -10,11 +10,11 @@ import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/** The lines below a status table: what needs the operator although the members serve. */
+/** The warnings below a status table: problems that need an operator even though the members serve. */
 public final class StatusNotes {
     private StatusNotes() {}
 
-    /** @param nameAt the name of the member at a place of the list */
+    /** @param nameAt returns the name of the member at an index of the list */
     public static List<String> of(List<Optional<StatusResponse>> statuses, IntFunction<String> nameAt) {
         List<StatusResponse> all = statuses.stream()
                 .map(status -> status.orElse(StatusResponse.getDefaultInstance()))

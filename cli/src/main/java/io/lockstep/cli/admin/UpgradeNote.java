@@ -32,7 +32,10 @@ public final class UpgradeNote {
         return newerThanOthers(withLevel(statuses)).map(StatusResponse::getMembersBehind);
     }
 
-    /** Returns a note if a member is older than this command line: its new package may only lack a restart. */
+    /**
+     * Returns a note if a member is older than this command line. It may have the new package, but not have been
+     * restarted.
+     */
     static Optional<String> olderThan(String own, List<Optional<StatusResponse>> statuses) {
         return withLevel(statuses).stream()
                 .map(StatusResponse::getLockstepVersion)

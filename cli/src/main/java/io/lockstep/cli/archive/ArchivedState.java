@@ -19,7 +19,7 @@ import java.util.Objects;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** The state of one time, rebuilt from an archive in a temporary folder. */
+/** The state at one point in time, rebuilt from an archive in a temporary folder, for point-in-time recovery. */
 public final class ArchivedState implements Closeable {
     private final Scratch scratch;
     private final Replay replay;

@@ -16,7 +16,7 @@ import java.nio.file.Path;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** Opens archives for commands, and words their failures. */
+/** Opens an archive for a command, and turns its failures into error messages. */
 final class Archives {
     private Archives() {}
 

@@ -7,9 +7,10 @@ import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A time, a revision or "latest", as an option has named it. Only {@link #moment} needs the server's classes.
+ * The value of an option such as {@code --at}: a time, a revision or "latest". Only {@link #moment} needs the server's
+ * classes.
  *
- * @param revision 0 unless one was named
+ * @param revision 0 unless the option gave a revision
  */
 record Asked(@Nullable Instant time, long revision) {
     static final Asked LATEST = new Asked(null, 0);
@@ -34,7 +35,7 @@ record Asked(@Nullable Instant time, long revision) {
         return since;
     }
 
-    /** Only the archive could compare a time with a revision. */
+    /** Returns false for a time and a revision, because only the archive could compare those. */
     boolean isAfter(Asked other) {
         return (time != null && other.time != null)
                 ? time.isAfter(other.time)

@@ -32,7 +32,7 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Does the work of the commands of {@code kv archive}. Each method returns an exit code. */
+/** Implements {@code kv archive status}, {@code verify} and {@code log}. Each method returns an exit code. */
 record Inspection(String url, @Nullable String keyFile, Console console) {
     int status(boolean json) {
         return Archives.use(url, keyFile, console, (archive, listener) -> {
@@ -74,7 +74,10 @@ record Inspection(String url, @Nullable String keyFile, Console console) {
         return TimeToPosition.isFuture(stretch.endMillis(), System.currentTimeMillis());
     }
 
-    /** A time in the future would hide that the others are old, so it counts only if there is no other. */
+    /**
+     * Returns the age of the newest restorable time. It ignores times in the future, which would hide that the others
+     * are old, and returns 0 if there is no other.
+     */
     private static long ageMillis(List<Stretch> stretches) {
         long now = System.currentTimeMillis();
         return stretches.stream()

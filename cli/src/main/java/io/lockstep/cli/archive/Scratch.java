@@ -20,14 +20,18 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A folder for a replay or a recovery. It holds all keys, unencrypted, so it is deleted after Ctrl-C too, and after a kill by the next
- * command. A file lock tells that it is in use, since machines may share its parent.
+ * A temporary folder for a replay or a recovery. It holds all keys unencrypted, so it must not be left behind: Ctrl-C
+ * deletes it too, and after a kill the next command does. A file lock shows that it is in use, since several machines
+ * may share its parent.
  */
 public final class Scratch implements AutoCloseable {
     private static final String NAME = "kv-archive";
     private static final String LOCK = "lock";
 
-    /** A process must not try its own locks: closing any channel of a file releases them. */
+    /**
+     * The prefix of this process's folders. A process must not probe its own locks, because closing any channel of a
+     * file releases them.
+     */
     private static final String OWN = NAME + Long.toUnsignedString(Identity.newNonce()) + "-";
 
     public final Path path;
@@ -50,7 +54,7 @@ public final class Scratch implements AutoCloseable {
         return console.resolve(console.environment("TMPDIR").orElse(System.getProperty("java.io.tmpdir")));
     }
 
-    /** The file gets its name once it is locked. Returns null if the file system has no locks. */
+    /** Locks the file before giving it its final name. Returns null if the file system has no locks. */
     private static @Nullable FileChannel lock(Path folder) {
         Path begun = folder.resolve(LOCK + ".new");
         FileChannel channel = null;
@@ -59,7 +63,7 @@ public final class Scratch implements AutoCloseable {
             var unused = channel.lock();
             Files.move(begun, folder.resolve(LOCK));
         } catch (IOException unsupported) {
-            // Later commands then name the folder, and leave it.
+            // Without a lock file, later commands report the folder instead of deleting it.
         }
         return channel;
     }
@@ -72,7 +76,7 @@ public final class Scratch implements AutoCloseable {
                 }
             }
         } catch (IOException | DirectoryIteratorException unreadable) {
-            // This command does not need that folder's list.
+            // The clean-up is optional, so a folder that can't be listed is no error.
         }
     }
 
@@ -95,7 +99,7 @@ public final class Scratch implements AutoCloseable {
         }
     }
 
-    /** At an exit, the replay may still create files. */
+    /** Tries several times, because the replay may still create files while the process exits. */
     private void delete() {
         for (int attempt = 0; attempt < 3; attempt++) {
             try (lock) {

@@ -15,7 +15,7 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Words the refusal of an ambiguous time: a line for each candidate, with the option that chooses it.
+ * Reports a time that matches several revisions. It prints a line for each candidate, with the option that selects it.
  *
  * @param namesNext whether the option names the first revision after the point, as {@code --since} does
  */

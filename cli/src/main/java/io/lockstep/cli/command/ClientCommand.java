@@ -49,7 +49,7 @@ public abstract class ClientCommand implements Callable<Integer> {
 
     private int ask(KvClient client) throws IOException {
         Text out = console.text();
-        // A closed pipe ends a command in silence, so it must not take the place of another failure.
+        // A closed pipe ends a command silently, so it must not hide another failure.
         boolean hasFailed = true;
         try (Progress unused = progress()) {
             int exitCode = run(client, out);
@@ -94,7 +94,7 @@ public abstract class ClientCommand implements Callable<Integer> {
                 : connection.open(console, readsInput(), lasts());
     }
 
-    /** Prints the text immediately. A closed pipe ends the command in silence, so it must have nothing left to change. */
+    /** Prints the text immediately. A closed pipe ends the command silently, so it must have nothing left to change. */
     public final void print(Text text) {
         try {
             text.writeTo(console.out());

@@ -69,7 +69,10 @@ public record Moments(KvClient client, Console console) {
         return answer.getRevision();
     }
 
-    /** Nobody here knows which clock is right. But a past time that the cluster has not reached can't select a state. */
+    /**
+     * Warns if this machine's clock and the cluster's differ; either may be the wrong one. Fails if the time is in the
+     * past here but in the future for the cluster, since it then selects no revision.
+     */
     private void compareClocks(long sentMillis, RevisionAtResponse answer, Past past) {
         long theirs = answer.getClusterMillis();
         long ours = System.currentTimeMillis();
@@ -87,7 +90,7 @@ public record Moments(KvClient client, Console console) {
         console.note(clocks + ": changes are stamped with the cluster's time");
     }
 
-    /** A member answers ABORTED while it reads the times of a long history. Each call takes that further. */
+    /** A member answers ABORTED while it reads the times of a long history. Each retry continues that work. */
     private RevisionAtResponse ask(long millis) {
         RevisionAtRequest request = RevisionAtRequest.newBuilder()
                 .setTimeMillis(millis)

@@ -5,7 +5,10 @@ import java.util.Arrays;
 import java.util.Optional;
 import picocli.CommandLine.Model.CommandSpec;
 
-/** The options that stand on a command line, as opposed to those of variables and of the shell. */
+/**
+ * The options that are given on the command line itself, as opposed to those from environment variables or from
+ * {@code kv shell}.
+ */
 public record TypedOptions(CommandSpec command) {
     /** Returns the first of these options that was typed. */
     public Optional<String> anyOf(String... names) {

@@ -13,8 +13,8 @@ import java.nio.file.StandardOpenOption;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Input that can be read twice. What is read from a pipe or a device is copied into a private, unlinked temporary file.
- * So wrong input is noticed at its first line, and not when the disk is full.
+ * Input that can be read twice. A pipe or a device is copied into a private, unlinked temporary file as it is read. So
+ * invalid input is noticed at its first line, and not only when the disk is full.
  */
 public final class InputFile implements AutoCloseable {
     private final FileChannel channel;

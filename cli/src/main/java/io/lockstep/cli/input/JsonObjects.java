@@ -10,7 +10,7 @@ import java.util.Map;
  * omitted. Any other input throws {@link IllegalArgumentException} with the reason.
  */
 public final class JsonObjects {
-    /** JSON's white space, a byte order mark where files were joined, and the mark at the end of a DOS file. */
+    /** JSON's white space, a byte order mark where files were joined, and the character that ends a DOS file. */
     private static final String BLANK = " \t\r\n\ufeff\u001a";
 
     private static final int QUOTED_CHARS = 30;

@@ -9,7 +9,9 @@ import io.lockstep.client.GetOptions;
 import io.lockstep.client.KvClient;
 import io.lockstep.proto.text.ShellWord;
 
-/** Tells a person at a terminal why a key has selected nothing, if it was probably meant as a prefix or a pattern. */
+/**
+ * Prints a hint at a terminal if a key has matched nothing, and was probably meant as a prefix or a wildcard pattern.
+ */
 record NearMiss(KvClient client, Console console) {
     /** For a command that has looked for exactly this key. */
     void ofKey(String key) {

@@ -13,7 +13,7 @@ import java.util.stream.Collectors;
 final class FaultText {
     private FaultText() {}
 
-    /** Returns a text like {@code cut off from node1 and node2}, which is empty if the node's links are sound. */
+    /** Returns a text like {@code cut off from node1 and node2}, which is empty if the node's links are healthy. */
     static String of(LinkFaults faults, int node) {
         List<String> parts = new ArrayList<>();
         if (!faults.cutFrom(node).isEmpty()) {

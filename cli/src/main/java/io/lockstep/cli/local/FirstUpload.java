@@ -13,7 +13,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.regex.Pattern;
 
-/** Waits until a local cluster has shown whether it can write its archive. It reads the metrics, which need no user. */
+/**
+ * Waits until a local cluster's first upload to its archive has succeeded or failed. It reads the metrics, which need
+ * no log-in.
+ */
 record FirstUpload(LocalCluster cluster, Readiness readiness) {
     /** A node reports a feature level that is too low only after 15 s. */
     private static final long MAX_WAIT_NANOS = TimeUnit.SECONDS.toNanos(30);

@@ -15,7 +15,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The archive of a local site. Its folder remembers it, so that every start gives all nodes the same.
+ * The archive settings of a local site. They are stored in the site's folder, so that all nodes get the same ones at
+ * every start.
  *
  * @param url empty if there is no archive. The nodes run in folders of their own, so both paths are absolute
  * @param keyFile empty if the archive is not encrypted
@@ -50,7 +51,7 @@ public record LocalArchive(String url, String keyFile) {
                         .orElse(keyFile));
     }
 
-    /** A mistyped URL must not become a folder, so the node gets it as it is, and refuses it. */
+    /** A mistyped URL must not become a folder. So it is passed on unchanged, and the node refuses it. */
     private static String absoluteUrl(String given, Console console) {
         return given.matches("(?s).*:/.*|(~|s3:|s3//).*") ? given : absolute(given, console);
     }
@@ -73,7 +74,7 @@ public record LocalArchive(String url, String keyFile) {
         }
     }
 
-    /** The key comes first, so that a crash in between leaves no archive without it. */
+    /** Stores the key file's path first, so that a crash in between can't leave the archive without its key. */
     void write(Path directory) throws IOException {
         DurableFiles.write(directory.resolve(KEY_PATH_FILE), keyFile.getBytes(StandardCharsets.UTF_8));
         DurableFiles.write(directory.resolve(URL_FILE), url.getBytes(StandardCharsets.UTF_8));
@@ -86,7 +87,7 @@ public record LocalArchive(String url, String keyFile) {
                 .toList();
     }
 
-    /** The nodes get none of the variables of {@code kv node}. */
+    /** Warns about the archive variables of {@code kv node}, which local nodes don't get. */
     void noteIgnoredVariables(Console console) {
         Stream.of("LOCKSTEP_ARCHIVE", "LOCKSTEP_ARCHIVE_RETENTION", "LOCKSTEP_ARCHIVE_INTERVAL")
                 .filter(name -> console.environment(name).isPresent())

@@ -22,9 +22,9 @@ import java.nio.file.Files;
 import java.util.List;
 import java.util.Optional;
 
-/** A further local site that accepts writes and shares prefixes, instead of following the first site. */
+/** Sets up an additional local site that accepts writes and shares prefixes, instead of following the first site. */
 final class LocalPeer {
-    /** A site with this file in its folder is never made a standby by {@code kv up}. */
+    /** The marker file of such a site. {@code kv up} never makes a site with this file a standby. */
     static final String MARK = "writing-site";
 
     private final LocalSite site;

@@ -14,8 +14,8 @@ import java.util.OptionalLong;
 import java.util.Set;
 
 /**
- * All that {@code kv up} needs of Linux, each with what it does on other systems, such as macOS. If a process exits
- * meanwhile, the result is empty.
+ * The process operations of {@code kv up}. Each uses Linux's interfaces, and has a fallback for other systems such as
+ * macOS. If a process exits meanwhile, the result is empty.
  */
 final class Processes {
     private static final Path PROC = Path.of("/proc");
@@ -28,8 +28,8 @@ final class Processes {
     record Owner(long pid, String command) {}
 
     /**
-     * Returns the start of a command whose process outlives the terminal. Without a session of its own, it ignores the
-     * terminal's signals instead, and Java keeps it so.
+     * Returns the first words of a command line whose process outlives the terminal. Where {@code setsid} is missing,
+     * the process ignores the terminal's signals instead, and the JVM keeps ignoring them.
      */
     static List<String> detached() {
         return List.of(

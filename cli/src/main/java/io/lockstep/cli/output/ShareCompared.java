@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param keys how many keys exist or have a conflict at either site
  * @param different the keys that differ although each site has merged the other's changes
- * @param undecided how many keys were not seen equal, but may only have been on their way
+ * @param undecided how many keys differed, but perhaps only because their changes were in transit
  * @param obstacle why keys are undecided or nothing was compared; empty if the comparison is complete
  */
 public record ShareCompared(Between between, long keys, List<Difference> different, long undecided, String obstacle) {

@@ -239,7 +239,7 @@ final class RecoverCommand extends ClientCommand {
         }
     }
 
-    /** Returns false for a dry run. Unlike other commands, this one does not take a script's silence for a yes. */
+    /** Returns false for a dry run. Unlike most commands, this one requires --yes without a terminal. */
     boolean agrees(String question) {
         if (dryRun) {
             console().say("This was a dry run, so nothing was changed.");

@@ -25,7 +25,7 @@ import java.io.UncheckedIOException;
 import java.util.List;
 import java.util.Optional;
 
-/** Finds out from the members that answer whether a recovery is needed, and which one. */
+/** Asks the running members whether the cluster needs a recovery, and which one. */
 record RunningCluster(RecoverCommand command, KvClient client) {
     int recover() {
         return examine(members().getMembersList());
@@ -130,7 +130,7 @@ record RunningCluster(RecoverCommand command, KvClient client) {
         return answer.isPresent();
     }
 
-    /** Whether this very member answers clients. */
+    /** Whether this member, and not another at its address, answers clients. */
     boolean serves(Member member) {
         return header(member)
                 .filter(answer -> answer.getMemberId() == member.getID())

@@ -10,11 +10,11 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * Decides which members leave a running cluster, so that a new one can take the place of one that has lost its disk. It
- * has no I/O.
+ * Decides which members to remove from a running cluster, so that a new member can replace one that has lost its disk.
+ * It has no I/O.
  *
  * @param old the member that is replaced; empty if the cluster no longer has it
- * @param peerUrl that of the new member
+ * @param peerUrl the new member's peer URL
  * @param removed the old member, and the others that the operator has declared lost
  */
 record Succession(Optional<Member> old, String peerUrl, List<Member> removed) {

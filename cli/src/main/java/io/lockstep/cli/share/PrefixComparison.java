@@ -114,7 +114,7 @@ final class PrefixComparison {
         return conflicts.hasNext() ? conflicts.next() : null;
     }
 
-    /** Reads the suspects again until all are decided. Returns why some are not, or an empty string. */
+    /** Reads the suspect keys again until all are decided. Returns why some are not, or an empty string. */
     private String decide() {
         for (int round = 0; round < MAX_ROUNDS && !suspects.open().isEmpty(); round++) {
             Optional<String> obstacle = exchange();

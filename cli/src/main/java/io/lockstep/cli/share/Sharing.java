@@ -13,7 +13,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 
-/** What {@code kv site share} and {@code kv up --share} have in common. */
+/** The steps of sharing a prefix that {@code kv site share} and {@code kv up --share} have in common. */
 public final class Sharing {
     private Sharing() {}
 

@@ -11,11 +11,12 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tells keys that really differ between two sites from keys whose change is only on its way. It is pure.
+ * Distinguishes keys that really differ between two sites from keys whose change is still in transit. It has no I/O.
  *
  * <p>The caller reads each suspect at both sites, waits until each site has merged the other's changes, and repeats. A
- * key that is seen equal once is cleared. A key really differs if it has stayed the same at both sites through two such
- * exchanges. One is not enough: a site may merge a key and delete it again between two reads, and so seem unchanged.
+ * key that is equal in one reading is cleared. A key really differs if it has stayed the same at both sites through two
+ * such exchanges. One is not enough: a site may merge a key and delete it again between two reads, and so seem
+ * unchanged.
  */
 final class Suspects {
     /** The most keys that are read again. Further suspects remain undecided. */

@@ -112,7 +112,7 @@ final class UnshareCommand extends ChangeCommand {
         }
     }
 
-    /** A restored copy has the name of its original, and must not speak for it. */
+    /** A restored copy has the name of its original, and must not act on the original's behalf. */
     private static boolean isAnotherCluster(Peer known, SharedPrefix here) {
         long origin = known.merged().origin();
         return known.name().equals(here.site())

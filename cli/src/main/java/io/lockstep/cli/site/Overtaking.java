@@ -10,8 +10,8 @@ import io.lockstep.client.UnknownOutcome;
 import java.util.Optional;
 
 /**
- * Makes the leading site skip past a site that it has replaced. That site may be far ahead, as after a recovery, and
- * can follow only from below.
+ * Makes the leading site skip revisions until it is ahead of a site that it has replaced. That site may be far ahead,
+ * as after a recovery, and can only follow a site with a higher revision.
  */
 record Overtaking(KvClient returned, KvClient leads, Console console) {
     /** Returns nothing if the leading site is ahead already, or has not replaced the other one. */
@@ -24,7 +24,7 @@ record Overtaking(KvClient returned, KvClient leads, Console console) {
                 : Optional.empty();
     }
 
-    /** Overtaking raises the epoch, which must not make an outdated site outrank the one that leads. */
+    /** The bump raises the epoch, which must not make an outdated site outrank the one that leads. */
     private static boolean hasReplaced(SiteStatus there, SiteStatus here) {
         boolean isSuccessor = here.source()
                 .filter(site -> site.clusterId() == there.clusterId() || there.epoch() == here.epoch())

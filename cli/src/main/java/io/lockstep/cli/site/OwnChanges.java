@@ -67,7 +67,10 @@ final class OwnChanges implements AutoCloseable {
                 && (status.role() == SiteStatus.Role.LEADS || compare().kind() != Comparison.Kind.BEHIND);
     }
 
-    /** A site that still leads may be a drill, which is no reason to disturb the other site. */
+    /**
+     * Returns empty for a site that still leads. It may have been detached for a drill, which is no reason to disturb
+     * the other site.
+     */
     Optional<Overtaking> overtaking() {
         boolean isReplaced = new SiteLook(console).of(site).status().role() != SiteStatus.Role.LEADS;
         return source.filter(other -> isReplaced && compare().sharedRevision() > 0)
@@ -111,7 +114,10 @@ final class OwnChanges implements AutoCloseable {
                                 + " writes them back, unless you have replayed them before");
     }
 
-    /** After a later promotion, the replay would take the list for that of an earlier loss. */
+    /**
+     * Returns the command that replays the file. After a later promotion it needs {@code --force}, because the list
+     * then seems to be from an earlier failover.
+     */
     private String replayOf(Path file, Comparison comparison) {
         KvClient leads = source.orElseThrow();
         boolean looksOld = Waiting.on(SiteLook.ask(leads, leads.endpoints()))

@@ -30,8 +30,8 @@ import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
 /**
- * Reads the current values of the lost changes' keys at the leading site. It then writes the changes only if no client
- * has modified those keys since that read.
+ * Writes the changes that a failover has lost to the leading site. It first reads the current values of their keys, and
+ * then writes only if no client has modified those keys since that read.
  */
 final class Replay {
     private static final int READS_AT_ONCE = 100;
@@ -64,7 +64,10 @@ final class Replay {
         }
     }
 
-    /** An absent key looks as it did before the list created it, even if a replay wrote it and a client deleted it. */
+    /**
+     * Searches the history for deletions. Otherwise a key that an earlier replay wrote and a client then deleted would
+     * look as if it had never been created.
+     */
     private void findInHistory(List<LostChange> changes) {
         List<LostChange> numbered = changes.stream()
                 .filter(change -> change.revision().number() > 0)
@@ -94,8 +97,9 @@ final class Replay {
     }
 
     /**
-     * Counts the absent keys as deleted whose history can't tell: the site has values of the list from before a
-     * compaction, so an earlier replay has probably written these keys too. Returns whether there are any.
+     * Treats absent keys as deleted if a compaction hides their history, and the site has other values of the list from
+     * before that compaction. An earlier replay has then probably written these keys too. Returns whether there are
+     * any.
      */
     boolean assumeDeleted() {
         return deleted.addAll(doubtful);

@@ -27,7 +27,7 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * Makes a site that was replaced a standby of the site that leads, for {@code kv recover}.
+ * Turns a site that has returned after a failover into a standby of the site that leads, for {@code kv recover}.
  *
  * <p>It saves the site's own changes, writes them to the leading site, and only then lets the site follow, which erases
  * them. So a second run after an interruption finds the same changes again, and never needs an old file.
@@ -137,7 +137,7 @@ public record ReturnedSite(KvClient client, Connection connection, OtherSite oth
         say("The changes are saved in " + file);
         SiteReplayCommand replay = new SiteReplayCommand(console);
         replay.connection = other.connection(SiteCommand.urls(leads.endpoints()), connection);
-        // The site has kept these changes until now, so they are not those of a loss that is over.
+        // The site has kept these changes until now, so they are not from a failover that was already dealt with.
         replay.force = true;
         replay.load(file.toString());
         Text out = console.text();

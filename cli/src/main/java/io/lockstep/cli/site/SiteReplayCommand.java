@@ -154,7 +154,7 @@ final class SiteReplayCommand extends ClientCommand {
     }
 
     /**
-     * A list's revisions tell which loss it belongs to: they follow the last revision that the promoted site had
+     * A list's revisions show which failover it belongs to: they follow the last revision that the promoted site had
      * received. An older list would bring back keys that were replayed before, and have been deleted since.
      */
     private void requireNewestLoss(KvClient client) {

@@ -10,7 +10,8 @@ import io.lockstep.proto.text.ShellWord;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What an undo does to one key, in {@code kv undo} and in the console. Pure. A null version is a key that does not exist.
+ * What an undo does to one key, in {@code kv undo} and in the console. It has no I/O. A null version is a key
+ * that does not exist.
  *
  * @param before the version to go back to
  * @param after the version that the mistake left

@@ -181,7 +181,7 @@ final class UndoCommand extends ClientCommand {
         return new KeyCursor(new KeyPages(client, revision, range)::next);
     }
 
-    /** Returns the revision whose keys were shown, like the next method. */
+    /** Returns the revision at which the shown keys were read, as the next method does. */
     private long showHistory(KvClient client, KeyRange range, Writes writes) throws IOException {
         long now = newest(client, range).getRevision();
         long after = revision == null ? now : revision;

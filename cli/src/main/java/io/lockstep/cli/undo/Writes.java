@@ -21,8 +21,8 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /**
- * The writes of an undo. They wait in a temporary file, so their number is not limited by memory, and a compaction
- * while the user reads or the undo runs loses nothing.
+ * The writes of an undo, spooled to a temporary file. So their number is not limited by memory, and a compaction while
+ * the user reads the preview or the undo runs loses nothing.
  */
 final class Writes implements Closeable {
     private final KvClient client;
@@ -56,7 +56,8 @@ final class Writes implements Closeable {
     }
 
     /**
-     * Sends the writes. If all fit into one transaction, all or none are written. Otherwise each key that is unchanged is.
+     * Sends the writes. If all fit into one transaction, all or none are written. Otherwise every key that is still
+     * unchanged is written.
      *
      * @param changed is notified of each key that stays because a client has changed it since it was shown
      */

@@ -5,12 +5,12 @@ import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A point in the history, as an option has named it: a time, or else a revision.
+ * The value of an option that selects a point in the history: a time, or else a revision.
  *
  * @param revision 0 if there is a time
  */
 public record Past(String option, @Nullable Instant time, long revision) {
-    /** A number with a leading zero is no revision: it may be a time without its colon. */
+    /** A number with a leading zero is not read as a revision, because it may be a time without its colon. */
     public static Past of(String option, String argument) {
         String text = argument.strip();
         if (text.matches("0|-\\d+")) {

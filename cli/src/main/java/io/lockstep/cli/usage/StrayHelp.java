@@ -7,8 +7,9 @@ import picocli.CommandLine.IExecutionStrategy;
 import picocli.CommandLine.ParseResult;
 
 /**
- * Keeps data that looks like the help option from ending a command with success. Picocli takes the value in {@code kv
- * put k -hQ7} and the last word of {@code kv lock job df -h} for that option, and then ignores all other words.
+ * Keeps a command from exiting with success, having done nothing, because its data looks like the help option. Picocli
+ * mistakes the value in {@code kv put k -hQ7} and the last word of {@code kv lock job df -h} for that option, and then
+ * ignores all other words.
  */
 public final class StrayHelp implements IExecutionStrategy {
     private static final Set<String> HELP = Set.of("-h", "-help", "--help");

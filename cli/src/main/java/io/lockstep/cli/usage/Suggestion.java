@@ -45,7 +45,7 @@ public final class Suggestion {
             "exists", "\"kv get KEY --count-only\" prints 1 if the key exists",
             "kv", "write kv only once");
 
-    /** What loses data or stops a server. A similar spelling is no reason to suggest it. */
+    /** Commands and options that lose data or stop a server. A similar spelling is no reason to suggest one. */
     private static final Pattern DESTRUCTIVE = Pattern.compile(
             "del|delete|remove|revoke.*|down|kill|compact|recover|restore|promote|detach|forget|unshare|cut|disable"
                     + "|--force.*|--wipe");

@@ -20,7 +20,7 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Reads a time as people type it. It never guesses: what could mean two times is refused. Pure. */
+/** Parses a time as people type it. It never guesses, and rejects text that could mean two times. It has no I/O. */
 public final class When {
     public static final String EXAMPLES = "14:05, \"10 minutes ago\" or 2026-12-29T14:05:09Z";
 

@@ -8,7 +8,7 @@ import io.lockstep.client.KvClientBuilder;
 import java.io.IOException;
 import java.util.List;
 
-/** How the console connects to the members of a site: the user, the certificates and the timeout. Thread safe. */
+/** Opens clients to the members of a site, with the user's credentials, certificates and timeout. Thread safe. */
 public final class Access {
     /** Guarded by this: the command's thread and the monitor's thread both open clients. */
     private final KvClientBuilder builder;

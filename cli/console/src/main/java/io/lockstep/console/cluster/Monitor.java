@@ -13,7 +13,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
 
-/** Keeps a probe at every member, and paints a picture in every round. Thread safe. */
+/**
+ * Keeps a {@link Probe} for every member, builds a {@link Picture} in every round, and keeps the recent ones. Thread
+ * safe.
+ */
 public final class Monitor implements AutoCloseable {
     private static final Duration HISTORY = Duration.ofMinutes(10);
 

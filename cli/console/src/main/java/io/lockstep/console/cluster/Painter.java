@@ -24,7 +24,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Turns the members' answers into a {@link Picture}. */
+/** Builds a {@link Picture} from the members' polled statuses. */
 final class Painter {
     private final List<Roster> rosters;
     private final Function<Roster, Label> labels;

@@ -72,7 +72,7 @@ public record Picture(List<SiteView> sites, List<Link> links, List<Problem> prob
             boolean stalled) {}
 
     /**
-     * The way on which one site receives another's changes.
+     * The link over which one site receives another's changes.
      *
      * @param prefix the shared prefix; null for a standby, which receives all keys
      * @param trouble why no changes arrive; empty if the link works

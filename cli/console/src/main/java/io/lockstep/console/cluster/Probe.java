@@ -23,7 +23,7 @@ import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/** Asks one endpoint for its status in every round. None of its questions needs a majority. */
+/** Polls one endpoint for its status in every round. None of its requests needs a majority. */
 final class Probe implements AutoCloseable {
     private static final Duration TIMEOUT = Duration.ofSeconds(2);
 
@@ -76,7 +76,7 @@ final class Probe implements AutoCloseable {
                 rounds.awaitStart();
             }
         } catch (InterruptedException | CancellationException closed) {
-            // The monitor has closed this probe.
+            // The monitor has closed this poller.
         }
     }
 
@@ -109,7 +109,7 @@ final class Probe implements AutoCloseable {
         return failed.reason().contains("etcdserver: no leader") ? Contact.LEADERLESS : Contact.SILENT;
     }
 
-    /** Keeps what is known for each question that fails: an etcd has no sites, and its learners list no members. */
+    /** Keeps what is known for each request that fails: an etcd has no sites, and its learners list no members. */
     private Setup setup(KvClient asking, boolean withMembers) {
         Setup known = sighting.setup();
         CompletableFuture<List<Member>> members = withMembers

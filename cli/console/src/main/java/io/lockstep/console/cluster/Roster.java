@@ -9,7 +9,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The members of one site, and what each has said.
+ * The members of one site, each with its polled status.
  *
  * @param id the cluster id; if that is unknown, the site's first address
  * @param speaker the best-informed member
@@ -28,7 +28,9 @@ record Roster(String id, Sighting speaker, List<Seat> seats, boolean seeded) {
         return sightings().map(Sighting::endpoint).toList();
     }
 
-    /** Whether another site's record means this site. A restore changes the cluster id, but often not the addresses. */
+    /**
+     * Whether another site's record refers to this site. A restore changes the cluster id, but often not the addresses.
+     */
     boolean is(Site site) {
         return id.equals(Long.toHexString(site.clusterId())) || !Collections.disjoint(site.endpoints(), endpoints());
     }

@@ -4,8 +4,8 @@ import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The common rhythm of all probes. They ask at the same moment, because a member that is asked earlier than the leader
- * would seem to lag.
+ * The schedule that all pollers share. They poll at the same moment, because a member that is polled earlier than the
+ * leader would seem to lag.
  */
 record Rounds(Duration interval) {
     /** Sleeps until the next round starts. */
@@ -13,7 +13,7 @@ record Rounds(Duration interval) {
         TimeUnit.NANOSECONDS.sleep(interval.toNanos() - Math.floorMod(System.nanoTime(), interval.toNanos()));
     }
 
-    /** Sleeps until sound members have had time to answer in the next round. */
+    /** Sleeps until healthy members have had time to answer in the next round. */
     void awaitAnswers() throws InterruptedException {
         awaitStart();
         TimeUnit.NANOSECONDS.sleep(interval.toNanos() / 3);

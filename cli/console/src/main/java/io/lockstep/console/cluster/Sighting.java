@@ -11,18 +11,18 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the console knows about one endpoint. After a failure, {@code status} and {@code setup} keep the last answer, so
- * that a dead member stays in the picture.
+ * The result of polling one endpoint. After a failure it keeps the last known status and topology, so that the page
+ * still shows a dead member.
  *
  * @param status the default instance if the endpoint has never answered
- * @param failure why the last question got no status; empty if it got one
+ * @param failure why the last poll got no status; empty if it got one
  */
 record Sighting(
         Endpoint endpoint, Contact contact, String failure, StatusResponse status, Setup setup, Counters.Load load) {
 
-    /** The outcome of the last question. */
+    /** The outcome of the last poll. */
     enum Contact {
-        /** The first question is in flight. */
+        /** The first poll is in flight. */
         PENDING,
         ANSWERS,
         /** The member runs, but does not accept the console's user. */

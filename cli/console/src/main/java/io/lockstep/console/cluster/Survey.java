@@ -13,7 +13,7 @@ import java.util.function.Predicate;
 
 /**
  * Groups endpoints into sites. It starts at the seeds, which are the endpoints that the user gave, and follows the
- * member lists and the links between sites. An endpoint that is new appears as pending, and the monitor starts to ask it.
+ * member lists and the links between sites. An endpoint that is new appears as pending, and the monitor starts to poll it.
  *
  * <p>A seed takes precedence over the address that its member advertises, which may be unreachable from here: the user
  * may have come through a tunnel.
@@ -90,7 +90,7 @@ final class Survey {
         return new Roster(Long.toHexString(cluster), speaker, seats.isEmpty() ? unnamed(entries) : seats, seeded);
     }
 
-    /** Returns one seat for each endpoint, for a site whose member list is unknown. */
+    /** Returns one entry for each endpoint, for a site whose member list is unknown. */
     private static List<Seat> unnamed(List<Sighting> entries) {
         return entries.stream()
                 .limit(MAX_MEMBERS)

@@ -17,8 +17,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A live watch in short pieces. Each call watches from the revision at which the one before ended, so no change is
- * missed, and nothing is left open when a page is closed.
+ * A watch by long polling. Each call watches from the revision at which the previous one ended, so no change is missed,
+ * and nothing is left open when a page is closed.
  */
 public final class Changes {
     private static final Duration PIECE = Duration.ofMillis(500);

@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** The lines in which two values differ. */
+/** Compares two values line by line. */
 final class Difference {
     private static final int CONTEXT_LINES = 2;
     private static final int MAX_SHOWN_LINES = 200;

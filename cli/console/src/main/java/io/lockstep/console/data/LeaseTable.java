@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/** Lists the leases one page at a time, with the locks in which they hold or await a place. */
+/** Lists the leases one page at a time, with the locks that they hold or wait for. */
 public final class LeaseTable {
     private static final int PAGE = 100;
     private static final int SHOWN_KEYS = 5;

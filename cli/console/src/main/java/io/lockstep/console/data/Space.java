@@ -10,7 +10,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Semaphore;
 
-/** What {@code kv du} shows. A count reads all values, so only one runs at a time. Thread safe. */
+/**
+ * Counts keys and bytes by prefix, as {@code kv du} does. A count reads all values, so only one runs at a time. Thread
+ * safe.
+ */
 public final class Space {
     private static final UsageTree.Shape SHAPE = new UsageTree.Shape("/", 2, 10);
 

@@ -5,7 +5,7 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One call and its outcome, as a line of the timeline.
+ * One call and its outcome, as a line of the page's list of calls.
  *
  * @param action such as "stale read"
  * @param failure null if the call succeeded

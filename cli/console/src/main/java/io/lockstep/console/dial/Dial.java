@@ -21,7 +21,7 @@ import java.util.concurrent.CompletionException;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
-/** Makes timed calls for one key at one member. */
+/** Reads and writes one key at one member, and reports each call's latency and staleness bound. */
 public final class Dial {
     private final Target member;
     private final String key;

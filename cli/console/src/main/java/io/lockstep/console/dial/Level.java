@@ -5,7 +5,7 @@ import io.lockstep.cli.usage.ConsistencyConverter;
 import io.lockstep.client.Consistency;
 import picocli.CommandLine.TypeConversionException;
 
-/** A point of the dial: a consistency, as the page names it, as {@code kv} takes it, and as Java code. */
+/** A consistency level of reads, with its name on the page, its value for {@code --consistency}, and its Java code. */
 public record Level(Consistency consistency, String name, String option, String java) {
     public static final Level LINEARIZABLE =
             new Level(Consistency.linearizable(), "linearizable", "linearizable", "linearizable()");

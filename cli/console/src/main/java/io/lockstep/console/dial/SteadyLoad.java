@@ -14,7 +14,10 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** One second of reads at several levels at once. The page asks for each second, so the load ends with the page. */
+/**
+ * Sends one second of reads at several consistency levels at once. The page requests each second separately, so the
+ * load ends when the page is closed.
+ */
 public final class SteadyLoad {
     private static final int READS_A_SECOND = 10;
     private static final int MAX_LEVELS = 4;

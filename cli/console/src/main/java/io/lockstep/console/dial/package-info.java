@@ -1,6 +1,6 @@
 /**
- * Reads and writes at one member with a chosen consistency, and reports what each call cost and what it proved. A
- * refusal is an ordinary answer here. Any thread may call, and is blocked.
+ * Reads and writes at one member at a chosen consistency level, and reports each call's latency and staleness bound. A
+ * refused call is an ordinary result here. Any thread may call; the calls block.
  */
 @NullMarked
 package io.lockstep.console.dial;

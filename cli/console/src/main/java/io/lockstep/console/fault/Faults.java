@@ -3,7 +3,7 @@ package io.lockstep.console.fault;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** What the page may do to the members, which are named by their addresses. */
+/** Injects and ends the faults that the page offers. Members are identified by their addresses. */
 public interface Faults {
 
     /** A fault, or its end. */

@@ -10,7 +10,9 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Connects the sites and members of a picture with their faults. */
+/**
+ * Lists the fault buttons of each site and member in a {@link Picture}, and passes a click on to the {@link Faults}.
+ */
 public record Switchboard(Picture picture, Faults faults) {
 
     /** Returns the buttons by the id of their site or member. */

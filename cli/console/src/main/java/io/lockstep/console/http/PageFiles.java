@@ -10,7 +10,7 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** The files of the page. They hold nothing of a cluster, so they need no token. */
+/** Serves the page's static files. They hold no data of a cluster, so they need no token. */
 final class PageFiles {
     private static final String FOLDER = "/io/lockstep/console/page/";
     private static final String PREACT = "/META-INF/resources/_static/htm/3.1.1/preact/standalone.module.js";

@@ -11,7 +11,10 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 
-/** Sells a stock that is smaller than the demand. The shop looks at the stock with stale reads at one member. */
+/**
+ * Shows how a shop oversells: its stock is smaller than the demand, and it checks the stock with stale reads at one
+ * member.
+ */
 final class Shop {
     static final int STOCK = 3;
     static final int CUSTOMERS = 8;
