@@ -13,7 +13,7 @@ import java.util.function.Predicate;
 
 /**
  * Groups endpoints into sites. It starts at the seeds, which are the endpoints that the user gave, and follows the
- * member lists and the links between sites. An endpoint that is new appears as pending, and the monitor starts to poll it.
+ * member lists and the links between sites. An endpoint that is new appears as pending, and the monitor then polls it.
  *
  * <p>A seed takes precedence over the address that its member advertises, which may be unreachable from here: the user
  * may have come through a tunnel.
