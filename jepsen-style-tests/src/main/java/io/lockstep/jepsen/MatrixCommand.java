@@ -6,13 +6,16 @@ import io.lockstep.jepsen.matrix.Matrix;
 import io.lockstep.jepsen.matrix.MatrixRun;
 import io.lockstep.jepsen.matrix.Result;
 import io.lockstep.jepsen.matrix.Totals;
+import io.lockstep.jepsen.nemesis.FaultKind.Group;
 import io.lockstep.proto.time.GoDuration;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.OptionalInt;
+import java.util.Set;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.ArgGroup;
@@ -30,6 +33,7 @@ import picocli.CommandLine.Spec;
         mixinStandardHelpOptions = true,
         footer = {
             "",
+            "The first half hour of a soak has every workload and every group of faults at least once.",
             "A soak continues after the results already in --results, so you can run it in pieces:",
             "  kv jepsen matrix --soak 45m --results soak",
             "  kv jepsen matrix --soak 45m --results soak",
@@ -43,6 +47,14 @@ final class MatrixCommand implements Callable<Integer> {
     @ArgGroup(multiplicity = "1")
     @Nullable
     What what;
+
+    @Option(
+            names = "--groups",
+            paramLabel = "GROUPS",
+            description = "Limits --soak to these groups of faults, separated by commas, such as disk,power"
+                    + " (default: every group). \"kv jepsen test --help\" lists them.")
+    @Nullable
+    String groupNames;
 
     @Mixin
     ServerOptions servers = new ServerOptions();
@@ -69,6 +81,15 @@ final class MatrixCommand implements Callable<Integer> {
             throw new IllegalStateException("run through picocli");
         }
         PrintWriter out = spec.commandLine().getOut();
+        if (groupNames != null && what.soak == null) {
+            throw new ParameterException(spec.commandLine(), "--groups works only with --soak");
+        }
+        Set<Group> groups;
+        try {
+            groups = groups();
+        } catch (IllegalArgumentException e) {
+            throw new ParameterException(spec.commandLine(), "--groups: " + e.getMessage());
+        }
         if (what.sum) {
             List<Result> results = Result.read(MatrixRun.fileIn(servers.results));
             if (results.isEmpty()) {
@@ -85,10 +106,22 @@ final class MatrixCommand implements Callable<Integer> {
         MatrixRun run;
         try {
             run = new MatrixRun(servers.kind(), servers.results, line -> JepsenCommand.print(out, line));
-            return what.soak == null ? runAll(run, Matrix.SMOKE, out) : soak(run, duration(what.soak), out);
+            return what.soak == null ? runAll(run, Matrix.SMOKE, out) : soak(run, duration(what.soak), groups, out);
         } catch (IllegalArgumentException e) {
             throw new ParameterException(spec.commandLine(), e.getMessage());
         }
+    }
+
+    /** Returns the groups that {@code --groups} names, or all of them if the flag is absent. */
+    Set<Group> groups() {
+        if (groupNames == null) {
+            return EnumSet.allOf(Group.class);
+        }
+        Set<Group> groups = EnumSet.noneOf(Group.class);
+        for (String name : groupNames.split(",", -1)) {
+            groups.add(Group.parse(name.strip()));
+        }
+        return groups;
     }
 
     private static Duration duration(String text) {
@@ -117,11 +150,11 @@ final class MatrixCommand implements Callable<Integer> {
         return wrong == 0 ? 0 : 1;
     }
 
-    private int soak(MatrixRun run, Duration time, PrintWriter out) throws IOException {
+    private int soak(MatrixRun run, Duration time, Set<Group> groups, PrintWriter out) throws IOException {
         long endNanos = System.nanoTime() + time.toNanos();
         boolean allValid = true;
         while (System.nanoTime() - endNanos < 0) {
-            allValid &= run.run(Matrix.after(Result.read(MatrixRun.fileIn(run.results()))))
+            allValid &= run.run(Matrix.after(Result.read(MatrixRun.fileIn(run.results())), groups))
                     .asExpected();
         }
         JepsenCommand.print(out, Totals.of(Result.read(MatrixRun.fileIn(run.results()))));

@@ -5,14 +5,19 @@ import io.lockstep.jepsen.nemesis.FaultKind.Group;
 import io.lockstep.jepsen.workload.Workloads;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.function.ToIntFunction;
 import java.util.stream.Collectors;
 
-/** The lists of tests. Their seeds are fixed, so that a failed test can be repeated. */
+/**
+ * The fault matrix, which pairs each workload with each group of faults, and some shorter lists of tests. The seeds are
+ * fixed, so that a failed test can be repeated.
+ */
 public final class Matrix {
     /** The smoke test: most workloads and fault groups, in less than five minutes. */
     public static final List<Cell> SMOKE = List.of(
@@ -54,12 +59,51 @@ public final class Matrix {
 
     private Matrix() {}
 
-    /**
-     * Returns a test for every pair of workload and fault group, in an order that varies both.
-     *
-     * @param round counted from 0; each round has different seeds
-     */
+    /** Returns a test for every pair of workload and fault group. See {@link #of}. */
     public static List<Cell> everything(int round) {
+        return of(EnumSet.allOf(Group.class), round);
+    }
+
+    /**
+     * Returns a test for every pair of workload and one of these groups. The list begins with one test of each group,
+     * and then one of each workload that those lack, so that even a short run covers them all.
+     *
+     * @param round counted from 0; each round has different seeds, but the same order
+     */
+    static List<Cell> of(Set<Group> groups, int round) {
+        Set<String> labels = groups.stream().map(Group::label).collect(Collectors.toSet());
+        List<Cell> rest = allPairs(round);
+        rest.removeIf(cell -> !labels.contains(cell.faults()));
+        List<Cell> ordered = new ArrayList<>();
+        for (Group group : Group.values()) {
+            moveOne(rest, ordered, cell -> cell.faults().equals(group.label()));
+        }
+        for (String workload : Workloads.NAMES) {
+            if (count(ordered, workload) == 0) {
+                moveOne(rest, ordered, cell -> cell.workload().equals(workload));
+            }
+        }
+        ordered.addAll(rest);
+        return ordered;
+    }
+
+    /** Moves one wanted test, if there is any. It prefers the workload that {@code to} has least often. */
+    private static void moveOne(List<Cell> from, List<Cell> to, Predicate<Cell> wanted) {
+        from.stream()
+                .filter(wanted)
+                .min(Comparator.comparingLong(cell -> count(to, cell.workload())))
+                .ifPresent(cell -> {
+                    from.remove(cell);
+                    to.add(cell);
+                });
+    }
+
+    private static long count(List<Cell> cells, String workload) {
+        return cells.stream().filter(cell -> cell.workload().equals(workload)).count();
+    }
+
+    /** Returns all pairs, in an order that varies both parts. A test's position decides its nodes and its driver. */
+    private static List<Cell> allPairs(int round) {
         List<Cell> cells = new ArrayList<>();
         List<Group> groups = List.of(Group.values());
         for (int shift = 0; shift < groups.size(); shift++) {
@@ -103,15 +147,16 @@ public final class Matrix {
     }
 
     /**
-     * Returns the next test of a soak with these results: the first pair of workload and faults with the fewest rounds.
+     * Returns the next test of a soak with these results: of the pairs with one of these groups, the first one with the
+     * fewest rounds. The order of the results does not matter.
      */
-    public static Cell after(List<Result> results) {
+    public static Cell after(List<Result> results, Set<Group> groups) {
         Map<String, Integer> rounds = new HashMap<>();
         results.forEach(result -> rounds.merge(pair(result), (int) (result.seed() / SEEDS), Math::max));
-        List<Cell> cells = everything(0);
+        List<Cell> cells = of(groups, 0);
         ToIntFunction<Cell> next = cell -> rounds.getOrDefault(pair(cell), 0);
         Cell cell = cells.stream().min(Comparator.comparingInt(next)).orElseThrow();
-        return everything(next.applyAsInt(cell)).get(cells.indexOf(cell));
+        return of(groups, next.applyAsInt(cell)).get(cells.indexOf(cell));
     }
 
     /** Returns the pairs that have no result yet, each as "workload/group". */

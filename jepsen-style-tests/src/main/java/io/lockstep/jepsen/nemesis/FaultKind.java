@@ -227,6 +227,16 @@ public enum FaultKind {
             return name().toLowerCase(Locale.ROOT).replace('_', '-');
         }
 
+        /** @throws IllegalArgumentException if no group has this name; the message lists the groups */
+        public static Group parse(String label) {
+            return Arrays.stream(values())
+                    .filter(group -> group.label().equals(label))
+                    .findFirst()
+                    .orElseThrow(() -> new IllegalArgumentException("\"" + label
+                            + "\" is not a group of faults: choose from "
+                            + Arrays.stream(values()).map(Group::label).collect(Collectors.joining(", "))));
+        }
+
         /** Returns whether this group needs two sites. */
         public boolean isOfSites() {
             return gear.contains(Gear.STANDBY);

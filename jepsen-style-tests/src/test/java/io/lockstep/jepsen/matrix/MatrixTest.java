@@ -5,13 +5,73 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.lockstep.jepsen.check.CheckResult;
 import io.lockstep.jepsen.check.Verdict;
 import io.lockstep.jepsen.nemesis.FaultKind;
+import io.lockstep.jepsen.nemesis.FaultKind.Group;
 import io.lockstep.jepsen.nemesis.Plan;
+import io.lockstep.jepsen.workload.Workloads;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.List;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 final class MatrixTest {
+    private static final Set<Group> ALL = EnumSet.allOf(Group.class);
+
+    @Test
+    void soak_firstHalfHour_hasEveryWorkloadAndEveryGroup() {
+        // Starting the nodes, recovering and checking take about 15 s a test. Allow for a machine that needs 30.
+        List<Result> results = new ArrayList<>();
+        long secondsLeft = Duration.ofMinutes(30).toSeconds();
+        for (Cell cell = Matrix.after(results, ALL);
+                cell.seconds() + 30 <= secondsLeft;
+                cell = Matrix.after(results, ALL)) {
+            secondsLeft -= cell.seconds() + 30;
+            results.add(valid(cell));
+        }
+
+        List<Result> first = results.subList(0, ALL.size());
+        assertThat(first).extracting(Result::workload).containsAll(Workloads.NAMES);
+        assertThat(first)
+                .extracting(Result::nemesis)
+                .containsAll(ALL.stream().map(Group::label).toList());
+    }
+
+    @Test
+    void groups_someChosen_haveTheSameTestsAsInTheWholeMatrix() {
+        List<Cell> expected = Matrix.everything(0).stream()
+                .filter(cell -> Set.of("disk", "promotion").contains(cell.faults()))
+                .toList();
+
+        assertThat(Matrix.of(Set.of(Group.DISK, Group.PROMOTION), 0)).containsExactlyInAnyOrderElementsOf(expected);
+    }
+
+    @Test
+    void after_chosenGroupIsComplete_isItsNextRound() {
+        Set<Group> promotion = Set.of(Group.PROMOTION);
+        Cell only = Matrix.after(List.of(), promotion);
+
+        assertThat(only.faults()).isEqualTo("promotion");
+        assertThat(Matrix.after(List.of(valid(only)), promotion))
+                .isEqualTo(Matrix.of(promotion, 1).get(0));
+    }
+
+    @Test
+    void after_resultsInAnotherOrder_runsEachOtherPairOnce() {
+        List<Result> results = new ArrayList<>(List.of(
+                valid(Cell.of("sites", "operator-sites", 160, 11_323)),
+                valid(Cell.of("set", "ring", 20, 10_101)),
+                valid(Cell.of("register", "partition", 20, 10_000))));
+        List<Cell> round = Matrix.everything(0);
+        while (results.size() < round.size()) {
+            results.add(valid(Matrix.after(results, ALL)));
+        }
+
+        assertThat(results)
+                .containsExactlyInAnyOrderElementsOf(
+                        round.stream().map(MatrixTest::valid).toList());
+    }
+
     @Test
     void smoke_timeAndSeedOfEachCell_haveRoomForEveryFaultThatItNames() {
         Matrix.SMOKE.forEach(MatrixTest::assertPlansEveryFault);
@@ -54,9 +114,9 @@ final class MatrixTest {
         List<Result> results =
                 new ArrayList<>(round.stream().map(MatrixTest::valid).toList());
         results.remove(7);
-        assertThat(Matrix.after(results)).isEqualTo(round.get(7));
+        assertThat(Matrix.after(results, ALL)).isEqualTo(round.get(7));
         results.add(valid(round.get(7)));
-        assertThat(Matrix.after(results)).isEqualTo(Matrix.everything(1).get(0));
+        assertThat(Matrix.after(results, ALL)).isEqualTo(Matrix.everything(1).get(0));
     }
 
     @Test
