@@ -10,6 +10,8 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Two sites that share each {@link SharedPrefix}. Methods that wait return an empty string, or the problem. */
 public record Sharing(SharingSite first, SharingSite second) {
@@ -84,7 +86,9 @@ public record Sharing(SharingSite first, SharingSite second) {
             if (goal.isEmpty()) {
                 goal.addAll(now);
             }
-            return lag(now.get(0), goal.get(1)) + lag(now.get(1), goal.get(0));
+            return Stream.of(lag(now.get(0), goal.get(1)), lag(now.get(1), goal.get(0)))
+                    .filter(problem -> !problem.isEmpty())
+                    .collect(Collectors.joining("; "));
         });
     }
 
@@ -106,7 +110,7 @@ public record Sharing(SharingSite first, SharingSite second) {
             var known = site.get(prefix).getShare().getPeers(0);
             Share wanted = peer.get(prefix).getShare();
             if (known.getOrigin() != wanted.getOrigin() || known.getCaughtUp() < wanted.getSequence()) {
-                return nameOf(site.get(prefix)) + " stays behind its peer. ";
+                return nameOf(site.get(prefix)) + " stays behind its peer";
             }
         }
         return "";

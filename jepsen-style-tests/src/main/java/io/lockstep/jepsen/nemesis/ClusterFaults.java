@@ -94,7 +94,7 @@ final class ClusterFaults {
         Fault gone = replaceDead(cluster, all);
         List<Integer> rest = all.subList(1, all.size());
         Fault apart = NetworkFaults.apart(cluster, rest.subList(0, rest.size() / 2));
-        return Fault.of(() -> gone.begin() + apart.begin(), () -> apart.end() + gone.end());
+        return Fault.of(() -> gone.begin().and(apart.begin()), () -> apart.end().and(gone.end()));
     }
 
     static String awaitEnd(Cluster cluster, int node) throws IOException {
@@ -105,9 +105,9 @@ final class ClusterFaults {
         return Fault.of(
                 () -> {
                     long member = member(cluster, node);
-                    String problems = dead ? cluster.kill(List.of(node)) : "";
+                    String killed = dead ? cluster.kill(List.of(node)) : "";
                     cluster.excuse(List.of(node));
-                    return problems + remove(cluster, neighbour(cluster, node), node, member) + awaitEnd(cluster, node);
+                    return ProblemList.of(killed, remove(cluster, neighbour(cluster, node), node, member), awaitEnd(cluster, node));
                 },
                 () -> comeBack(cluster, neighbour(cluster, node), node));
     }
@@ -147,15 +147,15 @@ final class ClusterFaults {
      *
      * @param other the node that receives the request
      */
-    static String comeBack(Cluster cluster, int other, int node) throws IOException {
-        String problems = within(TIMEOUT, "n" + node + " was not added", () -> {
+    static ProblemList comeBack(Cluster cluster, int other, int node) throws IOException {
+        String added = within(TIMEOUT, "n" + node + " was not added", () -> {
             if (!isMember(cluster, other, node)) {
                 cluster.operator(other).ask(client -> client.cluster().add(List.of(cluster.peerUrl(node)), false));
             }
             return true;
         });
         cluster.join(node);
-        return problems + awaitLeader(cluster, node) + awaitVotes(cluster);
+        return ProblemList.of(added, awaitLeader(cluster, node), awaitVotes(cluster));
     }
 
     static String awaitLeader(Cluster cluster, int node) {
@@ -190,11 +190,11 @@ final class ClusterFaults {
     static Fault moveLeader(Cluster cluster, List<Integer> nodes) {
         return new Fault() {
             @Override
-            public String begin() throws IOException {
+            public ProblemList begin() throws IOException {
                 int leader = Aim.leader(cluster);
                 int next = 1 + leader % cluster.size();
                 long member = member(cluster, next);
-                return within(TIMEOUT, "n" + next + " does not lead", () -> {
+                return ProblemList.of(within(TIMEOUT, "n" + next + " does not lead", () -> {
                     if (cluster.health().leader().equals(Optional.of(next))) {
                         return true;
                     }
@@ -202,23 +202,23 @@ final class ClusterFaults {
                             .ask(client -> client.maintenance()
                                     .moveLeader(client.endpoints().get(0), member));
                     return false;
-                });
+                }));
             }
 
             @Override
-            public String last(long millis) throws IOException {
-                StringBuilder problems = new StringBuilder();
+            public ProblemList last(long millis) throws IOException {
+                ProblemList problems = ProblemList.NONE;
                 long endNanos = System.nanoTime() + millis * 1_000_000;
                 while (System.nanoTime() - endNanos < 0) {
                     Pause.millis(BETWEEN_MOVES_MILLIS);
-                    problems.append(begin());
+                    problems = problems.and(begin());
                 }
-                return problems.toString();
+                return problems;
             }
 
             @Override
-            public String end() {
-                return "";
+            public ProblemList end() {
+                return ProblemList.NONE;
             }
         };
     }
@@ -238,16 +238,16 @@ final class ClusterFaults {
                         return revisions.size() == nodes.size();
                     });
                     if (!silent.isEmpty()) {
-                        return silent;
+                        return ProblemList.of(silent);
                     }
                     Pause.millis(HEARD_MILLIS);
                     int leader = Aim.leader(cluster);
                     long revision = lastDeletion(cluster, leader, Collections.min(revisions));
                     cluster.compact(leader, revision);
                     boolean gone = isCompacted(cluster.operator(leader), revision - 1);
-                    return gone ? "" : "revision " + (revision - 1) + " can still be read";
+                    return gone ? ProblemList.NONE : ProblemList.of("revision " + (revision - 1) + " can still be read");
                 },
-                () -> "");
+                () -> ProblemList.NONE);
     }
 
     private static boolean isCompacted(Operator operator, long revision) {
@@ -284,13 +284,13 @@ final class ClusterFaults {
     static FaultKind.Maker crashAtInstall(Syncs.Point point) {
         return (cluster, nodes) -> new Away(cluster, nodes) {
             @Override
-            String comeBack(Fault apart) throws IOException {
+            ProblemList comeBack(Fault apart) throws IOException {
                 cluster.excuse(nodes);
                 nodes.forEach(node -> cluster.equipment().syncs().crash(cluster.name(node), point, LIVE_STATE));
                 return apart.end()
-                        + ProcessFaults.awaitCrash(cluster, nodes, point)
-                        + ProcessFaults.restoreSyncs(cluster, nodes)
-                        + cluster.start(nodes);
+                        .and(ProcessFaults.awaitCrash(cluster, nodes, point))
+                        .and(ProcessFaults.restoreSyncs(cluster, nodes))
+                        .and(cluster.start(nodes));
             }
         };
     }
@@ -301,27 +301,27 @@ final class ClusterFaults {
     static FaultKind.Maker awayWithSnapshot(FileDamage.Way way) {
         return (cluster, nodes) -> new Away(cluster, nodes) {
             @Override
-            String comeBack(Fault apart) throws IOException {
+            ProblemList comeBack(Fault apart) throws IOException {
                 int node = nodes.get(0);
                 List<Integer> others =
                         cluster.nodes().stream().filter(other -> other != node).toList();
                 SnapshotDamage damage = new SnapshotDamage(cluster, others, way);
                 long refusedBefore = timesPrinted(cluster, node, ARRIVED_DAMAGED);
-                String problems;
+                ProblemList problems;
                 try {
                     damage.inflict();
                 } finally {
                     problems = apart.end();
                 }
                 try {
-                    problems += within(REFUSAL, "n" + node + " accepted a damaged snapshot, or was sent none", () -> {
+                    problems = problems.and(within(REFUSAL, "n" + node + " accepted a damaged snapshot, or was sent none", () -> {
                         damage.inflict();
                         return timesPrinted(cluster, node, ARRIVED_DAMAGED) > refusedBefore;
-                    });
+                    }));
                 } finally {
                     damage.mend();
                 }
-                return problems + awaitInstalled();
+                return problems.and(awaitInstalled());
             }
         };
     }
@@ -353,7 +353,7 @@ final class ClusterFaults {
         }
 
         @Override
-        public final String begin() throws IOException {
+        public final ProblemList begin() throws IOException {
             installedBefore = metric(cluster, node, snapshots.installed());
             return apart.begin();
         }
@@ -363,27 +363,27 @@ final class ClusterFaults {
          * itself, because clients that wait for the absent member write little.
          */
         @Override
-        public final String last(long millis) throws IOException {
+        public final ProblemList last(long millis) throws IOException {
             long behind =
                     cluster.health().status(node).map(NodeStatus::logIndex).orElse(0L);
             Pause.millis(millis);
-            return within(TIMEOUT, "too little was written for a snapshot", () -> {
+            return ProblemList.of(within(TIMEOUT, "too little was written for a snapshot", () -> {
                 Optional<Integer> leader = cluster.health().leader();
                 leader.ifPresent(other -> cluster.health().padLog(other, PADDING));
                 return leader.flatMap(cluster.health()::status)
                         .filter(status -> status.logIndex() >= behind + snapshots.entries())
                         .isPresent();
-            });
+            }));
         }
 
         @Override
-        public final String end() throws IOException {
+        public final ProblemList end() throws IOException {
             return comeBack(apart);
         }
 
         /** Ends the partition, and waits until the follower has installed a snapshot. */
-        String comeBack(Fault apart) throws IOException {
-            return apart.end() + awaitInstalled();
+        ProblemList comeBack(Fault apart) throws IOException {
+            return apart.end().and(awaitInstalled());
         }
 
         final String awaitInstalled() throws IOException {

@@ -93,31 +93,31 @@ final class Damage implements Fault {
     }
 
     @Override
-    public String begin() throws IOException {
-        return harm() + startHarmed();
+    public ProblemList begin() throws IOException {
+        return harm().and(startHarmed());
     }
 
     /** Kills the nodes and damages their files, without starting them again. */
-    String harm() throws IOException {
+    ProblemList harm() throws IOException {
         for (int node : nodes) {
             ClusterFaults.within(TIMEOUT, "", () -> fileOf(node).isPresent());
         }
         Map<Integer, Long> members = new HashMap<>();
         nodes.forEach(node -> members.put(node, ClusterFaults.member(cluster, node)));
-        StringBuilder problems = new StringBuilder(cluster.kill(nodes));
+        ProblemList problems = ProblemList.of(cluster.kill(nodes));
         for (int node : nodes) {
             Optional<Path> file = fileOf(node);
             if (file.isEmpty()) {
-                problems.append("no data in " + part.folder + " of n" + node);
+                problems = problems.and("no data in " + part.folder + " of n" + node);
             } else {
                 wounds.add(new Wound(node, members.getOrDefault(node, 0L), hurt(node, file.get())));
             }
         }
-        return problems.toString();
+        return problems;
     }
 
-    String startHarmed() throws IOException {
-        StringBuilder problems = new StringBuilder(cluster.start(nodes));
+    ProblemList startHarmed() throws IOException {
+        ProblemList problems = ProblemList.of(cluster.start(nodes));
         cluster.excuse(nodes);
         for (int node : nodes) {
             String stuck = ClusterFaults.within(TIMEOUT, "n" + node + " neither runs nor ends", () -> {
@@ -135,10 +135,10 @@ final class Damage implements Fault {
             if (part == Part.ALL && !stuck.isEmpty()) {
                 refused.add(node); // it waits forever: no running member knows it
             } else {
-                problems.append(stuck);
+                problems = problems.and(stuck);
             }
         }
-        return problems.toString();
+        return problems;
     }
 
     @Override
@@ -171,11 +171,11 @@ final class Damage implements Fault {
     }
 
     @Override
-    public String end() throws IOException {
-        StringBuilder problems = new StringBuilder();
+    public ProblemList end() throws IOException {
+        ProblemList problems = ProblemList.NONE;
         for (int node : nodes) {
             if (cluster.isAlive(node) && part != Part.ALL) {
-                problems.append(readAll(node));
+                problems = problems.and(readAll(node));
             }
         }
         nodes.stream()
@@ -184,21 +184,21 @@ final class Damage implements Fault {
         for (Wound wound : wounds) {
             int node = wound.node();
             if (refused.contains(node)) {
-                problems.append(
+                problems = problems.and(
                         ClusterFaults.remove(cluster, ClusterFaults.neighbour(cluster, node), node, wound.member()));
             } else {
                 cluster.kill(List.of(node));
                 if (wound.file().isPresent()) {
                     wound.file().get().mend();
                 }
-                problems.append(cluster.start(List.of(node)));
+                problems = problems.and(cluster.start(List.of(node)));
             }
         }
         // Add the nodes again only after all removals, because no member can join while another one is down.
         for (int node : refused) {
-            problems.append(ClusterFaults.comeBack(cluster, ClusterFaults.neighbour(cluster, node), node));
+            problems = problems.and(ClusterFaults.comeBack(cluster, ClusterFaults.neighbour(cluster, node), node));
         }
-        return problems.toString();
+        return problems;
     }
 
     /**

@@ -6,7 +6,6 @@ import io.lockstep.harness.cluster.Cluster;
 import io.lockstep.harness.cluster.Operator;
 import io.lockstep.harness.process.Pause;
 import java.io.IOException;
-import java.util.ArrayList;
 import java.util.List;
 
 /**
@@ -21,41 +20,32 @@ final class DiskFaults {
 
     /** A power cut: the processes stop at the same moment, and everything that they have not synced is lost. */
     static Fault power(Cluster cluster, List<Integer> nodes) {
-        return Fault.of(() -> cutPower(cluster, nodes), () -> cluster.start(nodes));
+        return Fault.of(() -> cutPower(cluster, nodes), () -> ProblemList.of(cluster.start(nodes)));
     }
 
-    private static String cutPower(Cluster cluster, List<Integer> nodes) throws IOException {
-        List<String> problems = new ArrayList<>();
-        problems.add(cluster.pause(nodes));
+    private static ProblemList cutPower(Cluster cluster, List<Integer> nodes) throws IOException {
+        String paused = cluster.pause(nodes);
         for (int node : nodes) {
             cluster.disk(node).beforeCut();
         }
         for (int node : nodes) {
             cluster.disk(node).cutPower();
         }
-        problems.add(cluster.kill(nodes));
-        for (int node : nodes) {
-            problems.add(cluster.disk(node).restorePower());
-        }
-        problems.removeIf(String::isEmpty);
-        return String.join(", ", problems);
+        return ProblemList.of(paused, cluster.kill(nodes))
+                .and(ProblemList.ofEach(nodes, node -> cluster.disk(node).restorePower()));
     }
 
     static Fault full(Cluster cluster, List<Integer> nodes) {
         return Fault.of(
                 () -> {
                     cluster.excuse(nodes);
-                    StringBuilder problems = new StringBuilder();
-                    for (int node : nodes) {
-                        problems.append(cluster.disk(node).fill());
-                    }
-                    return problems.toString();
+                    return ProblemList.ofEach(nodes, node -> cluster.disk(node).fill());
                 },
                 () -> {
                     for (int node : nodes) {
                         cluster.disk(node).empty();
                     }
-                    return cluster.start(nodes) + disarm(cluster);
+                    return ProblemList.of(cluster.start(nodes), disarm(cluster));
                 });
     }
 
@@ -84,18 +74,12 @@ final class DiskFaults {
 
     static Fault frozen(Cluster cluster, List<Integer> nodes) {
         return Fault.of(
-                () -> {
-                    StringBuilder problems = new StringBuilder();
-                    for (int node : nodes) {
-                        problems.append(cluster.disk(node).freeze());
-                    }
-                    return problems.toString();
-                },
+                () -> ProblemList.ofEach(nodes, node -> cluster.disk(node).freeze()),
                 () -> {
                     for (int node : nodes) {
                         cluster.disk(node).thaw();
                     }
-                    return "";
+                    return ProblemList.NONE;
                 });
     }
 
@@ -103,16 +87,12 @@ final class DiskFaults {
         return Fault.of(
                 () -> {
                     cluster.excuse(nodes);
-                    StringBuilder problems = new StringBuilder();
-                    for (int node : nodes) {
-                        problems.append(cluster.disk(node).breakDown());
-                    }
-                    return problems.toString();
+                    return ProblemList.ofEach(nodes, node -> cluster.disk(node).breakDown());
                 },
                 () -> {
                     cluster.kill(nodes); // some nodes have already exited
                     nodes.forEach(node -> cluster.disk(node).repair());
-                    return cluster.start(nodes);
+                    return ProblemList.of(cluster.start(nodes));
                 });
     }
 
@@ -120,7 +100,7 @@ final class DiskFaults {
         return (cluster, nodes) -> Fault.of(
                 () -> {
                     nodes.forEach(node -> cluster.equipment().syncs().delay(cluster.name(node), delayMillis));
-                    return "";
+                    return ProblemList.NONE;
                 },
                 () -> ProcessFaults.restoreSyncs(cluster, nodes));
     }
@@ -130,8 +110,8 @@ final class DiskFaults {
                 () -> {
                     cluster.excuse(nodes);
                     nodes.forEach(node -> cluster.equipment().syncs().fail(cluster.name(node)));
-                    return "";
+                    return ProblemList.NONE;
                 },
-                () -> ProcessFaults.restoreSyncs(cluster, nodes) + cluster.start(nodes));
+                () -> ProcessFaults.restoreSyncs(cluster, nodes).and(cluster.start(nodes)));
     }
 }

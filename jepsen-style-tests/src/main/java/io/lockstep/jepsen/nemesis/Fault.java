@@ -8,20 +8,20 @@ import java.util.List;
 
 /**
  * One fault, created for one step of a plan. The methods {@link #begin}, {@link #last} and {@link #end} verify their
- * effect: each returns an empty string on success, and otherwise describes the problem.
+ * effect, and return the problems that they found.
  */
 interface Fault {
 
-    String begin() throws IOException;
+    ProblemList begin() throws IOException;
 
     /** Keeps the fault in effect for this long, or longer if the fault needs it. */
-    default String last(long millis) throws IOException {
+    default ProblemList last(long millis) throws IOException {
         Pause.millis(millis);
-        return "";
+        return ProblemList.NONE;
     }
 
     /** Undoes the fault. The nemesis calls it even if {@link #begin} has failed. */
-    String end() throws IOException;
+    ProblemList end() throws IOException;
 
     /** Returns details for the report, or an empty string. Call it after {@link #end}. */
     default String detail() {
@@ -38,21 +38,21 @@ interface Fault {
         return List.of();
     }
 
-    /** One step of a fault, which returns an empty string or a problem. */
+    /** One phase of a fault, which verifies its effect. */
     interface Deed {
-        String run() throws IOException;
+        ProblemList run() throws IOException;
     }
 
-    /** Returns a fault that needs only one step to begin and one to end. */
+    /** Returns a fault that needs only one phase to begin and one to end. */
     static Fault of(Deed begin, Deed end) {
         return new Fault() {
             @Override
-            public String begin() throws IOException {
+            public ProblemList begin() throws IOException {
                 return begin.run();
             }
 
             @Override
-            public String end() throws IOException {
+            public ProblemList end() throws IOException {
                 return end.run();
             }
         };

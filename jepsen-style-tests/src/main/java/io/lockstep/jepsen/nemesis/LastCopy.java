@@ -40,23 +40,26 @@ final class LastCopy implements Fault {
     }
 
     @Override
-    public String begin() throws IOException {
+    public ProblemList begin() throws IOException {
         return behind.begin();
     }
 
     @Override
-    public String last(long millis) throws IOException {
+    public ProblemList last(long millis) throws IOException {
         Pause.millis(millis);
         // Kill the nodes before healing the partition: the partitioned nodes must not get the newest writes from
         // anybody.
-        String problems = cluster.kill(down) + damage.harm() + behind.end() + damage.startHarmed();
+        ProblemList problems = ProblemList.of(cluster.kill(down))
+                .and(damage.harm())
+                .and(behind.end())
+                .and(damage.startHarmed());
         Pause.millis(TEMPTING_MILLIS);
         return problems;
     }
 
     @Override
-    public String end() throws IOException {
-        return cluster.start(down) + damage.end();
+    public ProblemList end() throws IOException {
+        return ProblemList.of(cluster.start(down)).and(damage.end());
     }
 
     @Override

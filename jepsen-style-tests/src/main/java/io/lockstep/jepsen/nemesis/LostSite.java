@@ -59,17 +59,17 @@ final class LostSite implements Fault {
         Fault second = new LostSite(cluster, cluster.standby().cluster(), pick / 2 % 2 == 0, false);
         return new Fault() {
             @Override
-            public String begin() throws IOException {
+            public ProblemList begin() throws IOException {
                 return first.begin();
             }
 
             @Override
-            public String last(long millis) throws IOException {
-                return first.last(millis) + first.end() + second.begin() + second.last(millis);
+            public ProblemList last(long millis) throws IOException {
+                return first.last(millis).and(first.end()).and(second.begin()).and(second.last(millis));
             }
 
             @Override
-            public String end() throws IOException {
+            public ProblemList end() throws IOException {
                 return second.end();
             }
 
@@ -87,14 +87,13 @@ final class LostSite implements Fault {
     }
 
     @Override
-    public String begin() throws IOException {
-        String problems = sites.standby().cable().cut();
+    public ProblemList begin() throws IOException {
+        ProblemList problems = ProblemList.of(sites.standby().cable().cut());
         Pause.millis(AHEAD_MILLIS);
         if (dead) {
-            problems += cluster.kill(cluster.nodes());
-            problems += sites.standby().cable().mend();
+            problems = problems.and(cluster.kill(cluster.nodes()), sites.standby().cable().mend());
         }
-        problems += ClusterFaults.within(Nemesis.RECOVERY, "the standby was not promoted", () -> {
+        String promoted = ClusterFaults.within(Nemesis.RECOVERY, "the standby was not promoted", () -> {
             sentNanos = Math.min(sentNanos, System.nanoTime());
             if (SiteFaults.role(standby) != Role.LEADS) {
                 SiteCalls.of(standby).lead(true);
@@ -104,12 +103,12 @@ final class LostSite implements Fault {
         SiteRecord record = SiteFaults.status(standby).getRecord();
         sharedRevision = record.getSharedRevision();
         skipped = record.getFirstRevision() - sharedRevision - 1;
-        return problems + standby.health().awaitWrites(Nemesis.RECOVERY);
+        return problems.and(promoted, standby.health().awaitWrites(Nemesis.RECOVERY));
     }
 
     @Override
-    public String end() throws IOException {
-        return comeBack() + (switchesBack ? SiteFaults.handOver(standby, cluster, false) : "");
+    public ProblemList end() throws IOException {
+        return comeBack().and(switchesBack ? SiteFaults.handOver(standby, cluster, false) : ProblemList.NONE);
     }
 
     @Override
@@ -127,28 +126,28 @@ final class LostSite implements Fault {
                         lost));
     }
 
-    private String comeBack() throws IOException {
-        String problems =
+    private ProblemList comeBack() throws IOException {
+        String reachable =
                 dead ? cluster.start(cluster.nodes()) : sites.standby().cable().mend();
-        problems += ClusterFaults.within(
+        String superseded = ClusterFaults.within(
                 Nemesis.RECOVERY,
                 "the old primary does not notice that another site has taken over",
                 () -> SiteFaults.role(cluster) == Role.SUPERSEDED);
         endedNanos = System.nanoTime();
         Pause.millis(SiteFaults.HEARD_MILLIS);
-        problems += ClusterFaults.within(Nemesis.RECOVERY, "the old primary does not list the lost changes", () -> {
+        String listed = ClusterFaults.within(Nemesis.RECOVERY, "the old primary does not list the lost changes", () -> {
             lost = LostChanges.read(cluster.siteOperator(), sharedRevision + 1, SiteFaults.revision(cluster));
             return true;
         });
-        problems += ClusterFaults.within(Nemesis.RECOVERY, "the old primary does not follow", () -> {
+        String follows = ClusterFaults.within(Nemesis.RECOVERY, "the old primary does not follow", () -> {
             if (SiteFaults.role(cluster) != Role.FOLLOWS) {
                 cluster.siteOperator().ask(client -> client.sites().follow(standby.endpoints(), true));
             }
             return true;
         });
-        problems += cluster.health().awaitReads(Nemesis.RECOVERY);
+        String caughtUp = cluster.health().awaitReads(Nemesis.RECOVERY);
         followsNanos = System.nanoTime();
-        return problems;
+        return ProblemList.of(reachable, superseded, listed, follows, caughtUp);
     }
 
     @Override

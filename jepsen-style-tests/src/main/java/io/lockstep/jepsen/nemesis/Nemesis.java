@@ -75,18 +75,18 @@ public final class Nemesis {
         return List.copyOf(restores);
     }
 
-    /** Heals the network, and resumes or starts every node. Returns an empty string, or the problem. */
-    public static String undoEverything(Cluster cluster) throws IOException {
+    /** Heals the network, and resumes or starts every node. Returns the problems. */
+    public static List<String> undoEverything(Cluster cluster) throws IOException {
         String network = cluster.healNetwork();
         for (int node : cluster.nodes()) {
             cluster.resume(List.of(node)); // this fails for nodes that are not paused, which is fine
         }
-        String started = cluster.start(cluster.nodes());
-        String ofStandby = cluster.hasStandby()
-                ? cluster.standby().cable().mend()
-                        + undoEverything(cluster.standby().cluster())
-                : "";
-        return network + started + ofStandby;
+        ProblemList problems = ProblemList.of(network, cluster.start(cluster.nodes()));
+        if (cluster.hasStandby()) {
+            problems = problems.and(cluster.standby().cable().mend())
+                    .and(new ProblemList(undoEverything(cluster.standby().cluster())));
+        }
+        return problems.messages();
     }
 
     private FaultRecord carryOut(Plan.Step step) {
@@ -100,21 +100,22 @@ public final class Nemesis {
             String detail = String.valueOf(e.getMessage());
             return new FaultRecord(step.kind(), List.of(), began, began, awaitRecovery(began), false, detail, "");
         }
-        String problems = attempt(fault::begin);
+        ProblemList problems = ProblemList.attempt(fault::begin);
         if (!step.kind().group().isOfSites()) {
             began = System.nanoTime(); // a site fault takes effect before begin() returns
         }
-        problems += attempt(() -> fault.last(step.lastingMillis()));
+        problems = problems.and(ProblemList.attempt(() -> fault.last(step.lastingMillis())));
         String outage = step.kind().leavesQuorum() ? cluster.health().awaitWritesOfMajority(RECOVERY) : "";
         if (outage.isEmpty() && step.kind().leavesQuorum() && !hasAwaitedClient) {
             awaitClientWrite(began);
         }
         long ended = System.nanoTime();
-        problems += attempt(fault::end); // even after a failed begin(), which may have done half of the fault
+        // Undo the fault even after a failed begin(), which may have done half of it.
+        problems = problems.and(ProblemList.attempt(fault::end));
         promotions.addAll(fault.promotions());
         restores.addAll(fault.restores());
         boolean effective = problems.isEmpty();
-        String detail = effective ? names(nodes) + fault.detail() : problems;
+        String detail = effective ? names(nodes) + fault.detail() : problems.describe();
         return new FaultRecord(step.kind(), nodes, began, ended, awaitRecovery(ended), effective, detail, outage);
     }
 
@@ -132,14 +133,6 @@ public final class Nemesis {
         return nodes.isEmpty()
                 ? "no single node"
                 : nodes.stream().map(node -> "n" + node).collect(Collectors.joining(" "));
-    }
-
-    private static String attempt(Fault.Deed deed) {
-        try {
-            return deed.run();
-        } catch (IOException | RuntimeException e) {
-            return String.valueOf(e.getMessage());
-        }
     }
 
     /** Waits until the cluster works again, however slow the machine is. Returns the time it took, or -1 on timeout. */

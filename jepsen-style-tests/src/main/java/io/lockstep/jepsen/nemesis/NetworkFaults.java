@@ -48,7 +48,7 @@ final class NetworkFaults {
     }
 
     private static Fault cut(Cluster cluster, BiPredicate<Integer, Integer> isCut) {
-        return Fault.of(() -> cluster.cut(isCut), cluster::healNetwork);
+        return Fault.of(() -> ProblemList.of(cluster.cut(isCut)), () -> ProblemList.of(cluster.healNetwork()));
     }
 
     /** Takes these nodes' links down and up repeatedly, faster than the election timeout. */
@@ -56,25 +56,25 @@ final class NetworkFaults {
         Fault apart = apart(cluster, nodes);
         return new Fault() {
             @Override
-            public String begin() throws IOException {
+            public ProblemList begin() throws IOException {
                 return apart.begin();
             }
 
             @Override
-            public String last(long millis) throws IOException {
-                StringBuilder problems = new StringBuilder();
+            public ProblemList last(long millis) throws IOException {
+                ProblemList problems = ProblemList.NONE;
                 long endNanos = System.nanoTime() + millis * 1_000_000;
                 while (System.nanoTime() - endNanos < 0) {
                     Pause.millis(FLAP_MILLIS);
-                    problems.append(apart.end());
+                    problems = problems.and(apart.end());
                     Pause.millis(FLAP_MILLIS);
-                    problems.append(apart.begin());
+                    problems = problems.and(apart.begin());
                 }
-                return problems.toString();
+                return problems;
             }
 
             @Override
-            public String end() throws IOException {
+            public ProblemList end() throws IOException {
                 return apart.end();
             }
         };
@@ -83,20 +83,16 @@ final class NetworkFaults {
     static FaultKind.Maker trouble(Links.Trouble trouble) {
         return (cluster, nodes) -> new Fault() {
             @Override
-            public String begin() throws IOException {
-                StringBuilder problems = new StringBuilder();
-                for (int node : nodes) {
-                    problems.append(cluster.equipment().links().trouble(node, trouble));
-                }
-                return problems.toString();
+            public ProblemList begin() throws IOException {
+                return ProblemList.ofEach(nodes, node -> cluster.equipment().links().trouble(node, trouble));
             }
 
             @Override
-            public String end() throws IOException {
+            public ProblemList end() throws IOException {
                 for (int node : nodes) {
                     cluster.equipment().links().restore(node);
                 }
-                return "";
+                return ProblemList.NONE;
             }
         };
     }

@@ -23,10 +23,10 @@ final class OperatorFaults {
      * the operator then turns its links on.
      */
     static Fault restored(Cluster cluster, List<Integer> nodes) {
-        return Fault.of(() -> cluster.kill(nodes), () -> {
-            String problems = restore(cluster, Backup.newestOfStopped(cluster), List.of());
+        return Fault.of(() -> ProblemList.of(cluster.kill(nodes)), () -> {
+            ProblemList problems = restore(cluster, Backup.newestOfStopped(cluster), List.of());
             return cluster.shares()
-                    ? problems + Sharing.heal(Sharing.of(cluster).first(), Nemesis.RECOVERY)
+                    ? problems.and(Sharing.heal(Sharing.of(cluster).first(), Nemesis.RECOVERY))
                     : problems;
         });
     }
@@ -36,9 +36,9 @@ final class OperatorFaults {
      *
      * @param source the client URLs of the site to follow, if any
      */
-    static String restore(Cluster cluster, Backup backup, List<String> source) throws IOException {
+    static ProblemList restore(Cluster cluster, Backup backup, List<String> source) throws IOException {
         backup.restore(cluster, source);
-        return cluster.start(cluster.nodes()) + cluster.health().awaitReady(Nemesis.RECOVERY);
+        return ProblemList.of(cluster.start(cluster.nodes()), cluster.health().awaitReady(Nemesis.RECOVERY));
     }
 
     /**
@@ -48,22 +48,19 @@ final class OperatorFaults {
     static Fault standbyForced(Cluster sites, List<Integer> unused) {
         Cluster cluster = sites.standby().cluster();
         List<Integer> nodes = cluster.nodes();
-        return Fault.of(() -> cluster.kill(nodes), () -> {
+        return Fault.of(() -> ProblemList.of(cluster.kill(nodes)), () -> {
             int survivor = Backup.newestOfStopped(cluster).node();
             List<Integer> alone = List.of(survivor);
-            StringBuilder problems = new StringBuilder();
             cluster.start(survivor, Map.of("--force-new-cluster", "true"));
-            problems.append(ClusterFaults.awaitLeader(cluster, survivor));
+            ProblemList problems = ProblemList.of(ClusterFaults.awaitLeader(cluster, survivor));
             // Restart the node without --force-new-cluster. Otherwise that flag would have no effect the next time.
-            problems.append(cluster.stop(alone))
-                    .append(cluster.start(alone))
-                    .append(ClusterFaults.awaitLeader(cluster, survivor));
+            problems = problems.and(cluster.stop(alone), cluster.start(alone), ClusterFaults.awaitLeader(cluster, survivor));
             for (int node : nodes) {
                 if (node != survivor) {
-                    problems.append(ClusterFaults.comeBack(cluster, survivor, node));
+                    problems = problems.and(ClusterFaults.comeBack(cluster, survivor, node));
                 }
             }
-            return problems.toString();
+            return problems;
         });
     }
 
@@ -74,7 +71,7 @@ final class OperatorFaults {
         Map<Integer, Long> members = members(cluster, nodes);
         return Fault.of(
                 () -> {
-                    String problems = cluster.kill(nodes);
+                    ProblemList problems = ProblemList.of(cluster.kill(nodes));
                     for (int node : nodes) {
                         cluster.empty(node);
                         cluster.start(node, AS_NEW);
@@ -84,14 +81,14 @@ final class OperatorFaults {
                     return problems;
                 },
                 () -> {
-                    String problems = cluster.health().awaitReady(Nemesis.RECOVERY);
+                    String ready = cluster.health().awaitReady(Nemesis.RECOVERY);
                     members(cluster, nodes).forEach((node, member) -> {
                         cluster.hasJoined(node);
                         if (member.equals(members.get(node))) {
                             cluster.wrong("n" + node + " came back without its data as the same member");
                         }
                     });
-                    return problems + ClusterFaults.awaitVotes(cluster);
+                    return ProblemList.of(ready, ClusterFaults.awaitVotes(cluster));
                 });
     }
 
@@ -112,8 +109,8 @@ final class OperatorFaults {
         nodes.forEach(node -> changes.put(node, someChanges(cluster, node, random)));
         return new Fault() {
             @Override
-            public String begin() throws IOException {
-                String problems = cluster.stop(nodes);
+            public ProblemList begin() throws IOException {
+                ProblemList problems = ProblemList.of(cluster.stop(nodes));
                 for (int node : nodes) {
                     cluster.start(node, changes.getOrDefault(node, Map.of()));
                 }
@@ -121,14 +118,14 @@ final class OperatorFaults {
             }
 
             @Override
-            public String end() throws IOException {
+            public ProblemList end() throws IOException {
                 String outage = cluster.health().awaitWrites(Nemesis.RECOVERY);
                 if (!outage.isEmpty()) {
                     cluster.wrong("with the settings " + changes + ": " + outage);
                 } else if (!members(cluster, nodes).equals(members)) {
                     cluster.wrong("with the settings " + changes + " a node became another member");
                 }
-                return cluster.stop(nodes) + cluster.start(nodes);
+                return ProblemList.of(cluster.stop(nodes), cluster.start(nodes));
             }
 
             @Override

@@ -14,29 +14,29 @@ final class ProcessFaults {
     private ProcessFaults() {}
 
     static Fault kill(Cluster cluster, List<Integer> nodes) {
-        return Fault.of(() -> cluster.kill(nodes), () -> cluster.start(nodes));
+        return Fault.of(() -> ProblemList.of(cluster.kill(nodes)), () -> ProblemList.of(cluster.start(nodes)));
     }
 
     static Fault pause(Cluster cluster, List<Integer> nodes) {
-        return Fault.of(() -> cluster.pause(nodes), () -> cluster.resume(nodes));
+        return Fault.of(() -> ProblemList.of(cluster.pause(nodes)), () -> ProblemList.of(cluster.resume(nodes)));
     }
 
     /** Processes stop themselves at chosen points inside a read, and continue some time later. */
     static Fault stops(Cluster cluster, List<Integer> nodes, int pick) {
         return new Fault() {
             @Override
-            public String begin() {
-                return "";
+            public ProblemList begin() {
+                return ProblemList.NONE;
             }
 
             @Override
-            public String last(long millis) {
-                return cluster.stopAtSteps(millis, pick);
+            public ProblemList last(long millis) {
+                return ProblemList.of(cluster.stopAtSteps(millis, pick));
             }
 
             @Override
-            public String end() {
-                return "";
+            public ProblemList end() {
+                return ProblemList.NONE;
             }
         };
     }
@@ -45,24 +45,25 @@ final class ProcessFaults {
     static Fault restart(Cluster cluster, List<Integer> nodes) {
         return new Fault() {
             @Override
-            public String begin() {
-                return "";
+            public ProblemList begin() {
+                return ProblemList.NONE;
             }
 
             @Override
-            public String last(long millis) throws IOException {
-                StringBuilder problems = new StringBuilder();
+            public ProblemList last(long millis) throws IOException {
+                ProblemList problems = ProblemList.NONE;
                 for (int node : nodes) {
-                    problems.append(cluster.stop(List.of(node)));
-                    problems.append(cluster.start(List.of(node)));
-                    problems.append(cluster.health().awaitReady(Nemesis.RECOVERY));
+                    problems = problems.and(
+                            cluster.stop(List.of(node)),
+                            cluster.start(List.of(node)),
+                            cluster.health().awaitReady(Nemesis.RECOVERY));
                 }
-                return problems.toString();
+                return problems;
             }
 
             @Override
-            public String end() {
-                return "";
+            public ProblemList end() {
+                return ProblemList.NONE;
             }
         };
     }
@@ -73,9 +74,9 @@ final class ProcessFaults {
                 () -> {
                     cluster.excuse(nodes);
                     nodes.forEach(node -> cluster.equipment().syncs().crash(cluster.name(node), point));
-                    return awaitCrash(cluster, nodes, point);
+                    return ProblemList.of(awaitCrash(cluster, nodes, point));
                 },
-                () -> restoreSyncs(cluster, nodes) + cluster.start(nodes));
+                () -> restoreSyncs(cluster, nodes).and(cluster.start(nodes)));
     }
 
     static String awaitCrash(Cluster cluster, List<Integer> nodes, Syncs.Point point) {
@@ -88,10 +89,8 @@ final class ProcessFaults {
         return "";
     }
 
-    static String restoreSyncs(Cluster cluster, List<Integer> nodes) {
-        StringBuilder problems = new StringBuilder();
-        nodes.forEach(node -> problems.append(cluster.equipment().syncs().restore(cluster.name(node))));
-        return problems.toString();
+    static ProblemList restoreSyncs(Cluster cluster, List<Integer> nodes) throws IOException {
+        return ProblemList.ofEach(nodes, node -> cluster.equipment().syncs().restore(cluster.name(node)));
     }
 
     /**
@@ -102,8 +101,8 @@ final class ProcessFaults {
         return (cluster, nodes) -> {
             Fault apart = NetworkFaults.apart(cluster, nodes);
             return Fault.of(
-                    () -> runClocks(cluster, nodes, rate) + apart.begin(),
-                    () -> apart.end() + runClocks(cluster, nodes, 1));
+                    () -> runClocks(cluster, nodes, rate).and(apart.begin()),
+                    () -> apart.end().and(runClocks(cluster, nodes, 1)));
         };
     }
 
@@ -112,10 +111,8 @@ final class ProcessFaults {
         return (cluster, nodes) -> Fault.of(() -> runClocks(cluster, nodes, rate), () -> runClocks(cluster, nodes, 1));
     }
 
-    private static String runClocks(Cluster cluster, List<Integer> nodes, double rate) {
-        StringBuilder problems = new StringBuilder();
-        nodes.forEach(node -> problems.append(cluster.equipment().clocks().run(cluster.name(node), rate)));
-        return problems.toString();
+    private static ProblemList runClocks(Cluster cluster, List<Integer> nodes, double rate) throws IOException {
+        return ProblemList.ofEach(nodes, node -> cluster.equipment().clocks().run(cluster.name(node), rate));
     }
 
     /** Makes wall clocks jump ahead or back. No guarantee may depend on the wall clock. */
@@ -124,9 +121,7 @@ final class ProcessFaults {
                 Fault.of(() -> setWalls(cluster, nodes, ahead), () -> setWalls(cluster, nodes, Duration.ZERO));
     }
 
-    private static String setWalls(Cluster cluster, List<Integer> nodes, Duration ahead) {
-        StringBuilder problems = new StringBuilder();
-        nodes.forEach(node -> problems.append(cluster.equipment().clocks().setWall(cluster.name(node), ahead)));
-        return problems.toString();
+    private static ProblemList setWalls(Cluster cluster, List<Integer> nodes, Duration ahead) throws IOException {
+        return ProblemList.ofEach(nodes, node -> cluster.equipment().clocks().setWall(cluster.name(node), ahead));
     }
 }

@@ -37,8 +37,8 @@ final class RestoredSite implements Fault {
     }
 
     @Override
-    public String begin() throws IOException {
-        String problems = sharing.awaitExchange(Nemesis.RECOVERY, (refused, prefix) -> {});
+    public ProblemList begin() throws IOException {
+        ProblemList problems = ProblemList.of(sharing.awaitExchange(Nemesis.RECOVERY, (refused, prefix) -> {}));
         if (problems.isEmpty()) {
             backup = Backup.ofRunning(site.cluster(), Aim.leader(site.cluster()));
         }
@@ -46,17 +46,18 @@ final class RestoredSite implements Fault {
     }
 
     @Override
-    public String end() throws IOException {
+    public ProblemList end() throws IOException {
         if (backup == null) {
-            return "no backup was made";
+            return ProblemList.of("no backup was made");
         }
         Cluster cluster = site.cluster();
-        String problems = cable.cut();
+        String cut = cable.cut();
         droppedVersions = site.status().stream()
                 .mapToLong(status -> status.getShare().getDroppedVersions())
                 .sum();
-        problems += cluster.kill(cluster.nodes()) + cable.mend() + OperatorFaults.restore(cluster, backup, List.of());
-        problems += Sharing.heal(site, Nemesis.RECOVERY);
+        ProblemList problems = ProblemList.of(cut, cluster.kill(cluster.nodes()), cable.mend())
+                .and(OperatorFaults.restore(cluster, backup, List.of()))
+                .and(Sharing.heal(site, Nemesis.RECOVERY));
         String behind = sharing.awaitExchange(Nemesis.RECOVERY, this::joinAsCopy);
         if (behind.isEmpty()) {
             toNanos = System.nanoTime();
@@ -64,7 +65,7 @@ final class RestoredSite implements Fault {
         if (copied.contains(SharedPrefix.LASTING)) {
             cluster.wrong("a restored site was refused, although its peer had forgotten no deletion");
         }
-        return problems + behind;
+        return problems.and(behind);
     }
 
     /** The link stops at both sites, and may still look stopped just after the repair. */

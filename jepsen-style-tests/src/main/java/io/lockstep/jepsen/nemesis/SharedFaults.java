@@ -29,7 +29,7 @@ final class SharedFaults {
     /** One site can't pull, while the other one still can. */
     static Fault oneWay(Cluster cluster, List<Integer> nodes, int pick) {
         Cable cable = cluster.standby().cable();
-        return Fault.of(() -> cable.cutOneWay(pick % 2 == 0), cable::mend);
+        return Fault.of(() -> ProblemList.of(cable.cutOneWay(pick % 2 == 0)), () -> ProblemList.of(cable.mend()));
     }
 
     /** The wall clocks of one site are ahead or behind. */
@@ -52,14 +52,14 @@ final class SharedFaults {
         Fault behind = ProcessFaults.wall(FAR_APART.plusMillis(acceptedMillis).negated())
                 .on(site.cluster(), site.cluster().nodes());
         Cable cable = cluster.standby().cable();
-        return Fault.of(() -> cable.cut() + behind.begin(), () -> {
+        return Fault.of(() -> ProblemList.of(cable.cut()).and(behind.begin()), () -> {
             AtomicBoolean stopped = new AtomicBoolean();
-            String problems = cable.mend()
-                    + sharing.awaitExchange(Nemesis.RECOVERY, (refusing, prefix) -> {
+            String repaired = cable.mend();
+            String exchanged = sharing.awaitExchange(Nemesis.RECOVERY, (refusing, prefix) -> {
                         stopped.set(true);
                         refusing.acceptClock(prefix, sharing.peerOf(refusing));
                     });
-            return problems + (stopped.get() ? "" : "the link did not stop") + behind.end();
+            return ProblemList.of(repaired, exchanged, stopped.get() ? "" : "the link did not stop").and(behind.end());
         });
     }
 }

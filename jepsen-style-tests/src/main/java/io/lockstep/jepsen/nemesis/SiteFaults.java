@@ -26,13 +26,13 @@ final class SiteFaults {
     /** The sites don't reach each other. */
     static Fault cut(Cluster cluster, List<Integer> nodes) {
         Cable cable = cluster.standby().cable();
-        return Fault.of(cable::cut, cable::mend);
+        return Fault.of(() -> ProblemList.of(cable.cut()), () -> ProblemList.of(cable.mend()));
     }
 
     /** Packets between the sites take longer. */
     static Fault slow(Cluster cluster, List<Integer> nodes) {
         Cable cable = cluster.standby().cable();
-        return Fault.of(cable::slowDown, cable::mend);
+        return Fault.of(() -> ProblemList.of(cable.slowDown()), () -> ProblemList.of(cable.mend()));
     }
 
     /** Applies a fault for a single cluster to the standby. */
@@ -55,7 +55,7 @@ final class SiteFaults {
      *
      * @param alone whether the new site must take over by itself, without a request, once the old one has yielded
      */
-    static String handOver(Cluster from, Cluster to, boolean alone) throws IOException {
+    static ProblemList handOver(Cluster from, Cluster to, boolean alone) throws IOException {
         String yielded = ClusterFaults.within(Nemesis.RECOVERY, "a site does not yield", () -> {
             if (role(from) == Role.LEADS) {
                 SiteCalls.of(from).yieldTo(site(to));
@@ -68,9 +68,8 @@ final class SiteFaults {
             }
             return role(to) == Role.LEADS;
         });
-        return yielded
-                + leads
-                + (to.health().awaitAnyWrite(Nemesis.RECOVERY) ? "" : "a site that has taken over accepts no write");
+        boolean writes = to.health().awaitAnyWrite(Nemesis.RECOVERY);
+        return ProblemList.of(yielded, leads, writes ? "" : "the new leading site accepts no write");
     }
 
     static SiteStatusResponse status(Cluster cluster) {
@@ -107,31 +106,32 @@ final class SiteFaults {
             private long behind;
 
             @Override
-            public String begin() {
+            public ProblemList begin() {
                 behind = revision(standby);
-                return standby.kill(standby.nodes());
+                return ProblemList.of(standby.kill(standby.nodes()));
             }
 
             @Override
-            public String last(long millis) throws IOException {
+            public ProblemList last(long millis) throws IOException {
                 Pause.millis(millis);
-                String problems = ClusterFaults.within(
+                String written = ClusterFaults.within(
                         Nemesis.RECOVERY,
                         "too little was written while the standby was away",
                         () -> revision(cluster) >= behind + REVISIONS_AWAY);
                 long compacted = revision(cluster);
                 Pause.millis(HEARD_MILLIS);
                 cluster.compact(Aim.leader(cluster), compacted);
-                return problems;
+                return ProblemList.of(written);
             }
 
             @Override
-            public String end() throws IOException {
+            public ProblemList end() throws IOException {
                 long startedNanos = System.nanoTime();
-                String problems = standby.start(standby.nodes())
-                        + ClusterFaults.within(
-                                Nemesis.RECOVERY, "the standby came back without a copy", () -> copies(standby) > 0)
-                        + standby.health().awaitReads(Nemesis.RECOVERY);
+                ProblemList problems = ProblemList.of(
+                        standby.start(standby.nodes()),
+                        ClusterFaults.within(
+                                Nemesis.RECOVERY, "the standby came back without a copy", () -> copies(standby) > 0),
+                        standby.health().awaitReads(Nemesis.RECOVERY));
                 cluster.forgets(revision(cluster), startedNanos); // the standby has no history from before its copy
                 return problems;
             }

@@ -25,7 +25,7 @@ final class SiteRepairs {
     static Fault standbyRestored(Cluster cluster, List<Integer> nodes) {
         Cluster standby = cluster.standby().cluster();
         return Fault.of(
-                () -> standby.kill(standby.nodes()),
+                () -> ProblemList.of(standby.kill(standby.nodes())),
                 () -> OperatorFaults.restore(standby, Backup.newestOfStopped(standby), cluster.urls()));
     }
 
@@ -36,7 +36,7 @@ final class SiteRepairs {
     static Fault standbySeeded(Cluster cluster, List<Integer> nodes) {
         Cluster standby = cluster.standby().cluster();
         return Fault.of(
-                () -> standby.kill(standby.nodes()),
+                () -> ProblemList.of(standby.kill(standby.nodes())),
                 () -> OperatorFaults.restore(standby, Backup.ofRunning(cluster, nodes.get(0)), cluster.urls()));
     }
 
@@ -45,14 +45,14 @@ final class SiteRepairs {
         Cluster standby = cluster.standby().cluster();
         long beganNanos = System.nanoTime();
         return Fault.of(() -> startEmpty(standby), () -> {
-            String problems;
+            ProblemList problems;
             Operator operator = new Operator(standby.host(1) + ":" + Gate.OPERATOR_PORT, Operator.SITE_TIMEOUT);
             try {
-                problems = ClusterFaults.within(Nemesis.RECOVERY, "the empty standby does not follow", () -> {
+                String follows = ClusterFaults.within(Nemesis.RECOVERY, "the empty standby does not follow", () -> {
                     operator.ask(client -> client.sites().follow(cluster.endpoints(), false));
                     return true;
                 });
-                problems += awaitReadsOfOperator(standby);
+                problems = ProblemList.of(follows).and(awaitReadsOfOperator(standby));
             } finally {
                 new Gate(standby).open();
             }
@@ -66,9 +66,9 @@ final class SiteRepairs {
      * Bootstraps a site again without its data, under its old cluster id. It is now a different store, so clients must
      * not reach it; only the operator and the other site may.
      */
-    static String startEmpty(Cluster site) throws IOException {
+    static ProblemList startEmpty(Cluster site) throws IOException {
         List<Integer> running = site.nodes().stream().filter(site::isAlive).toList();
-        String problems = site.kill(running);
+        String killed = site.kill(running);
         new Gate(site).closeToClients();
         for (int node : site.nodes()) {
             site.empty(node);
@@ -80,18 +80,15 @@ final class SiteRepairs {
                     site.urls().get(node - 1) + ",http://" + site.host(node) + ":" + Gate.OPERATOR_PORT);
             site.start(node, settings);
         }
-        return problems + awaitReadsOfOperator(site);
+        return ProblemList.of(killed).and(awaitReadsOfOperator(site));
     }
 
-    private static String awaitReadsOfOperator(Cluster site) {
-        StringBuilder problems = new StringBuilder();
-        for (int node : site.nodes()) {
+    private static ProblemList awaitReadsOfOperator(Cluster site) throws IOException {
+        return ProblemList.ofEach(site.nodes(), node -> {
             try (NodeProbe probe = new NodeProbe(site.host(node), Gate.OPERATOR_PORT)) {
-                problems.append(ClusterFaults.within(
-                        Nemesis.RECOVERY, "wiped n" + node + " answers no read", probe::answersRead));
+                return ClusterFaults.within(Nemesis.RECOVERY, "wiped n" + node + " answers no read", probe::answersRead);
             }
-        }
-        return problems.toString();
+        });
     }
 
     /** The first site yields, but the standby can't reach it and so can't take over. The operator aborts the switch. */
@@ -99,7 +96,7 @@ final class SiteRepairs {
         Cluster standby = cluster.standby().cluster();
         Gate gate = new Gate(cluster);
         return Fault.of(
-                () -> ClusterFaults.within(Nemesis.RECOVERY, "a site does not yield", () -> {
+                () -> ProblemList.of(ClusterFaults.within(Nemesis.RECOVERY, "a site does not yield", () -> {
                     if (SiteFaults.role(cluster) == Role.LEADS) {
                         // A site refuses to yield to a standby that has lost contact. So each attempt first lets the
                         // standby reconnect, and blocks it just before the request.
@@ -111,10 +108,10 @@ final class SiteRepairs {
                         leader.yieldTo(successor);
                     }
                     return true;
-                }),
+                })),
                 () -> {
                     try {
-                        return abort(cluster, standby);
+                        return ProblemList.of(abort(cluster, standby));
                     } finally {
                         gate.open();
                     }

@@ -13,7 +13,7 @@ final class Together implements Fault {
     /** The names of the two faults if they were picked at random; otherwise empty. */
     private final String what;
 
-    private Together(Fault outer, Fault inner, String what) {
+    Together(Fault outer, Fault inner, String what) {
         this.outer = outer;
         this.inner = inner;
         this.what = what;
@@ -46,29 +46,23 @@ final class Together implements Fault {
     }
 
     @Override
-    public String begin() throws IOException {
-        return named(outer.begin() + inner.begin());
+    public ProblemList begin() throws IOException {
+        return named(outer.begin().and(ProblemList.attempt(inner::begin)));
     }
 
     @Override
-    public String last(long millis) throws IOException {
+    public ProblemList last(long millis) throws IOException {
         return named(inner.last(millis));
     }
 
-    private String named(String problems) {
-        return problems.isEmpty() || what.isEmpty() ? problems : what + ": " + problems;
+    private ProblemList named(ProblemList problems) {
+        return what.isEmpty() ? problems : problems.prefixed(what + ": ");
     }
 
+    /** Undoes the outer fault even if undoing the inner one throws, and reports the problems of both. */
     @Override
-    public String end() throws IOException {
-        String problems;
-        String outerProblems;
-        try {
-            problems = inner.end();
-        } finally {
-            outerProblems = outer.end();
-        }
-        return named(problems + outerProblems);
+    public ProblemList end() {
+        return named(ProblemList.attempt(inner::end).and(ProblemList.attempt(outer::end)));
     }
 
     @Override

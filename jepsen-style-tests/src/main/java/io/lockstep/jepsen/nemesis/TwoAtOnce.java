@@ -46,7 +46,7 @@ final class TwoAtOnce implements Fault {
     }
 
     @Override
-    public String begin() throws IOException {
+    public ProblemList begin() throws IOException {
         leaving.forEach(node -> members.put(node, ClusterFaults.member(cluster, node)));
         cluster.excuse(leaving);
         long sentNanos = System.nanoTime();
@@ -61,7 +61,7 @@ final class TwoAtOnce implements Fault {
                 cluster.leaves(node, sentNanos);
             }
         });
-        return problem + apart.begin();
+        return ProblemList.of(problem).and(apart.begin());
     }
 
     private static Removal outcomeOf(@Nullable Throwable failure) {
@@ -94,14 +94,14 @@ final class TwoAtOnce implements Fault {
      * problem.
      */
     @Override
-    public String end() throws IOException {
-        String problems = apart.end();
+    public ProblemList end() throws IOException {
+        ProblemList problems = apart.end();
         for (int node : removals.keySet()) {
             if (problems.isEmpty()) {
-                problems = ClusterFaults.remove(cluster, asked, node, members.getOrDefault(node, 0L));
+                problems = ProblemList.of(ClusterFaults.remove(cluster, asked, node, members.getOrDefault(node, 0L)));
             }
             if (problems.isEmpty()) {
-                problems = ClusterFaults.awaitEnd(cluster, node);
+                problems = ProblemList.of(ClusterFaults.awaitEnd(cluster, node));
             }
             if (problems.isEmpty()) {
                 problems = ClusterFaults.comeBack(cluster, asked, node);

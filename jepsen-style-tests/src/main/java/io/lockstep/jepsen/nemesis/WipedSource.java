@@ -48,18 +48,18 @@ final class WipedSource implements Fault {
     }
 
     @Override
-    public String begin() throws IOException {
+    public ProblemList begin() throws IOException {
         // Wait until the standby has received something. An empty standby would follow any store, since it has no
         // change that a source could lack.
-        String problems = ClusterFaults.within(
+        String received = ClusterFaults.within(
                 Nemesis.RECOVERY, "the standby has received nothing", () -> SiteFaults.revision(standby) > 1);
-        problems += cluster.kill(nodes);
+        String killed = cluster.kill(nodes);
         backup = Backup.newestOfStopped(cluster);
-        return problems + SiteRepairs.startEmpty(cluster);
+        return ProblemList.of(received, killed).and(SiteRepairs.startEmpty(cluster));
     }
 
     @Override
-    public String last(long millis) throws IOException {
+    public ProblemList last(long millis) throws IOException {
         long newest = backup().revision();
         long deadline = System.nanoTime() + MAX_WRITING.toNanos();
         try (NodeClient client = new NodeClient(cluster.host(1), Gate.OPERATOR_PORT)) {
@@ -67,14 +67,14 @@ final class WipedSource implements Fault {
                     IntStream.range(0, WRITERS).boxed().toList(),
                     writer -> writeUpTo(client, newest + REVISIONS_AHEAD, deadline));
         }
-        String problems = Fault.super.last(millis)
-                + ClusterFaults.within(Nemesis.RECOVERY, "the standby does not report a wiped source", this::isRefused);
+        ProblemList problems = Fault.super.last(millis)
+                .and(ClusterFaults.within(Nemesis.RECOVERY, "the standby does not report a wiped source", this::isRefused));
         long reached = SiteFaults.revision(standby);
         if (reached > newest) {
             cluster.wrong(
                     "the standby took changes of a wiped source: it is at revision " + reached + ", not " + newest);
         }
-        return problems + (written.get() > 0 ? "" : "the wiped source took no write");
+        return problems.and(written.get() > 0 ? "" : "the wiped source accepted no write");
     }
 
     private void writeUpTo(NodeClient client, long revision, long deadlineNanos) {
@@ -101,10 +101,10 @@ final class WipedSource implements Fault {
     }
 
     @Override
-    public String end() throws IOException {
-        String problems = cluster.kill(nodes);
+    public ProblemList end() throws IOException {
+        String killed = cluster.kill(nodes);
         new Gate(cluster).open();
-        return problems + OperatorFaults.restore(cluster, backup(), List.of());
+        return ProblemList.of(killed).and(OperatorFaults.restore(cluster, backup(), List.of()));
     }
 
     @Override

@@ -3,7 +3,7 @@
  * injects each fault, verifies its effect, undoes it and records it.
  *
  * <p>To add a fault, implement {@code Fault}; {@code Fault.of} is enough for most. Both {@code begin} and {@code end}
- * verify their effect, and return an empty string or the problem. Then add a row to {@code FaultKind}: the group, the
+ * verify their effect, and return a {@code ProblemList}. Then add a row to {@code FaultKind}: the group, the
  * nodes to hit, whether the cluster must keep accepting writes meanwhile, and the code.
  *
  * <p>A new group goes at the end of {@code FaultKind.Group}, because the soak's seeds depend on the order. It needs a

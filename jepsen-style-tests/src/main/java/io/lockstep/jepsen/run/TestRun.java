@@ -360,13 +360,14 @@ public final class TestRun {
     }
 
     private void recover(Cluster cluster) throws IOException {
-        String left = Nemesis.undoEverything(cluster);
+        List<String> left = Nemesis.undoEverything(cluster);
         long began = System.nanoTime();
         // Wait only briefly if the cluster already failed to recover from a fault: it will not recover now either.
         String missing = cluster.awaitService(livenessProblems.isEmpty() ? Nemesis.RECOVERY : LAST_CHANCE);
         progress.accept(String.format("recovered in %.1f s", (System.nanoTime() - began) / 1e9));
-        if (!left.isEmpty() || !missing.isEmpty()) {
-            livenessProblems.add(left + missing);
+        livenessProblems.addAll(left);
+        if (!missing.isEmpty()) {
+            livenessProblems.add(missing);
         }
     }
 
