@@ -32,6 +32,7 @@ import java.util.function.Predicate;
  * state is.
  */
 public final class Certificate {
+    /** The checker's name in saved results and in planted bugs: the revisions are a certificate of linearizability. */
     private static final String NAME = "certificate";
 
     private final List<Operation> history;
@@ -68,7 +69,10 @@ public final class Certificate {
         history.forEach(this::checkAcknowledged);
         resolveUnknownWrites();
         explainTheRest();
-        return findings.result(NAME, history.size() + " operations against " + (log.lastRevision() - 1) + " revisions");
+        return findings.result(
+                NAME,
+                "linearizability in the order of revisions: " + history.size() + " operations against "
+                        + (log.lastRevision() - 1) + " revisions");
     }
 
     private void checkUniqueValues() {

@@ -159,15 +159,14 @@ public final class Matrix {
         return of(groups, next.applyAsInt(cell)).get(cells.indexOf(cell));
     }
 
-    /** Returns the pairs that have no result yet, each as "workload/group". */
-    public static List<String> missingIn(List<Result> results) {
+    /** Returns the tests of the matrix whose pair has no result yet. */
+    static List<Cell> missingIn(List<Result> results) {
         Set<String> there = results.stream()
                 .filter(result -> result.operations() > 0)
                 .map(Matrix::pair)
                 .collect(Collectors.toSet());
         return everything(0).stream()
-                .map(Matrix::pair)
-                .filter(pair -> !there.contains(pair))
+                .filter(cell -> !there.contains(pair(cell)))
                 .toList();
     }
 

@@ -24,10 +24,16 @@ public final class Totals {
     }
 
     private static String missing(List<Result> results) {
-        List<String> missing = Matrix.missingIn(results);
-        return missing.isEmpty()
-                ? String.format("%nEvery workload was run under every group of faults.%n")
-                : String.format("%nNever run: %s%n", String.join(", ", missing));
+        Map<String, String> workloads = new TreeMap<>();
+        for (Cell cell : Matrix.missingIn(results)) {
+            workloads.merge(cell.faults(), cell.workload(), (before, next) -> before + ", " + next);
+        }
+        if (workloads.isEmpty()) {
+            return String.format("%nEvery workload was run under every group of faults.%n");
+        }
+        StringBuilder text = new StringBuilder(String.format("%nWorkloads that have not run yet, by group of faults:%n"));
+        workloads.forEach((group, names) -> text.append(String.format("- %s: %s%n", group, names)));
+        return text.toString();
     }
 
     private static String table(String name, List<Result> results, Function<Result, String> column) {

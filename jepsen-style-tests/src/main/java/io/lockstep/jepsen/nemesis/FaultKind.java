@@ -9,8 +9,11 @@ import io.lockstep.harness.server.ServerKind;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
+import java.util.EnumMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -381,15 +384,41 @@ public enum FaultKind {
                     .filter(kind -> kind.isMeantBy(wanted))
                     .toList();
             if (found.isEmpty() && !wanted.equals("none")) {
-                throw new IllegalArgumentException("no fault " + wanted + ": choose from none, " + ALL + ", "
-                        + Stream.concat(
-                                        Arrays.stream(Group.values()).map(Group::label),
-                                        Arrays.stream(values()).map(FaultKind::label))
-                                .collect(Collectors.joining(", ")));
+                throw new IllegalArgumentException("no fault " + wanted + ": choose from none, " + ALL
+                        + ", or these groups and their single faults:\n" + listByGroup(List.of(values())));
             }
             found.stream().filter(kind -> !kinds.contains(kind)).forEach(kinds::add);
         }
         return kinds;
+    }
+
+    /** Returns the names of these faults for a person: one indented line for each group. */
+    public static String listByGroup(List<FaultKind> kinds) {
+        Map<Group, String> lines = new EnumMap<>(Group.class);
+        kinds.forEach(kind -> lines.merge(kind.group, kind.label(), (before, next) -> before + ", " + next));
+        return lines.entrySet().stream()
+                .map(line -> "  " + line.getKey().label() + ": " + line.getValue())
+                .collect(Collectors.joining("\n"));
+    }
+
+    /**
+     * Returns a short text that {@link #parse} turns into exactly this list. It names a group only where the list has
+     * all its faults in their usual order, because the order decides a seed's plan.
+     */
+    public static String format(List<FaultKind> kinds) {
+        List<String> names = new ArrayList<>();
+        int done = 0;
+        while (done < kinds.size()) {
+            List<FaultKind> rest = kinds.subList(done, kinds.size());
+            FaultKind next = rest.get(0);
+            String name = Stream.of(ALL, next.group.label())
+                    .filter(many -> Collections.indexOfSubList(rest, parse(many)) == 0)
+                    .findFirst()
+                    .orElse(next.label());
+            names.add(name);
+            done += parse(name).size();
+        }
+        return names.isEmpty() ? "none" : String.join(",", names);
     }
 
     private boolean isMeantBy(String name) {

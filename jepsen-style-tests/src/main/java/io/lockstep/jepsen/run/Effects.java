@@ -23,6 +23,8 @@ import java.util.OptionalDouble;
  */
 final class Effects {
     private static final String NAME = "effects";
+    private static final String NOTHING_TO_CHECK =
+            "nothing to check: it needs -n stops, -w ack, or stale reads with -n none";
     /** The limit for the median staleness bound of a healthy cluster. A huge bound would be correct but useless. */
     private static final long USEFUL_MILLIS = 200;
 
@@ -82,7 +84,7 @@ final class Effects {
         return new CheckResult(
                 NAME,
                 effects.problems.isEmpty() ? Verdict.VALID : effects.bad,
-                effects.seen.isEmpty() ? "no special situation was to be provoked" : String.join("; ", effects.seen),
+                effects.seen.isEmpty() ? NOTHING_TO_CHECK : String.join("; ", effects.seen),
                 effects.problems);
     }
 

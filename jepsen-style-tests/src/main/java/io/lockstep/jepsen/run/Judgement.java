@@ -67,7 +67,7 @@ public final class Judgement {
         Promotions promotions = HistoryFile.readPromotions(file.resolveSibling(HistoryFile.PROMOTIONS));
         List<CheckResult> results = of(workload, evidence, changes, promotions);
         if (changes.isEmpty()) {
-            results.add(unknown("certificate", "answers against the log of all changes", log + " is needed"));
+            results.add(unknown("certificate", "linearizability in the order of revisions", log + " is needed"));
         }
         if (changes.isPresent() && Files.exists(participants)) {
             results.addAll(Seen.checkFile(participants, changes.get()));

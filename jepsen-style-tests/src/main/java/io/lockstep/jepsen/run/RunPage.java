@@ -19,6 +19,9 @@ final class RunPage {
     private static final int PROBLEMS_SHOWN = 8;
     private static final List<Term> TERMS = List.of(
             new Term("checker", "A program that searches the recorded run for violations of one guarantee."),
+            new Term(
+                    "certificate",
+                    "The checker that sorts all operations by their revisions, and verifies that this order is linearizable."),
             new Term("verdict", "Valid: no violation was found. Invalid: one was. Unknown: the run proves too little."),
             new Term(
                     "node, process",

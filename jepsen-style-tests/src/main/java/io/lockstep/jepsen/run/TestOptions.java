@@ -107,11 +107,7 @@ public record TestOptions(
         }
         StringBuilder again = new StringBuilder("kv jepsen test");
         again.append(" -w ").append(workload);
-        again.append(" -n ")
-                .append(
-                        faults.isEmpty()
-                                ? "none"
-                                : faults.stream().map(FaultKind::label).collect(Collectors.joining(",")));
+        again.append(" -n ").append(FaultKind.format(faults));
         again.append(" --time ").append(time.toSeconds()).append(" --seed ").append(seed);
         again.append(" --nodes ").append(nodes).append(" --rate ").append(operationsPerSecond);
         again.append(" --server ").append(server.name());

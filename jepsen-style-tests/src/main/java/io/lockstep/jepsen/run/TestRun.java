@@ -230,12 +230,11 @@ public final class TestRun {
                         step.atMillis() / 1e3,
                         step.lastingMillis() / 1e3,
                         step.kind().label())));
-        List<String> leftOut = options.faults().stream()
+        List<FaultKind> leftOut = options.faults().stream()
                 .filter(fault -> plan.steps().stream().noneMatch(step -> step.kind() == fault))
-                .map(FaultKind::label)
                 .toList();
         if (!leftOut.isEmpty()) {
-            progress.accept("  no time for " + String.join(", ", leftOut) + ": raise --time");
+            progress.accept("no time for these faults, unless you raise --time:\n" + FaultKind.listByGroup(leftOut));
         }
     }
 

@@ -101,7 +101,8 @@ final class MatrixTest {
         assertThat(Totals.of(results))
                 .contains("Every workload was run under every group of faults.")
                 .contains("| register | 21 | 30000 to 30022 | 210 | 21 | 21 | 0 | 0 |");
-        assertThat(Totals.of(results.subList(1, results.size()))).contains("Never run: register/partition\n");
+        assertThat(Totals.of(results.subList(1, results.size())))
+                .endsWith("Workloads that have not run yet, by group of faults:\n- partition: register\n");
     }
 
     private static Result valid(Cell cell) {
