@@ -71,7 +71,7 @@ final class MutantsCommand implements Callable<Integer> {
             throw new ParameterException(
                     commandLine, seeds < 1 ? "--seeds must be at least 1" : "no mutant's name contains " + words);
         }
-        JepsenCommand.print(out, "| mistake | workload | faults | found | median s | by |");
+        JepsenCommand.print(out, "| planted bug | workload | faults | found | median s | by |");
         JepsenCommand.print(out, "| --- | --- | --- | --: | --: | --- |");
         int missed = 0;
         for (Mutant mutant : mutants) {

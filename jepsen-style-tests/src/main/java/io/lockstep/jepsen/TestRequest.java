@@ -106,7 +106,7 @@ final class TestRequest {
     TestOptions options(ServerOptions servers) {
         if (!Workloads.NAMES.contains(workload)) {
             throw new IllegalArgumentException(
-                    "--workload: no " + workload + ": choose from " + String.join(", ", Workloads.NAMES));
+                    "--workload: " + workload + " is unknown: choose from " + String.join(", ", Workloads.NAMES));
         }
         if (Workloads.needsExtensions(workload) && servers.server.equals("etcd")) {
             throw new IllegalArgumentException("--workload: " + workload + " needs features that etcd lacks");

@@ -61,7 +61,7 @@ final class Circumstances {
                                 .filter(sample -> sample.sentNanos() < observed.originNanos())
                                 .count())
                         + " before the time line began, to warm the servers up");
-        facts.put("the lab sent late by, at most", Numbers.millis(observed.latestNanos() / 1e6));
+        facts.put("longest delay in sending a call", Numbers.millis(observed.latestNanos() / 1e6));
         facts.put("whole run", Numbers.millis((System.nanoTime() - beganNanos) / 1e6));
         return new LabRun.Circumstances(options.command(), inProcess, facts, gaps);
     }

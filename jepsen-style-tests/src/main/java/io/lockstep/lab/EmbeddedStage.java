@@ -15,7 +15,7 @@ final class EmbeddedStage implements Stage {
 
     private final EmbeddedCluster cluster;
     private final Thread hook = new Thread(this::closeOnce, "lab-cleanup");
-    /** Guarded by this: both the shutdown hook and the lab's thread may close the stage. */
+    /** Guarded by this: both the shutdown hook and the lab's thread may close the cluster. */
     private boolean open;
 
     /** The lock makes a signal wait until the cluster has started, so that its folder can be removed. */
@@ -38,7 +38,7 @@ final class EmbeddedStage implements Stage {
 
     @Override
     public String isolation() {
-        return "three members in one process; the program itself loses what crosses the partition";
+        return "three members in one process, which drops the messages that cross the partition";
     }
 
     @Override

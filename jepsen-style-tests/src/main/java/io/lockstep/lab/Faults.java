@@ -131,7 +131,7 @@ final class Faults {
 
     private int leader() {
         return Pause.poll(RECOVERY, 50, stage::leader, Optional::isPresent)
-                .orElseThrow(() -> new IllegalStateException("no member says that it leads"));
+                .orElseThrow(() -> new IllegalStateException("no member reports that it is the leader"));
     }
 
     private static void sleepUntil(long nanos) {

@@ -49,7 +49,7 @@ final class Lab {
         for (Path made : List.of(options.page(), folder.resolve(SAMPLES), folder.resolve(LOGS))) {
             KeptFiles.handOver(made.toAbsolutePath());
         }
-        Optional<String> noHosts = options.inProcess() ? Optional.of("as asked for") : noHosts();
+        Optional<String> noHosts = options.inProcess() ? Optional.of("--in-process") : noHosts();
         progress.phase("starting three members"
                 + noHosts.map(why -> " in one process (" + why + ")").orElse(" on hosts of their own"));
         Observations observed;

@@ -7,9 +7,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The lab's cluster of three members, numbered from 1, and the faults that can be injected into it. Only {@link
- * #channel} and {@link #reconnect} may be called by other threads than the lab's. Closing the stage, or Ctrl-C, removes
- * the cluster.
+ * The lab's cluster of three members, numbered from 1, and the faults that can be injected into it. Only
+ * {@link #channel} and {@link #reconnect} may be called by other threads than the lab's. Closing this object, or
+ * Ctrl-C, removes the cluster.
  */
 interface Stage extends AutoCloseable {
     int NODES = 3;
@@ -20,7 +20,7 @@ interface Stage extends AutoCloseable {
     /** Returns the members' client addresses in order, as {@code host:port}. */
     List<String> endpoints();
 
-    /** Returns the channel to a member, which stays valid until the stage is closed. */
+    /** Returns the channel to a member, which stays valid until the cluster is closed. */
     Channel channel(int node);
 
     /** Resets the reconnect backoff of the channels, so that the next call tries a restarted member. */

@@ -8,8 +8,8 @@ import java.util.jar.JarOutputStream;
 import java.util.jar.Manifest;
 
 /**
- * Puts this module on the class path of a node, even if a launcher starts it, so that the node finds {@link SelfStops}.
- * The JVM does that for the class path in an agent's manifest; the agent itself has nothing to do.
+ * A Java agent that puts this module on the class path of a node, even if a launcher starts it, so that the node finds
+ * {@link SelfStops}. The JVM does that for the class path in an agent's manifest; the agent itself has nothing to do.
  */
 public final class Agent {
     private Agent() {}

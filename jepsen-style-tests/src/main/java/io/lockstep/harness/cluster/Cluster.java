@@ -44,7 +44,7 @@ public final class Cluster implements AutoCloseable {
      * The description of a cluster.
      *
      * @param logFolder where the members' logs go; they are kept after the run
-     * @param gear the optional equipment that the planned faults need
+     * @param gear the optional features that the planned faults need
      */
     public record Spec(ServerKind kind, int nodes, Path logFolder, Set<Gear> gear) {
         public static final int MAX_NODES = 7;

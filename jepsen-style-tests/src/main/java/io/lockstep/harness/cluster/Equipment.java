@@ -19,7 +19,7 @@ import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** The installed parts of a cluster's {@link Gear}, through which faults are injected. */
+/** The fault injectors of a cluster: one for each {@link Gear} that needs one. */
 public final class Equipment {
     private final Set<Gear> gear;
     private final RunFolder run;
@@ -32,7 +32,7 @@ public final class Equipment {
         this.run = run;
     }
 
-    /** Installs the gear. Call it after the hosts are up and before the first member starts. */
+    /** Installs the injectors. Call it after the hosts are up and before the first member starts. */
     void install(int nodes) throws IOException {
         if (gear.contains(Gear.LINKS)) {
             links = new Links(run);
@@ -44,7 +44,7 @@ public final class Equipment {
         syncs = gear.contains(Gear.SYNCS) ? new Syncs(run.path()) : null;
     }
 
-    /** @throws IOException if this gear needs privileges that this process lacks */
+    /** @throws IOException if these features need privileges that this process lacks */
     static void require(Set<Gear> gear) throws IOException {
         if (gear.contains(Gear.DISKS) && !UserNamespace.suffix().isEmpty()) {
             throw new IOException("disk faults need root, to mount file systems");
@@ -68,7 +68,7 @@ public final class Equipment {
         return disk;
     }
 
-    /** Returns the environment variables that a member needs for its gear. */
+    /** Returns the environment variables that a member needs for the cluster's features. */
     Map<String, String> environment(String member) throws IOException {
         Map<String, String> environment = new HashMap<>();
         if (gear.contains(Gear.STEP_STOPS)) {
@@ -99,9 +99,9 @@ public final class Equipment {
         return had(syncs, Gear.SYNCS);
     }
 
-    static <T> T had(@Nullable T part, Gear gear) {
+    static <T> T had(@Nullable T part, Gear needed) {
         if (part == null) {
-            throw new IllegalStateException("this cluster was started without " + gear);
+            throw new IllegalStateException("this cluster was started without " + needed);
         }
         return part;
     }

@@ -5,7 +5,7 @@ import io.lockstep.harness.process.Shell;
 
 /** A firewall for the client port of a site's members. Other ports and outgoing connections stay open. */
 public final class Gate {
-    /** A second client port, on which members can serve the operator while the gate is closed to clients. */
+    /** A second client port, on which members can serve the operator while the firewall blocks clients. */
     public static final int OPERATOR_PORT = 2381;
 
     private static final String TABLE = "table bridge gate";

@@ -84,17 +84,17 @@ public final class Health implements AutoCloseable {
 
     /** Waits until every node knows a leader. Returns an empty string, or the nodes that don't. */
     public String awaitReady(Duration timeout) {
-        return await(timeout, this::isReady, node -> false, "without a leader or without an answer");
+        return await(timeout, this::isReady, node -> false, "no leader or no answer");
     }
 
     /** Waits until every node acknowledges a write. Gives up early if a member reports the alarm CORRUPT. */
     public String awaitWrites(Duration timeout) {
-        return await(timeout, this::acknowledgesWrite, this::isCorrupt, "without a write");
+        return await(timeout, this::acknowledgesWrite, this::isCorrupt, "no write acknowledged");
     }
 
     /** Waits until every node answers a linearizable read. A standby does so once it has caught up with its source. */
     public String awaitReads(Duration timeout) {
-        return await(timeout, node -> probes.get(node - 1).answersRead(), this::isCorrupt, "without a read");
+        return await(timeout, node -> probes.get(node - 1).answersRead(), this::isCorrupt, "no read answered");
     }
 
     /** Waits until some node acknowledges a write. Returns false if none does. */

@@ -14,7 +14,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
 /**
- * Sends an operator's requests to one member with the Java client. Each request is tried once, on a new connection.
+ * Sends administrative requests to one member with the Java client, as an operator would. Each request is tried once,
+ * on a new connection.
  *
  * @param endpoint the member's client port, as {@code host:port}
  */

@@ -6,9 +6,9 @@ import java.util.Arrays;
 
 /** The prefixes that two sites share in a test. Each takes another path through the server. */
 public enum SharedPrefix {
-    /** Deletions are forgotten during the run, so a restored site is usually refused. */
+    /** Tombstones are garbage collected during the run, so a restored site is usually refused. */
     BRIEF("s/brief/", ConflictRule.KEEP, Duration.ofSeconds(2)),
-    /** No deletion is forgotten, so a restored site must be accepted. */
+    /** No tombstone is garbage collected, so a restored site must be accepted. */
     LASTING("s/lasting/", ConflictRule.KEEP, Duration.ofDays(1)),
     /** Both deletions and losing versions are dropped during the run. */
     NEWEST("s/newest/", ConflictRule.NEWEST, Duration.ofSeconds(2));

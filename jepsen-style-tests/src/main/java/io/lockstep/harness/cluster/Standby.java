@@ -9,7 +9,7 @@ import java.time.Duration;
 import java.util.Set;
 
 /**
- * A second cluster, and the cable between it and the first one. It follows the first one revision by revision, unless
+ * A second cluster, and the link between it and the first one. It follows the first one revision by revision, unless
  * the two {@linkplain Sharing share prefixes}.
  */
 public final class Standby implements AutoCloseable {

@@ -7,11 +7,11 @@ import java.io.IOException;
 import java.util.List;
 
 /**
- * The single link between the networks of two clusters. Clients never use it, because they have an interface in each
- * network.
+ * The single link between the networks of two clusters, which the names of faults call the cable. Clients never use it,
+ * because they have an interface in each network.
  */
 public final class Cable {
-    /** The cable is treated as the link of node 0, a number that no real node has. */
+    /** This link is treated as that of node 0, a number that no real node has. */
     private static final int NUMBER = 0;
 
     private static final String PLUG = "v-n" + NUMBER;
@@ -55,7 +55,7 @@ public final class Cable {
     }
 
     /**
-     * Keeps client traffic off the cable. Otherwise a node could reach the clients through the other network, because
+     * Keeps client traffic off this link. Otherwise a node could reach the clients through the other network, because
      * the clients' host answers for all its addresses on each interface.
      */
     private static void keepClientsOut(RunFolder run, String plug) {
@@ -82,7 +82,7 @@ public final class Cable {
         }
     }
 
-    /** Cuts the cable. Returns an empty string, or a problem if packets still pass. */
+    /** Cuts the link. Returns an empty string, or a problem if packets still pass. */
     public String cut() {
         set("down");
         return passes() ? "packets still pass between the sites" : "";

@@ -116,7 +116,7 @@ public final class Links {
     }
 
     /**
-     * Makes any link misbehave, such as the cable between two sites.
+     * Makes any link misbehave, such as the one between two sites.
      *
      * @param from the node that pings {@code address} across the link, to verify the effect
      */

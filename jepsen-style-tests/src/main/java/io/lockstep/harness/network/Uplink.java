@@ -13,7 +13,7 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * An unreliable network between one client and the members, made of one {@link Relay} for each member. Now and then a
+ * An unreliable proxy between one client and the members, made of one {@link Relay} for each member. Now and then a
  * connection breaks just before a response, so the client can't know whether its write happened. The client can also be
  * partitioned: then all bytes wait, and its requests arrive late. Thread safe.
  */

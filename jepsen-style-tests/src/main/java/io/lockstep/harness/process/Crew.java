@@ -8,10 +8,10 @@ import java.util.concurrent.TimeUnit;
 /** Starts and stops threads that work alongside a test, such as the users of recipes. One thread owns it. */
 public final class Crew {
     private final List<Thread> threads = new ArrayList<>();
-    /** Written by the crew's threads, read by the owner. */
+    /** Written by the group's threads, read by the owner. */
     private final List<String> surprises = new CopyOnWriteArrayList<>();
 
-    private volatile boolean working = true; // set by the owner, read by the crew's threads
+    private volatile boolean working = true; // set by the owner, read by the group's threads
 
     /** Starts a task that ends when {@link #isWorking} turns false. */
     public void start(String name, Runnable task) {
@@ -29,7 +29,7 @@ public final class Crew {
         start(user.getClass().getSimpleName(), user);
     }
 
-    /** Starts a thread that pauses and runs a step, again and again, until the crew stops. */
+    /** Starts a thread that pauses and runs a step, again and again, until the group stops. */
     public void repeat(String name, long pauseMillis, Runnable step) {
         start(name, () -> {
             while (working) {

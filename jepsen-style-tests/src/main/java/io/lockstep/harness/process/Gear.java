@@ -1,6 +1,6 @@
 package io.lockstep.harness.process;
 
-/** Optional equipment that a cluster must be started with before certain faults can be injected. */
+/** An optional feature that a cluster must be started with before certain faults can be injected. */
 public enum Gear {
     /** Each member has its own file system, which can lose power, fill up, freeze or break. */
     DISKS,

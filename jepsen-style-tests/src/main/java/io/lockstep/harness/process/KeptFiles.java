@@ -7,8 +7,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Files that a run leaves behind. Under sudo, they are given to the calling user when this process ends or is
- * interrupted, because the next run may be without sudo.
+ * Sets the owner of the files that a run leaves behind. Under sudo, they are given to the calling user when this
+ * process ends or is interrupted, because the next run may be without sudo.
  */
 public final class KeptFiles {
     private KeptFiles() {}

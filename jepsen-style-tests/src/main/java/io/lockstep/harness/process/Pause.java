@@ -5,7 +5,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 
-/** Sleeps, for code that polls something outside this process. */
+/** Sleeps, or polls a condition until a timeout. It is for code that waits for something outside this process. */
 public final class Pause {
     private Pause() {}
 

@@ -63,7 +63,7 @@ public record Tool(String program, Set<String> neededBy, List<String> packages) 
                         .findFirst();
     }
 
-    /** Returns the programs that a cluster with this gear needs. */
+    /** Returns the programs that a cluster with these features needs. */
     public static List<Tool> of(Collection<Gear> gear) {
         Set<String> needs = Stream.concat(
                         gear.contains(Gear.RELAYS) ? Stream.empty() : Stream.of("hosts"),

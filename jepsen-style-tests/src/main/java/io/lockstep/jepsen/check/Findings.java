@@ -4,8 +4,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Collects a checker's violations, which make the verdict INVALID, and its doubts, which make it UNKNOWN. It keeps the
- * first {@link #MAX_KEPT} of each and counts the rest. One thread owns it.
+ * Collects a checker's violations, which make the verdict INVALID, and the reasons why the run is inconclusive, which
+ * make it UNKNOWN. It keeps the first {@link #MAX_KEPT} of each and counts the rest. One thread owns it.
  */
 public final class Findings {
     static final int MAX_KEPT = 25;

@@ -1,6 +1,6 @@
 package io.lockstep.jepsen.history;
 
-/** How an operation ended. Checkers are only sound if {@link #FAIL} and {@link #UNKNOWN} are never confused. */
+/** How an operation ended. Verdicts are only correct if {@link #FAIL} and {@link #UNKNOWN} are never confused. */
 public enum Outcome {
     /** The operation happened, and its answer is known. */
     OK,

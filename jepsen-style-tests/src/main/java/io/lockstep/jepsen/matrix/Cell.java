@@ -11,11 +11,11 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * One test of a matrix.
+ * One test of the fault matrix: a workload under some faults.
  *
  * @param faults the faults, in the syntax of the command line
  * @param foundBy empty if the test must pass. Otherwise the test must fail, and this pattern must match the name of
- *     every checker that fails it
+ * every checker that fails it
  */
 public record Cell(
         String workload,

@@ -14,7 +14,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The result of one test, saved as one line of JSON.
+ * The result of one test, saved as one line of JSON. So the names of the components must not change.
  *
  * @param faults how many faults had a verified effect
  * @param why the first problem, or empty if the test is valid

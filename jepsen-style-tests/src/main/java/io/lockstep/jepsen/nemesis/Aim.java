@@ -51,7 +51,7 @@ enum Aim {
             }
             Pause.millis(LEADER_RETRY_MILLIS);
         }
-        throw new IllegalStateException("no node says that it leads");
+        throw new IllegalStateException("no node reports that it is the leader");
     }
 
     private static List<Integer> shuffled(Cluster cluster, int pick) {

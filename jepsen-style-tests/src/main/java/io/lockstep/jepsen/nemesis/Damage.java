@@ -120,7 +120,7 @@ final class Damage implements Fault {
         ProblemList problems = ProblemList.of(cluster.start(nodes));
         cluster.excuse(nodes);
         for (int node : nodes) {
-            String stuck = ClusterFaults.within(TIMEOUT, "n" + node + " neither runs nor ends", () -> {
+            String stuck = ClusterFaults.within(TIMEOUT, "n" + node + " neither finds a leader nor exits", () -> {
                 if (!cluster.isAlive(node)) {
                     refused.add(node);
                 }
@@ -202,7 +202,7 @@ final class Damage implements Fault {
     }
 
     /**
-     * Compares a damaged node with a sound one. The damaged node may fail to read its keys, but must not return wrong
+     * Compares a damaged node with a healthy one. The damaged node may fail to read its keys, but must not return wrong
      * ones.
      */
     private String readAll(int node) throws IOException {

@@ -69,7 +69,7 @@ final class DiskFaults {
                 // The members have only just restarted, so try again.
             }
         }
-        return "alarms do not end";
+        return "the alarms could not be cleared after the disk had space again";
     }
 
     static Fault frozen(Cluster cluster, List<Integer> nodes) {

@@ -183,8 +183,8 @@ public enum FaultKind {
     private static final String ALL = "all";
 
     /**
-     * Groups of faults, with the gear that each group needs. The command line accepts a group's name for all its
-     * faults.
+     * Groups of faults, with the cluster features that each group needs. The command line accepts a group's name for
+     * all its faults.
      */
     public enum Group {
         PARTITION,

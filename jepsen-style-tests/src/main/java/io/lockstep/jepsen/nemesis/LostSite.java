@@ -10,14 +10,14 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * The leading site is lost with its newest writes, and the standby is promoted. Then the old primary returns, lists the
- * lost writes, becomes a standby, and takes over again.
+ * A failover: the leading site is lost with its newest writes, and the standby is promoted. Then the old primary
+ * returns, lists the lost writes, becomes a standby, and leads again after a switch.
  */
 final class LostSite implements Fault {
     /** How long the primary keeps accepting writes after the standby is cut off. */
     private static final int AHEAD_MILLIS = 800;
 
-    /** The first site, which owns the standby and the cable. */
+    /** The first site, which owns the standby and the link to it. */
     private final Cluster sites;
     /** The site that is lost. */
     private final Cluster cluster;
@@ -131,7 +131,7 @@ final class LostSite implements Fault {
                 dead ? cluster.start(cluster.nodes()) : sites.standby().cable().mend();
         String superseded = ClusterFaults.within(
                 Nemesis.RECOVERY,
-                "the old primary does not notice that another site has taken over",
+                "the old primary does not notice the failover",
                 () -> SiteFaults.role(cluster) == Role.SUPERSEDED);
         endedNanos = System.nanoTime();
         Pause.millis(SiteFaults.HEARD_MILLIS);

@@ -17,8 +17,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A site that shares prefixes is backed up, continues to work, loses its link and dies. It is then restored from the
- * backup, the operator turns its links on, and it must get back the later writes that had reached its peer. Where the peer refuses it, the operator makes
- * it join as a copy.
+ * backup, and the operator turns its links on. It must get back the later writes that had reached its peer. If the peer
+ * refuses it at a prefix, the operator makes it join that prefix as a copy.
  */
 final class RestoredSite implements Fault {
     private final Sharing sharing;
@@ -63,7 +63,7 @@ final class RestoredSite implements Fault {
             toNanos = System.nanoTime();
         }
         if (copied.contains(SharedPrefix.LASTING)) {
-            cluster.wrong("a restored site was refused, although its peer had forgotten no deletion");
+            cluster.wrong("a restored site was refused, although its peer had garbage collected no tombstone");
         }
         return problems.and(behind);
     }

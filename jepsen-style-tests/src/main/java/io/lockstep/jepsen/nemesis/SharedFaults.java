@@ -40,7 +40,8 @@ final class SharedFaults {
 
     /**
      * The clocks move so far apart during a cut that the link stops, until an operator accepts the clock that is ahead.
-     * One site goes back in time, because after a jump ahead no deletion would be forgotten for the rest of the run.
+     * One site goes back in time, because after a jump ahead no tombstone would be garbage collected for the rest of
+     * the run.
      */
     static Fault clocksFarApart(Cluster cluster, List<Integer> nodes, int pick) {
         Sharing sharing = Sharing.of(cluster);

@@ -42,7 +42,7 @@ final class SiteFaults {
 
     /**
      * Switches to the standby and back, under load. In one of the two switches the operator disappears halfway, so the
-     * new site has to take over by itself.
+     * new site has to complete the switch by itself.
      */
     static Fault switched(Cluster cluster, List<Integer> nodes, int pick) {
         Cluster other = cluster.standby().cluster();
@@ -51,9 +51,9 @@ final class SiteFaults {
     }
 
     /**
-     * Makes one site take over from another.
+     * Switches the leading role from one site to another.
      *
-     * @param alone whether the new site must take over by itself, without a request, once the old one has yielded
+     * @param alone whether the new site must begin to lead by itself, without a request, once the old one has yielded
      */
     static ProblemList handOver(Cluster from, Cluster to, boolean alone) throws IOException {
         String yielded = ClusterFaults.within(Nemesis.RECOVERY, "a site does not yield", () -> {
@@ -62,7 +62,7 @@ final class SiteFaults {
             }
             return true;
         });
-        String leads = ClusterFaults.within(Nemesis.RECOVERY, "a site does not take over", () -> {
+        String leads = ClusterFaults.within(Nemesis.RECOVERY, "the other site does not begin to lead", () -> {
             if (!alone && role(to) != Role.LEADS) {
                 SiteCalls.of(to).lead(false);
             }

@@ -91,7 +91,7 @@ final class SiteRepairs {
         });
     }
 
-    /** The first site yields, but the standby can't reach it and so can't take over. The operator aborts the switch. */
+    /** The first site yields, but the standby can't reach it and so can't lead. The operator aborts the switch. */
     static Fault switchAborted(Cluster cluster, List<Integer> nodes) {
         Cluster standby = cluster.standby().cluster();
         Gate gate = new Gate(cluster);

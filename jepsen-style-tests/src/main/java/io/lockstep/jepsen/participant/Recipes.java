@@ -35,7 +35,7 @@ public final class Recipes implements Participant {
         return new Recipes(users::settle, () -> Seen.ofManaged(users.history()), users::close);
     }
 
-    /** Takes over users of numbered writes. See {@link NumberedUsers#history} for the flag. */
+    /** Wraps users of numbered writes, and closes them in the end. See {@link NumberedUsers#history} for the flag. */
     public static Recipes numbered(NumberedUsers users, boolean newTimelines) {
         return new Recipes(users::settle, () -> Seen.ofNumbered(users.history(newTimelines)), users::close);
     }

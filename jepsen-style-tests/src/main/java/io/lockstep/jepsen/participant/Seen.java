@@ -34,7 +34,8 @@ import java.util.zip.GZIPOutputStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Everything that one participant did and saw. That is enough to check it, now or later from a file.
+ * Everything that one participant did and saw. That is enough to check it, now or later from a file. The file is JSON, so
+ * the components of this record, and of all records in it, must keep their names.
  *
  * @param recipes null unless the kind is {@code RECIPES}
  * @param managed null unless the kind is {@code MANAGED}

@@ -5,7 +5,10 @@ import io.lockstep.jepsen.history.Version;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** One response that a watch received, or the end of its stream. */
+/**
+ * One response that a watch received, or the end of its stream. Saved histories hold the simple names of the subtypes,
+ * so those must not change.
+ */
 sealed interface Told {
     /**
      * The server has created the watch.

@@ -65,7 +65,7 @@ public final class Watchers implements Participant {
         lasting.add(new Watcher("one key", new WatchSpec(someKey, false, true, true, false), members, 0, 0, true));
         lasting.add(new Watcher("puts", new WatchSpec(prefix, true, true, false, false), members, 1, 0, true));
         lasting.add(new Watcher(
-                "one that dozes", WatchSpec.allBelow(prefix), dozing(hosts, port), hosts.size() - 1, 0, true));
+                "slow consumer", WatchSpec.allBelow(prefix), dozing(hosts, port), hosts.size() - 1, 0, true));
         crew.start("watchers", this::drive);
     }
 

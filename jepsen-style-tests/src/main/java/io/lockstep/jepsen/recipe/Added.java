@@ -3,7 +3,7 @@ package io.lockstep.jepsen.recipe;
 import io.lockstep.jepsen.history.Outcome;
 
 /**
- * An attempt to add an item to a queue. Times are {@link System#nanoTime}.
+ * An attempt to add an item to a queue, or another call with a unique name. Times are {@link System#nanoTime}.
  *
  * @param value the item's unique value
  */

@@ -10,7 +10,7 @@ import java.util.Locale;
  * @param what the key prefix of the lock, semaphore or latch
  * @param holder a unique name for this hold
  * @param share how much of the capacity the hold takes: all of it for a writer, 1 for a reader or a permit
- * @param revision a revision at which the hold was valid, or {@link #UNKNOWN_REVISION} if only its marks show one
+ * @param revision a revision at which the hold was valid, or {@link #UNKNOWN_REVISION} if only its writes show one
  * @param acquiredNanos when the holder learned that it had acquired the hold
  * @param heldNanos the last time at which the holder was sure, by its own clock, that the hold was valid
  * @param marks the fenced writes that the holder made
@@ -38,7 +38,7 @@ public record Hold(
         marks = List.copyOf(marks);
     }
 
-    /** Returns the key to which all holders of this lock or semaphore write their marks. */
+    /** Returns the key to which all holders of this lock or semaphore make their fenced writes. */
     public static String marksOf(String what) {
         return what + ".marks";
     }

@@ -12,8 +12,8 @@ import java.util.stream.Collectors;
 
 /**
  * Checks that the holders of a lock, semaphore or latch never exceed its capacity. It checks this in two ways. By
- * revision, a hold lasts at least until its last mark in the log, whether or not the holder saw that write succeed. By
- * time, a hold lasts for as long as its holder considers it valid by its own clock.
+ * revision, a hold lasts at least until its last fenced write in the log, whether or not the holder saw that write
+ * succeed. By time, a hold lasts for as long as its holder considers it valid by its own clock.
  */
 public final class HoldChecker {
     private static final String NAME = "holds";
@@ -70,7 +70,7 @@ public final class HoldChecker {
         return Span.check(byTime, capacity, all -> tooMany("by time", all));
     }
 
-    /** Returns the revision at which each mark was written to this key. */
+    /** Returns the revision at which each value was written to this key. */
     private Map<String, Long> written(String key) {
         Map<String, Long> revisions = new HashMap<>();
         for (EventLog.Change change : log.changes()) {

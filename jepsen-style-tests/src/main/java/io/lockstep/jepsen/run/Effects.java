@@ -98,7 +98,7 @@ final class Effects {
     }
 
     private void acks(AckChecker.Counts counts, List<FaultRecord> faults, Counters counters) {
-        seen.add(counts.named().size() + " members were named as missing");
+        seen.add("ack=all writes reported " + counts.named().size() + " members as missing");
         if (faults.stream().anyMatch(Effects::takesAMemberAway) && counts.withMissing() == 0) {
             problems.add("no ack=all write ever reported a missing member");
         }
@@ -144,7 +144,7 @@ final class Effects {
         long median = bounds[bounds.length / 2];
         seen.add("the median bound of a healthy cluster is " + median + " ms; the limit is " + USEFUL_MILLIS + " ms");
         if (median >= USEFUL_MILLIS) {
-            problems.add("a median bound of " + median + " ms is of no use");
+            problems.add("the median staleness bound of " + median + " ms is too large to be useful");
         }
     }
 }

@@ -23,7 +23,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** Waits until two sites that share prefixes have come to rest, and reads what each of their members holds. */
+/** Waits until two sites that share prefixes have stopped changing, and reads what each of their members holds. */
 record FinalSites(Cluster cluster) {
     /** The sites are at rest if nothing changes for this long. It is longer than the short retentions. */
     private static final Duration QUIET = SharedPrefix.BRIEF.retention().plusSeconds(1);

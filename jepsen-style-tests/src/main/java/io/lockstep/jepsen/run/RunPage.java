@@ -82,7 +82,7 @@ final class RunPage {
     private void trade() {
         Trade trade = new Trade(outcomes);
         page.section(
-                "The trade: an answer, or the newest value",
+                "The trade-off: availability or consistency",
                 "A stale read uses the node's own copy (replication), so it is answered in a partition, but may be old."
                         + " A linearizable read and a write need a majority (synchronisation), so a node that is cut off can't serve them.");
         page.paragraph(trade.introduction());

@@ -79,7 +79,7 @@ public record TestOptions(
         return server.with(flags);
     }
 
-    /** Returns the gear that the faults, the workload and this machine require. */
+    /** Returns the cluster features that the faults, the workload and this machine require. */
     Set<Gear> gear() {
         Stream<Gear> ofFaults = faults.stream().flatMap(fault -> fault.gear().stream());
         Stream<Gear> ofWorkload = Workloads.hasSites(workload)

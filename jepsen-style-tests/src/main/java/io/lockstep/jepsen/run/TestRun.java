@@ -258,8 +258,8 @@ public final class TestRun {
     }
 
     /**
-     * Starts recording all changes if the members will compact their history or copy another site. Otherwise returns an
-     * empty chronicle.
+     * Starts recording all changes if the members will compact their history or copy another site. Otherwise returns a
+     * recorder without watches.
      */
     private Chronicle chronicle(Cluster cluster) {
         if (cluster.shares()) {

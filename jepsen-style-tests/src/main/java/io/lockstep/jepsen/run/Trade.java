@@ -22,8 +22,8 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * The trade that a run has shown: for each kind of call, on each side of the partitions, how many were answered, how
- * fast, and how stale. Both reports begin with it.
+ * The trade-off between consistency and availability that a run has shown: for each kind of call, on each side of the
+ * partitions, how many were answered, how fast, and how stale. Both reports begin with this table.
  *
  * <p>A call belongs to the partition during which it was sent. It is left out if its answer came only after the healing
  * began, or a node would seem to have served a linearizable read while it was cut off.

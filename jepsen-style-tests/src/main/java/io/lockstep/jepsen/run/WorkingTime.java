@@ -5,7 +5,7 @@ import java.time.Duration;
 import java.util.function.BooleanSupplier;
 
 /**
- * How long the clients of a run work: for the planned time, and until the faults are over.
+ * Decides when the clients of a run stop: after the planned time, and not before the faults are over.
  *
  * <p>On a busy machine a fault can begin before a new node has answered much, and end after the planned time. Such a
  * run would prove nothing. So the clients work overtime, until each action that they tried has succeeded once. All

@@ -1,4 +1,4 @@
-// Browser appends this module to a page. It lists the charts that show data, and logs what is wrong.
+// HeadlessBrowser appends this module to a page. It lists the charts that show data, and logs what is wrong.
 
 /** Axes, labels and bands are grey or faint, so only a series has pixels of a strong colour. */
 function hasSeries(canvas) {

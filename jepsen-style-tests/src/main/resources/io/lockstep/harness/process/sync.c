@@ -19,7 +19,7 @@
 #include <time.h>
 #include <unistd.h>
 
-/* The crash points, in the order of Syncs.Point, from 1. */
+/* The crash points, in the order of FsyncFaultInjector.CrashPoint, from 1. */
 enum point { NOWHERE, BEFORE_SYNC, AFTER_SYNC, BEFORE_RENAME, AFTER_RENAME };
 
 struct control {

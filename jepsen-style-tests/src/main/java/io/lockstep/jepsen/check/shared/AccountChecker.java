@@ -13,8 +13,9 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * Checks S8: each write is visible in the end, or was replaced by somebody who could read it, or is listed as a
- * conflict; and nothing else is listed. {@link RevivalChecker} finds the replaced values that are still there.
+ * Checks S8, that no write to a shared key is lost: each write is visible in the end, or was replaced by a client that
+ * could read it, or is listed as a conflict; and nothing else is listed. {@link RevivalChecker} finds the replaced
+ * values that are still there.
  *
  * <p>A value may be missing for three more reasons. Each put or deletion with an unknown outcome may have replaced one
  * value of its key. The rule {@code newest} drops a version that lost against another site's. And the sites count the
@@ -58,7 +59,7 @@ final class AccountChecker {
                 "no write lost",
                 String.format(
                         "%d values of %d keys, %d resolutions; unknown outcomes may have replaced %d values,"
-                                + " and the bound dropped %d",
+                                + " and the limit of versions per key dropped %d",
                         durable, keys.size(), resolutions, excused, ending.droppedVersions()));
     }
 

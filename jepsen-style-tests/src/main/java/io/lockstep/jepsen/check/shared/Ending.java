@@ -7,7 +7,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The state in which two sites have ended, and the faults that the checkers must allow for.
+ * The state in which two sites that share prefixes have ended, and the faults that the checkers must allow for. It is
+ * saved as JSON, so the names of the components must not change.
  *
  * @param members what each member holds, in the order of the nodes' numbers
  * @param before the counters of each site, some seconds before the members were read
@@ -29,7 +30,7 @@ public record Ending(
     /**
      * @param rowChanges the sum of the prefixes' sequence numbers
      * @param droppedVersions how many versions the site has dropped because their keys had too many
-     * @param hasForgotten whether the site has forgotten a deletion
+     * @param hasForgotten whether the site has garbage collected a tombstone
      */
     public record Counters(long revision, long logIndex, long rowChanges, long droppedVersions, boolean hasForgotten) {}
 

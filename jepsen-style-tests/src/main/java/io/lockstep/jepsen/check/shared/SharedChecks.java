@@ -88,11 +88,11 @@ public final class SharedChecks {
     private static CheckResult rest(Ending ending) {
         Findings findings = new Findings();
         if (!ending.before().equals(ending.after())) {
-            findings.violation("the sites don't come to rest: %s, and then %s", ending.before(), ending.after());
+            findings.violation("the sites keep changing without clients: %s, and then %s", ending.before(), ending.after());
         }
         boolean forgot = ending.after().stream().allMatch(Ending.Counters::hasForgotten);
         if (!forgot && !ending.clocksMoved()) {
-            findings.doubt("a site has never forgotten a deletion");
+            findings.doubt("a site has never garbage collected a tombstone");
         }
         return findings.result(
                 "rest",
@@ -100,6 +100,6 @@ public final class SharedChecks {
                         + ending.after().stream()
                                 .map(site -> String.valueOf(site.revision()))
                                 .collect(Collectors.joining(", "))
-                        + (forgot ? "; both sites have forgotten deletions" : ""));
+                        + (forgot ? "; both sites have garbage collected tombstones" : ""));
     }
 }

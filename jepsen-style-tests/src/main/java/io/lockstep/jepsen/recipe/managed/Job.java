@@ -2,7 +2,7 @@ package io.lockstep.jepsen.recipe.managed;
 
 import java.util.SplittableRandom;
 
-/** What the handler does with an item. Each item's value begins with the name of its job. */
+/** Whether and when the handler fails on an item. Each item's value begins with the name of its constant. */
 enum Job {
     /** The handler finishes the item. */
     EASY,

@@ -39,7 +39,7 @@ public record NumberedHistory(List<Sent> sent, boolean newTimelines, int breaks,
             if (write.outcome() == Outcome.UNKNOWN
                     && !isExplained(write)
                     && calmNanos.applyAsLong(write.startNanos(), endNanos) >= CALM_NANOS) {
-                findings.violation("W3: %s, although the cluster was sound for half of its time", write);
+                findings.violation("W3: %s, although half of its timeout passed without a fault", write);
             }
         }
         if (count(Outcome.OK) == 0) {

@@ -11,7 +11,9 @@ import java.util.Collections;
 import java.util.List;
 import java.util.SplittableRandom;
 
-/** Runs the users. All know all members, start at different ones, and have an unreliable network. */
+/**
+ * Runs the users of numbered writes. Each knows all members, starts at a different one, and has an unreliable network.
+ */
 public final class NumberedUsers implements AutoCloseable {
     static final Duration TIMEOUT = Duration.ofSeconds(30);
     private static final int USERS = 3;
