@@ -59,8 +59,8 @@ class ClusterCommandTest {
 
         assertThat(exit).as(err.toString()).isZero();
         assertThat(out.toString())
-                .containsPattern("(?m)^beside a compaction .* 0$")
-                .containsPattern("(?m)^beside snapshots .* 0$");
+                .containsPattern("(?m)^during a compaction .* 0$")
+                .containsPattern("(?m)^during snapshots .* 0$");
     }
 
     @Test
@@ -100,7 +100,7 @@ class ClusterCommandTest {
         int exit = execute("failover --rounds 1 --wanted 60000");
 
         assertThat(exit).as(out + err.toString()).isZero();
-        assertThat(out.toString()).containsPattern(" 1: n[123] led and was killed; written again after [1-9]");
+        assertThat(out.toString()).containsPattern(" 1: killed the leader n[123]; writes resumed after [1-9]");
     }
 
     /** A member that stops gives its calls 2 s, which other tests may take from it. So this one may try twice. */
@@ -115,7 +115,7 @@ class ClusterCommandTest {
 
         assertThat(exit).as(out + err.toString()).isZero();
         assertThat(out.toString())
-                .contains("n1 was away for", "n2 was away for", "n3 was away for")
+                .contains("n1 was down for", "n2 was down for", "n3 was down for")
                 .containsPattern("(?m)^during the restarts .* 0$");
     }
 

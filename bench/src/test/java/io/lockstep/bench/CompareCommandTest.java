@@ -77,7 +77,7 @@ class CompareCommandTest {
     void compare_ofFollowersThatAreNone_isAUsageError() {
         assertThat(execute("compare", "--subject", "null", "--peer", "null", "--followers"))
                 .isEqualTo(CommandLine.ExitCode.USAGE);
-        assertThat(err.toString()).startsWith("--followers: null has none that could be told apart");
+        assertThat(err.toString()).startsWith("--followers: null does not report which members are followers");
     }
 
     @Test

@@ -325,7 +325,7 @@ final class KeyToolsTest {
         client.sync().compact(compacted, true);
         KvRun.Result shortened = kv.run("history", "life", "--rev", "" + (again - 1));
         assertThat(out(shortened)).isEqualTo(rest);
-        assertThat(shortened.err()).contains("before revision " + compacted + " is compacted");
+        assertThat(shortened.err()).contains("before revision " + compacted + " are compacted");
 
         client.sync().compact(again, true);
         assertThat(out(kv.run("history", "life"))).isEqualTo(again + "\tPUT\tthree\n");

@@ -278,7 +278,7 @@ final class LocalClusterTest {
         await().atMost(Duration.ofSeconds(30))
                 .until(() -> kv.run("status").out().contains("paused: kv start 3"));
         assertThat(succeed("cut 3 --delay 20ms"))
-                .contains("node3 is 20 ms away from node1 and node2", "node3 is paused");
+                .contains("node3 is on slow links to node1 and node2 (20 ms each way)", "node3 is paused");
         assertThat(succeed("start 3")).contains("node3 serves");
     }
 
@@ -309,7 +309,7 @@ final class LocalClusterTest {
 
         KvRun.Result switched = kv.run("site", "switch", "--site", "b");
         assertDone(switched);
-        assertThat(switched.out()).containsPattern("b leads from revision 2 on; no site took writes for \\d+ ms");
+        assertThat(switched.out()).containsPattern("b leads from revision 2 on; no site accepted writes for \\d+ ms");
         assertDone(kv.run("put", "greeting", "from b", "--site", "b"));
         assertThat(kv.run("get", "greeting", "--print-value-only").out()).isEqualTo("from b\n");
         KvRun.Result verified = kv.run("site", "verify");

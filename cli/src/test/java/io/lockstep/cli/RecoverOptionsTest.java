@@ -22,7 +22,7 @@ final class RecoverOptionsTest {
     void recover_pairsThatCannotBothTakeEffect_areRefused() throws IOException {
         Files.writeString(folder.resolve("n1.yaml"), "name: n1\n");
         String offline = "recovers stopped members";
-        String report = "does not go with --report";
+        String report = "can't be combined with --report";
         new OptionPairs("recover", """
                         --config-file n1.yaml | --other-endpoints: OFFLINE | --at: --at needs --archive | --run: --run needs --archive
                         --data-dir data       | --other-user: OFFLINE | --archive-key-file: --archive-key-file needs --archive

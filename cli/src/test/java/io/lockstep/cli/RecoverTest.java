@@ -191,7 +191,7 @@ final class RecoverTest {
         n1.stop();
         assertThat(n1.kv("recover", "--command-timeout", "1s").err()).contains("no member answers at these endpoints");
         assertThat(recover(n1, "backup.db", "--yes").err()).contains("start it");
-        assertThat(recover(n1, "--report", "backup.db").err()).contains("which is no report");
+        assertThat(recover(n1, "--report", "backup.db").err()).contains("which is not a report");
         done(recover(n1, "--report", "dry.report", "--dry-run"));
         assertThat(n1.file("/dry.report")).doesNotExist();
         Files.createFile(Files.createDirectory(n1.file("/kv-archive7")).resolve("lock"));

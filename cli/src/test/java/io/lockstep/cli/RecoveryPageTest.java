@@ -311,7 +311,7 @@ final class RecoveryPageTest {
         try (DirectoryStream<Path> lists = Files.newDirectoryStream(a.file("/var/backups"))) {
             assertThat(b.kv("site", "replay", lists.iterator().next().toString())
                             .err())
-                    .contains("nothing was written", "earlier loss");
+                    .contains("nothing was written", "earlier failover");
         }
         assertThat(b.done("get", "unsent")).isEmpty();
     }

@@ -254,7 +254,7 @@ final class SitesBadDayTest {
         alarm(b, AlarmRequest.AlarmAction.ACTIVATE);
         a.start();
 
-        String done = obey(a, awaitText(a, "to take it back", "site", "status"), "site switch --abort");
+        String done = obey(a, awaitText(a, "to abort the switch", "site", "status"), "site switch --abort");
 
         assertThat(done).contains("leads again");
         put(a, "next");
@@ -451,14 +451,14 @@ final class SitesBadDayTest {
         Machine a = site("10.0.0", asRoot());
         Machine b = standby("10.1.0", a, asRoot());
         enableAuth(a);
-        String status = awaitText(b, "the source has auth on and this site has not", "site", "status");
+        String status = awaitText(b, "auth is enabled at the source but not at this site", "site", "status");
         assertThat(b.kv("site", "switch", "--other-user", "root:secret").err()).contains("anybody could write there");
 
         obey(b, status, "site follow");
 
         awaitText(b, "user name is empty", "get", "k");
         String[] wrong = {"site", "status", "--user", "root:secret", "--other-user", "root:wrong"};
-        assertThat(awaitText(a, "refuses the caller (etcdserver: authentication failed", wrong))
+        assertThat(awaitText(a, "rejects your credentials (etcdserver: authentication failed", wrong))
                 .doesNotContain("does not answer", "no site follows it");
         a.done("user", "add", "ann:hers", "--user", "root:secret");
         assertThat(b.kv("user", "add", "bob:his", "--user", "root:secret").err())

@@ -160,7 +160,7 @@ class ReturningMemberTest {
 
         assertThat(nodes.awaitFatal())
                 .contains(
-                        "set back to when it was alone", "may hold writes that the cluster lacks", "kv snapshot save");
+                        "rolled back to when it was alone", "may hold writes that the cluster lacks", "kv snapshot save");
     }
 
     /** Starts a copy of a member that is down, at an address that no member knows. */
@@ -223,7 +223,7 @@ class ReturningMemberTest {
 
         nodes.start(nodes.settings("c", ALL).recovery(replace));
 
-        assertThat(nodes.awaitFatal()).contains("was restored or recovered anew", "away, and start the node again");
+        assertThat(nodes.awaitFatal()).contains("was restored or recovered again", "away, and start the node again");
         nodes.wipe("c");
         nodes.start(nodes.settings("c", ALL).recovery(replace));
         assertThat(nodes.keys("c")).containsExactly("new", "old");

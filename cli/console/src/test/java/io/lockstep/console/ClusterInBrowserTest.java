@@ -129,7 +129,7 @@ final class ClusterInBrowserTest {
                         .click("name")
                         .seesIn(".value", "shop");
                 page.click("Edit").click("Save").sees("permission denied").click("Cancel");
-                page.click("Dial")
+                page.click("Consistency")
                         .type("Key", "app/name")
                         .click("Read")
                         .sees("= shop", "--cacert certs/ca.crt", "--user reader");

@@ -84,7 +84,7 @@ final class TourInBrowserTest {
         page.press("Keep the value of a").sees("carts/ada is resolved", "No open conflicts");
         onward("Next");
         page.sees("What to choose for what", "Healthy").photograph("tour-end");
-        onward("Open the dial");
+        onward("Try the consistency levels");
 
         page.press("Data")
                 .press("Site b")
@@ -96,7 +96,7 @@ final class TourInBrowserTest {
 
     @Test
     void buttons_breakAndHealMembersAndSites_andTheDialShowsIt() throws IOException {
-        page.open(tour.link()).click("Dial").sees("Healthy").click("Start a steady load");
+        page.open(tour.link()).click("Consistency").sees("Healthy").click("Start a steady load");
         String availability = ".charts .card:first-child .chart-legend";
         page.seesIn(availability, "linearizable 100", "bounded 100", "revision 100", "stale 100");
 

@@ -98,8 +98,8 @@ final class AtATerminalTest {
                 "get shop/* | but 3 keys begin with \"shop/\": shop/ --prefix selects them",
                 "get shop/* --prefix | write shop/",
                 "del shop/ | no key is named \"shop/\", but 3 keys",
-                "ls shop/* | * is no pattern",
-                "du shop/* | * is no pattern",
+                "ls shop/* | * is not a wildcard",
+                "du shop/* | * is not a wildcard",
                 "get x y | a second word is the end of a range",
                 "del x y | two keys are a range: deleted 0 from \"x\" up to \"y\""
             })

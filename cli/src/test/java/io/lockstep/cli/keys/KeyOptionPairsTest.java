@@ -15,7 +15,7 @@ final class KeyOptionPairsTest {
         new OptionPairs("get k", """
                 --prefix            | --from-key: exclude each other | --raw: a single key
                 --from-key          | --raw: a single key
-                --rev 7             | --at: both say when
+                --rev 7             | --at: both select a revision
                 --at 1h
                 --limit 2
                 --sort-by VALUE

@@ -70,8 +70,8 @@ final class TxnInputTest {
         value("a") == 1////               | "==" is none of
         value("a") =////                  | write a condition as in
         /put a "\\x+1"///                 | an escape sequence is invalid
-        /put a "\\ud800"///               | names no character
-        /put a "\\ä"///                   | \\ä is no escape
+        /put a "\\ud800"///               | is not a valid character
+        /put a "\\ä"///                   | \\ä is not an escape sequence
         /put a b Müller///                | "Müller" is one word too many
         /put a b --endpoints x:1///       | can't name a cluster
         """)

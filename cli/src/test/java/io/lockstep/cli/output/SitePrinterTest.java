@@ -47,7 +47,7 @@ final class SitePrinterTest {
                 .isEqualTo("b follows a: revision 88,112, 1,203 behind when last heard, 2.1 s ago\n"
                         + "problem: a does not answer\n");
         assertThat(printed(Format.simple, follower(99_000, link(true, 99_000, "the disk is full"))))
-                .isEqualTo("b follows a: revision 88,112 while 99,000 is copied\nproblem: the disk is full\n");
+                .isEqualTo("b follows a: revision 88,112 while revision 99,000 is copied\nproblem: the disk is full\n");
     }
 
     @Test
@@ -63,7 +63,7 @@ final class SitePrinterTest {
                 999,
                 Optional.of("no permission"));
         String warning =
-                "warning: a will not find out if b is promoted, since it does not let it register (no permission)\n";
+                "warning: a will not find out if b is promoted, since it refuses to register the standby (no permission)\n";
 
         assertThat(printed(Format.simple, follower(0, link)))
                 .isEqualTo("b follows a: revision 88,112, 0 behind, at most 41 ms stale\n" + warning);

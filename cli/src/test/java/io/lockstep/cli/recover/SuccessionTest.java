@@ -58,7 +58,7 @@ final class SuccessionTest {
 
     @Test
     void directory_withTheSettingsOfAnotherMember_isRefused() {
-        assertThatThrownBy(() -> of(lost(3, "n4", "http://h4:2380"))).hasMessageContaining("fit both");
+        assertThatThrownBy(() -> of(lost(3, "n4", "http://h4:2380"))).hasMessageContaining("match both");
     }
 
     @Test

@@ -132,7 +132,7 @@ final class ShellTerminalTest {
                 });
                 shell.type(Character.toString(CTRL_C));
                 shell.shows();
-                assertThat(shell.since()).as("the watch ended at once").doesNotContain("left behind");
+                assertThat(shell.since()).as("the watch ended at once").doesNotContain("keeps running in the background");
 
                 shell.type("given up" + CTRL_C);
                 shell.shows();

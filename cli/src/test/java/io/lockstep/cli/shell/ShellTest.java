@@ -152,7 +152,7 @@ final class ShellTest {
 
             assertThat(result.exitCode()).isEqualTo(2);
             assertThat(result.err().lines()).hasSize(1);
-            assertThat(result.err()).contains("standard input is read for something else", "--password");
+            assertThat(result.err()).contains("standard input is in use for something else", "--password");
         }
         assertThat(kv.runWithInput("secret\n", "put", "a", "b", "--user", "root")
                         .err())

@@ -279,7 +279,7 @@ final class SiteReplayTest {
                         "{\"type\":\"DELETE\",\"key_base64\":\"?\"}",
                         "\"key_base64\" is not base64",
                         "{\"type\":\"DELETE\",\"key\":\"\\ud800\"}",
-                        "half a character",
+                        "unpaired UTF-16 surrogate",
                         "1 changes after revision 9,000",
                         "line 2: expected { at \"1 changes",
                         good,

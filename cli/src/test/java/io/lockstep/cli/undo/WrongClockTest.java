@@ -134,7 +134,7 @@ final class WrongClockTest {
         putAt(20, "app/early", "mistake");
 
         KvRun.Result undone = kv("undo app/ --prefix --yes --to " + minute(15));
-        assertThat(undone.err()).contains("were passed over", "had revision 5");
+        assertThat(undone.err()).contains("were ignored", "had revision 5");
         assertThat(undone.out()).startsWith("put app/early 1 ").endsWith("\n1 key written\n");
 
         for (String command : List.of("undo other --yes --to ", "get other --at ", "history other --since ")) {
@@ -164,7 +164,7 @@ final class WrongClockTest {
         for (String command : List.of("get k --at 10m", "undo k --yes --to 10m", "history k --since 10m")) {
             KvRun.Result refused = kv(command);
             assertThat(refused.exitCode()).isOne();
-            assertThat(refused.err()).contains("is in the future: set the wrong clock", "the newest is 3");
+            assertThat(refused.err()).contains("is in the future: correct the clock that is wrong", "the newest is 3");
         }
         assertThat(kv("get k --at now").out()).isEqualTo("k\nmistake\n");
         KvRun.Result advised = kv("get k --at " + minute(10));

@@ -59,20 +59,20 @@ final class WhenTest {
                 "14:05 IST | several meanings",
                 "1405 | is a number",
                 "@1798552800000 | @SECONDS",
-                "25:00 | no valid time",
-                "2026-02-30 10:00 | no valid time",
-                "1 month ago | is no time",
+                "25:00 | not a valid time",
+                "2026-02-30 10:00 | not a valid time",
+                "1 month ago | is not a time",
                 "1,5 hours ago | write it like 1.5 hours",
                 "1,000 seconds ago | a comma in a number",
-                "1, 5 hours ago | is no time",
-                "1 and 5 hours ago | is no time",
-                "1 .5 hours ago | is no time",
-                "5 m s ago | is no time",
-                "1 hand | is no time",
-                "+5m | is no time",
+                "1, 5 hours ago | is not a time",
+                "1 and 5 hours ago | is not a time",
+                "1 .5 hours ago | is not a time",
+                "5 m s ago | is not a time",
+                "1 hand | is not a time",
+                "+5m | is not a time",
                 "0230 | write 02:30, or the revision",
-                "1 0 minutes ago | is no time",
-                "'' | is no time"
+                "1 0 minutes ago | is not a time",
+                "'' | is not a time"
             })
     void time_ambiguousOrWrong_isRefusedWithTheReason(String text, String why) {
         assertThatThrownBy(() -> read(text)).isInstanceOf(CommandFailed.class).hasMessageContaining(why);

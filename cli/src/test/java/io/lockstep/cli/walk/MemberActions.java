@@ -14,7 +14,7 @@ import java.util.stream.Collectors;
 
 /** What happens to the members of one cluster, and the procedures of recovery.md for them. */
 record MemberActions(World world, Operator operator, Oracles oracles) {
-    private static final Pattern LOST = Pattern.compile("(?:gone for good|was set back), add --lost '?([\\w,]+)");
+    private static final Pattern LOST = Pattern.compile("(?:gone for good|was rolled back), add --lost '?([\\w,]+)");
     private static final Pattern TWO_HISTORIES = Pattern.compile("different (clusters|histories)");
 
     Outcome isolate(Place at) {

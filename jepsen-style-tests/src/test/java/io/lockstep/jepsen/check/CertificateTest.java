@@ -255,7 +255,7 @@ final class CertificateTest {
         store.run(new Action.Scan("k", Consistency.LINEARIZABLE));
         store.answer(3, new Answer(4, true, store.log().scanAt("k", 3)));
         CheckResult result = store.certificate();
-        assertThat(result.summary()).isEqualTo("4 operations against 3 revisions");
+        assertThat(result.summary()).endsWith(": 4 operations against 3 revisions");
         assertThat(result.problems())
                 .singleElement()
                 .asString()

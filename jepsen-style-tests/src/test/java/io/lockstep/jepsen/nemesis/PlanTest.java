@@ -43,6 +43,6 @@ final class PlanTest {
                         FaultKind.POWER_ONE, FaultKind.POWER_MINORITY, FaultKind.POWER_ALL, FaultKind.KILL_LEADER);
         assertThatThrownBy(() -> FaultKind.parse("flood"))
                 .isInstanceOf(IllegalArgumentException.class)
-                .hasMessageContaining("no fault flood: choose from none, all, partition");
+                .hasMessageContaining("no fault flood: choose from none, all, or these groups");
     }
 }

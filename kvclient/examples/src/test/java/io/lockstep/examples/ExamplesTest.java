@@ -153,7 +153,7 @@ final class ExamplesTest {
         assertThat(bank.exitCode()).as(bank.err()).isZero();
         assertThat(bank.out()).contains("ok: every audit must come to 20000", "linearizable");
         assertThat(leaderboard.exitCode()).as(leaderboard.err()).isZero();
-        assertThat(leaderboard.out()).contains("ok: 0 boards were older", "10 player-", "stale (stale, member");
+        assertThat(leaderboard.out()).contains("ok: 0 boards were staler", "10 player-", "stale (stale, member");
         assertThat(document.exitCode()).as(document.err()).isZero();
         assertThat(document.out()).contains("ok: 0 words are lost", "and 0 of 4 replicas differ");
         assertThat(client.keys().list("example/").count()).isZero();

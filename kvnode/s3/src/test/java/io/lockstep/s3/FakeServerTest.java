@@ -104,7 +104,7 @@ final class FakeServerTest {
             call.getResponseHeaders().set("Content-Type", "text/html");
             return new Answer(200, "<html><body>Welcome</body></html>");
         };
-        assertThatThrownBy(() -> list(KEYS, 10)).hasMessageContaining("no listing of a bucket");
+        assertThatThrownBy(() -> list(KEYS, 10)).hasMessageContaining("not a bucket listing");
 
         answers = call -> new Answer(200, "<ListBucketResult></ListBucketResult>");
         assertThat(list(KEYS, 10)).isEmpty();
@@ -168,7 +168,7 @@ final class FakeServerTest {
             ROLE AWS_WEB_IDENTITY_TOKEN_FILE=TEMP/typo  | -                                       | token can't be read
             KEYS AWS_PROFILE=typo                       | -                                       | no AWS profile typo
             AWS_ACCESS_KEY_ID=id                        | -                                       | add AWS_SECRET_ACCESS_KEY
-            KEYS AWS_ENDPOINT_URL_S3=http://a:secret@b  | -                                       | AWS_ENDPOINT_URL_S3 is no plain URL
+            KEYS AWS_ENDPOINT_URL_S3=http://a:secret@b  | -                                       | AWS_ENDPOINT_URL_S3 is not a plain URL
             KEYS http_proxy=socks5://a:secret@127.0.0.1 | -                                       | names no HTTP proxy
             KEYS                                        | s3 =;  addressing_style = host          | write path or virtual
             KEYS                                        | secret                                  | profile files are wrong

@@ -141,7 +141,7 @@ class SharedJoinsTest extends SharingSites {
                 "with --conflicts keep --retention 10s: use the same",
                         joining("c/", join -> join.setRetentionMillis(0)),
                 "two sites are named b", joining("d/", join -> join.setSite("b")),
-                "unlike 'a b'", joining("d/", join -> join.setSite("a b")),
+                "but is 'a b'", joining("d/", join -> join.setSite("a b")),
                 "site b needs 1 to 16 endpoints",
                         joining("d/", join -> join.getPeersBuilder(0).clearEndpoints()),
                 "at most 7 other sites",

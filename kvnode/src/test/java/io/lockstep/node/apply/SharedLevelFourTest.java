@@ -162,7 +162,7 @@ class SharedLevelFourTest extends SharingSites {
         a.join(MERGE, b);
         b.join(OWN, a);
 
-        assertThatThrownBy(() -> a.fetch(b)).hasMessageContaining("as if its disks were set back");
+        assertThatThrownBy(() -> a.fetch(b)).hasMessageContaining("as if its disks were rolled back");
     }
 
     @ParameterizedTest
@@ -177,7 +177,7 @@ class SharedLevelFourTest extends SharingSites {
         b.put("c/new", "v");
         b.restore(b.backup());
 
-        assertThatThrownBy(() -> a.fetch(b)).hasMessageContaining("as if its disks were set back");
+        assertThatThrownBy(() -> a.fetch(b)).hasMessageContaining("as if its disks were rolled back");
 
         b.join(MERGE, a);
         settle(a, b);

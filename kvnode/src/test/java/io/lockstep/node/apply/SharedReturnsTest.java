@@ -106,8 +106,8 @@ class SharedReturnsTest extends SharingSites {
     void setBackSite_hasReachedItsOldNumbers_isRefusedUntilItCopies() throws IOException {
         setBackAndWrite();
 
-        assertThatThrownBy(() -> a.fetch(b)).hasMessageContaining("as if its disks were set back");
-        assertThat(b.refusal(merging(b.fetch(a)))).contains("as if its disks were set back");
+        assertThatThrownBy(() -> a.fetch(b)).hasMessageContaining("as if its disks were rolled back");
+        assertThat(b.refusal(merging(b.fetch(a)))).contains("as if its disks were rolled back");
 
         b.join(COPY, a);
         settle(a, b);

@@ -49,7 +49,7 @@ class SwitchFromEtcdTest {
             }
             assertThatThrownBy(() ->
                             sites(here).withDeadlineAfter(1, TimeUnit.SECONDS).lead(LEAD))
-                    .hasMessageContaining("without writes for 5 s");
+                    .hasMessageContaining("no writes for 5 s");
             LeadSiteResponse leads = sites(here).lead(LEAD);
             assertThat(leads.getRecord().getRole()).isEqualTo(Role.LEADS);
             assertThat(leads.getRecord().getStandbysList()).isEmpty();

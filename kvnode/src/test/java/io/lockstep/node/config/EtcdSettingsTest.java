@@ -171,7 +171,7 @@ class EtcdSettingsTest {
                 "--advertise-client-urls=http://u:secret@h:1 | \"http://***@h:1\"",
                 "--feature-gates=InitialCorruptCheck | is not NAME=true or NAME=false",
                 "--feature-gates=InitialCorruptCheck=yes | is neither",
-                "--feature-gates=InitialCoruptCheck=true | \"InitialCoruptCheck\" is no feature gate",
+                "--feature-gates=InitialCoruptCheck=true | \"InitialCoruptCheck\" is not a feature gate",
             })
     void commandLine_thatIsWrong_isRefused(String line, String message) {
         assertThatThrownBy(() -> flags(line)).hasMessageContaining(message);

@@ -111,7 +111,7 @@ class SitesTest {
         awaitKnown(a, b);
         grant(a, 7, 1_000); // a session that has no key yet
         assertThat(revision(a)).isEqualTo(1);
-        assertThatThrownBy(() -> lead(b)).hasMessageContaining("still takes writes");
+        assertThatThrownBy(() -> lead(b)).hasMessageContaining("still accepts writes");
 
         yieldTo(a, b);
         assertThatThrownBy(() -> Calls.put(a.channel(0), "late", "1")).hasMessageContaining("follows another");

@@ -218,7 +218,7 @@ class RangeStreamServiceTest {
         assertThat(outcome(ALL.toBuilder().setSerializable(true))).isEqualTo("READ_PATH_STALE");
         assertThat(outcome(ALL.toBuilder().setMinRevision(1))).isEqualTo("READ_PATH_MIN_REVISION");
         assertThat(outcome(ALL.toBuilder().setMaxStalenessMillis(500))).isEqualTo("READ_PATH_BOUNDED");
-        assertThat(outcome(ALL.toBuilder(), "lockstep-max-staleness", "300ms")).contains("400 ms are proven");
+        assertThat(outcome(ALL.toBuilder(), "lockstep-max-staleness", "300ms")).contains("up to 400 ms behind");
     }
 
     @Test

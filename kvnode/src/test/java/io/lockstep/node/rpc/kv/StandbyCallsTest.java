@@ -119,7 +119,7 @@ class StandbyCallsTest {
         assertThatThrownBy(call(
                         "etcdserverpb.KV/Range",
                         GET.toBuilder().setMaxStalenessMillis(300).build())::join)
-                .hasMessageContaining("400 ms are proven")
+                .hasMessageContaining("up to 400 ms behind")
                 .hasMessageContaining(KvError.SOURCE_UNREACHABLE.text());
         assertThat(call(
                         "etcdserverpb.Cluster/MemberList",

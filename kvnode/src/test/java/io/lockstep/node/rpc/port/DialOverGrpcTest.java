@@ -107,8 +107,8 @@ class DialOverGrpcTest {
         port.node.gateFailure = KvError.NO_LEADER;
         assertThatThrownBy(() -> kv.range(range().setMaxStalenessMillis(6).build()))
                 .isInstanceOf(StatusRuntimeException.class)
-                .hasMessage("UNAVAILABLE: lockstep: this member lags more than was asked for: 7 ms are proven,"
-                        + " 6 ms were asked for (etcdserver: no leader)");
+                .hasMessage("UNAVAILABLE: lockstep: this member lags more than was asked for: it may be up to 7 ms"
+                        + " behind, but the read allows 6 ms (etcdserver: no leader)");
     }
 
     @Test
@@ -121,7 +121,7 @@ class DialOverGrpcTest {
                 .isEqualTo(ReadPath.READ_PATH_BOUNDED);
         assertThatThrownBy(() -> kv.range(
                         range().setSerializable(true).setMaxStalenessMillis(6).build()))
-                .hasMessageContaining("7 ms are proven, 6 ms were asked for");
+                .hasMessageContaining("it may be up to 7 ms behind, but the read allows 6 ms");
         assertThat(port.node.gates).as("it may ask no other").hasValue(0);
     }
 
@@ -163,13 +163,13 @@ class DialOverGrpcTest {
     @Test
     void metadata_thatDoesNotParse_isInvalidArgumentForWritesToo() {
         assertThatThrownBy(() -> with("lockstep-max-staleness", "soon").range(range().build()))
-                .hasMessage("INVALID_ARGUMENT: lockstep: the dial can't be read: lockstep-max-staleness \"soon\""
+                .hasMessage("INVALID_ARGUMENT: lockstep: invalid consistency header: lockstep-max-staleness \"soon\""
                         + " is not a duration such as 500ms or 2s");
         assertThatThrownBy(() -> with("lockstep-ack", "maybe")
                         .put(PutRequest.newBuilder()
                                 .setKey(ByteString.copyFromUtf8("a"))
                                 .build()))
-                .hasMessageContaining("lockstep-ack \"maybe\" is neither");
+                .hasMessageContaining("lockstep-ack \"maybe\" is not one of");
         assertThat(port.node.proposed).isEmpty();
     }
 

@@ -13,7 +13,7 @@ import java.util.List;
  * the site writes afterwards. The oracle stays out of it, since the site uses its numbers twice.
  */
 record SetBack(World world) {
-    private static final String LOST = "as if its disks were set back";
+    private static final String LOST = "as if its disks were rolled back";
 
     void run() {
         world.sites.forEach(each -> each.skewMillis = 0);

@@ -48,7 +48,7 @@ class CallFailureTest {
         assertThat(broken(new SSLHandshakeException("Received fatal alert: certificate_required")))
                 .startsWith("the source does not answer: it does not accept the certificate of --site-cert");
         assertThat(broken(new NotSslRecordException("not an SSL/TLS record: 00")))
-                .isEqualTo("the source does not answer: it speaks no TLS, so its URL has to begin with http://");
+                .isEqualTo("the source does not answer: it does not use TLS, so its URL must begin with http://");
         assertThat(broken(new ClosedChannelException()))
                 .contains("it closed the connection without an answer; if it is running");
         assertThat(broken(new ConnectException("finishConnect(..) failed with error(-111): Connection refused")))
