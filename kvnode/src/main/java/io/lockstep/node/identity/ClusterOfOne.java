@@ -9,6 +9,7 @@ import io.lockstep.node.config.NodeConfig;
 import io.lockstep.node.directory.DataDirectory;
 import io.lockstep.node.directory.StoppedMember;
 import io.lockstep.node.layout.DataEntry;
+import io.lockstep.node.raft.PeerTls;
 import io.lockstep.node.raft.Identity;
 import io.lockstep.node.raft.PeerAddress;
 import io.lockstep.node.raft.RaftStartException;
@@ -94,7 +95,7 @@ final class ClusterOfOne {
      * Applies {@code --force-new-cluster} and returns the new identity. Empty if the flag is not set or was already
      * applied.
      */
-    Optional<NodeIdentity> forceIfAsked() throws IOException, RaftStartException {
+    Optional<NodeIdentity> forceIfAsked(Optional<PeerTls> tls) throws IOException, RaftStartException {
         Path mark = DataEntry.FORCED.in(directory);
         if (!config.recovery().forceNewCluster()) {
             Files.deleteIfExists(mark);
@@ -112,7 +113,7 @@ final class ClusterOfOne {
             return Optional.empty();
         }
         try (StoppedMember old = StoppedMember.replay(directory, scratch())) {
-            Optional<String> objection = new ForceChecks(config, old).objection();
+            Optional<String> objection = new ForceChecks(config, old).objection(tls);
             if (objection.isPresent()) {
                 DurableFiles.write(mark, objection.get().getBytes(StandardCharsets.UTF_8));
                 throw RaftStartException.forGood("--force-new-cluster is refused, since " + objection.get()

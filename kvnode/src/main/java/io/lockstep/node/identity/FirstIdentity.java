@@ -7,7 +7,6 @@ import io.lockstep.node.config.Founding;
 import io.lockstep.node.config.HostPort;
 import io.lockstep.node.config.NodeConfig;
 import io.lockstep.node.layout.DataEntry;
-import io.lockstep.node.ports.NodeTls;
 import io.lockstep.node.raft.Identity;
 import io.lockstep.node.raft.Joining;
 import io.lockstep.node.raft.PeerAddress;
@@ -37,14 +36,14 @@ public final class FirstIdentity {
 
     private FirstIdentity() {}
 
-    static NodeIdentity of(NodeConfig config, boolean isLost) throws IOException, RaftStartException {
+    static NodeIdentity of(NodeConfig config, Optional<PeerTls> tls, boolean isLost) throws IOException, RaftStartException {
         Path directory = config.dataDirectory();
         if (config.recovery().forceNewCluster()) {
             throw new ConfigException("--force-new-cluster needs a member's data, and \"" + directory
                     + "\" has none: check --data-dir, or start without --force-new-cluster");
         }
         Optional<JoinReply> welcome = Joining.welcome(directory);
-        NodeIdentity identity = welcome.isPresent() ? NodeIdentity.of(welcome.get()) : fromSettings(config, isLost);
+        NodeIdentity identity = welcome.isPresent() ? NodeIdentity.of(welcome.get()) : fromSettings(config, tls, isLost);
         RejoinMark.delete(directory);
         StoredState.delete(DataEntry.STATE.in(directory));
         if (Identity.owner(directory)
@@ -55,7 +54,7 @@ public final class FirstIdentity {
         return identity;
     }
 
-    private static NodeIdentity fromSettings(NodeConfig config, boolean isLost) throws IOException, RaftStartException {
+    private static NodeIdentity fromSettings(NodeConfig config, Optional<PeerTls> tls, boolean isLost) throws IOException, RaftStartException {
         Founding.check(config.name(), config.advertisePeerUrl(), config.initialCluster());
         Optional<RejoinMark> rejoin = RejoinMark.in(config.dataDirectory());
         Stream<HostPort> marked =
@@ -65,7 +64,6 @@ public final class FirstIdentity {
                 .filter(url -> !url.equals(config.advertisePeerUrl()))
                 .map(url -> NodeIdentity.address(url, 0))
                 .toList();
-        Optional<PeerTls> tls = new NodeTls(config).peer();
         boolean replace = config.recovery().replaceLostMembers();
         if (config.newCluster()
                 && !isLost

@@ -3,7 +3,7 @@ package io.lockstep.node.identity;
 import io.lockstep.node.config.NodeConfig;
 import io.lockstep.node.directory.StoppedMember;
 import io.lockstep.node.layout.Holdings;
-import io.lockstep.node.ports.NodeTls;
+import io.lockstep.node.raft.PeerTls;
 import io.lockstep.node.raft.Identity;
 import io.lockstep.node.raft.PeerAddress;
 import io.lockstep.node.raft.Probes;
@@ -29,14 +29,14 @@ record ForceChecks(NodeConfig config, StoppedMember old) {
     }
 
     /** Returns why the flag is refused, and what to do; empty if it may be applied. Blocks. */
-    Optional<String> objection() throws IOException, RaftStartException {
+    Optional<String> objection(Optional<PeerTls> tls) throws IOException, RaftStartException {
         Path directory = config.dataDirectory();
         if (old.members().size() > 1 && new Holdings(directory).isRestored() && !Identity.hasTakenPart(directory)) {
             return Optional.of(
                     "this directory was restored for " + old.members().size() + " members, and has never"
                             + " run: start all of them without the flag, or restore it for one member");
         }
-        Probes probes = new Probes(others(), new NodeTls(config).peer());
+        Probes probes = new Probes(others(), tls);
         Map<PeerAddress, Standing> running = probes.running(old.clusterId());
         return running.entrySet().stream()
                 .filter(peer -> peer.getValue().getForcedSinceMicros() > 0 && !isListed(peer.getValue()))

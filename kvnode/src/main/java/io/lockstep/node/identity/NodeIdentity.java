@@ -11,6 +11,7 @@ import io.lockstep.node.raft.Identity;
 import io.lockstep.node.raft.Joining;
 import io.lockstep.node.raft.PeerAddress;
 import io.lockstep.node.raft.PeerMember;
+import io.lockstep.node.raft.PeerTls;
 import io.lockstep.node.raft.RaftStartException;
 import io.lockstep.node.raft.log.StartChecks;
 import io.lockstep.proto.log.MemberRecord;
@@ -41,9 +42,10 @@ public record NodeIdentity(long clusterId, long memberId, PeerAddress address, L
     /**
      * Determines this node's identity. May block to ask the members of a running cluster.
      *
+     * @param tls for the connections to those members; empty if the peer port has no TLS
      * @param isLost whether the node knows that its cluster runs without it, so that it must not bootstrap one
      */
-    public static NodeIdentity of(NodeConfig config, boolean isLost) throws IOException, RaftStartException {
+    public static NodeIdentity of(NodeConfig config, Optional<PeerTls> tls, boolean isLost) throws IOException, RaftStartException {
         Path directory = config.dataDirectory();
         PeerReach.warning(config).ifPresent(LOG::warn);
         ClusterOfOne alone = new ClusterOfOne(config);
@@ -52,9 +54,9 @@ public record NodeIdentity(long clusterId, long memberId, PeerAddress address, L
         if (!Identity.hasTakenPart(directory)
                 && !new Holdings(directory).isRestored()
                 && state.map(StoredState::isEmpty).orElse(true)) {
-            return FirstIdentity.of(config, isLost);
+            return FirstIdentity.of(config, tls, isLost);
         }
-        Optional<NodeIdentity> forced = alone.forceIfAsked();
+        Optional<NodeIdentity> forced = alone.forceIfAsked(tls);
         if (forced.isPresent()) {
             return forced.get();
         }

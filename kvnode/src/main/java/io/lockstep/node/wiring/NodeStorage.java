@@ -53,8 +53,9 @@ final class NodeStorage {
         FreePorts.require(config);
         NativeCode.load(directory);
         PeerTlsChange.check(config);
-        new NodeTls(config).prepare();
-        identity = NodeIdentity.of(config, isLost);
+        NodeTls tls = new NodeTls(config);
+        tls.prepare();
+        identity = NodeIdentity.of(config, tls.peer(), isLost);
         answers = parts.opened(new AnswerThreads());
         logIns = PartConfigs.logIns(config, new JwtTokens.Issuers(identity.clusterId(), this::hasFirstRelease), clock);
         parts.opened(logIns.passwords());

@@ -24,6 +24,7 @@ import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -184,7 +185,7 @@ class InPlaceOfEtcdTest {
         nodes.node("default").close();
 
         for (String listeners : List.of(both, "http://0.0.0.0:2380")) {
-            assertThat(NodeIdentity.of(config("", flags + listeners), false)
+            assertThat(NodeIdentity.of(config("", flags + listeners), Optional.empty(), false)
                             .address()
                             .hostPort())
                     .isEqualTo(here("127.0.0.1:2380"));
