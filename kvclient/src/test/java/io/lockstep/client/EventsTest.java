@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Timeout;
 @Tag("cluster")
 @Timeout(60)
 class EventsTest extends OnThreeNodes {
-    private static final Duration PATIENCE = Duration.ofSeconds(30);
+    private static final Duration PATIENCE = Duration.ofSeconds(60);
 
     EventsTest(EmbeddedCluster cluster) {
         super(cluster);

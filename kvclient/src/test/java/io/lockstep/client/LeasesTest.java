@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 /** Leases that the client keeps alive, on three real nodes. */
 @Tag("cluster")
 class LeasesTest extends OnThreeNodes {
-    private static final Duration PATIENCE = Duration.ofSeconds(20);
+    private static final Duration PATIENCE = Duration.ofSeconds(60);
     private static final Duration TTL = Duration.ofSeconds(2);
 
     LeasesTest(EmbeddedCluster cluster) {

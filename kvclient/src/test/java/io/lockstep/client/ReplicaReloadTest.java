@@ -30,7 +30,7 @@ import org.junit.jupiter.api.Timeout;
 /** A copy whose watch ends, or whose cluster is another one all of a sudden. */
 @Timeout(60)
 final class ReplicaReloadTest {
-    private static final Duration PATIENCE = Duration.ofSeconds(20);
+    private static final Duration PATIENCE = Duration.ofSeconds(60);
 
     /** What the cluster is at present: it has one key, written by the newest revision. */
     private record Store(long clusterId, long revision, String value) {

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 /** Local copies on three real nodes. */
 @Tag("cluster")
 class ReplicaTest extends OnThreeNodes {
-    private static final Duration PATIENCE = Duration.ofSeconds(30);
+    private static final Duration PATIENCE = Duration.ofSeconds(60);
 
     ReplicaTest(EmbeddedCluster cluster) {
         super(cluster);

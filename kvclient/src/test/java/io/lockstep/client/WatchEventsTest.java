@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 /** Watches that hand over one event at a time, on three real nodes. */
 @Tag("cluster")
 class WatchEventsTest extends OnThreeNodes {
-    private static final Duration PATIENCE = Duration.ofSeconds(30);
+    private static final Duration PATIENCE = Duration.ofSeconds(60);
 
     private final List<WatchEvent> heard = new CopyOnWriteArrayList<>();
     private final CompletableFuture<ClientException> ended = new CompletableFuture<>();

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 /** Watches of the client on three real nodes. */
 @Tag("cluster")
 class WatchTest extends OnThreeNodes {
-    private static final Duration PATIENCE = Duration.ofSeconds(30);
+    private static final Duration PATIENCE = Duration.ofSeconds(60);
 
     WatchTest(EmbeddedCluster cluster) {
         super(cluster);

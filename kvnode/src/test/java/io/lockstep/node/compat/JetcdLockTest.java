@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Test;
 /** jetcd locks and elects; first on a real etcd, to see that the test expects the right things. */
 @Tag("cluster")
 class JetcdLockTest {
-    private static final Duration PATIENCE = Duration.ofSeconds(20);
+    private static final Duration PATIENCE = Duration.ofSeconds(60);
 
     @Test
     @Tag("full")

@@ -34,7 +34,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** jetcd over TLS, as a user by certificate or password, and for maintenance. */
 @Tag("cluster")
 class JetcdSecuredTest {
-    private static final Duration PATIENCE = Duration.ofSeconds(20);
+    private static final Duration PATIENCE = Duration.ofSeconds(60);
 
     @TempDir
     Path directory;

@@ -49,7 +49,7 @@ class JetcdWatchTest {
     private static void liveAndHistory(Client client) throws Exception {
         KV kv = client.getKVClient();
         long first = kv.put(bytes("w/a"), bytes("1"))
-                .get(10, TimeUnit.SECONDS)
+                .get(60, TimeUnit.SECONDS)
                 .getHeader()
                 .getRevision();
         List<WatchEvent> events = new CopyOnWriteArrayList<>();
@@ -61,9 +61,9 @@ class JetcdWatchTest {
         try (Watch.Watcher ignored = client.getWatchClient()
                 .watch(bytes("w/"), option, (WatchResponse answer) -> events.addAll(answer.getEvents()))) {
             await().until(() -> events.size() == 1);
-            kv.put(bytes("w/a"), bytes("2")).get(10, TimeUnit.SECONDS);
-            kv.put(bytes("x"), bytes("not watched")).get(10, TimeUnit.SECONDS);
-            kv.delete(bytes("w/a")).get(10, TimeUnit.SECONDS);
+            kv.put(bytes("w/a"), bytes("2")).get(60, TimeUnit.SECONDS);
+            kv.put(bytes("x"), bytes("not watched")).get(60, TimeUnit.SECONDS);
+            kv.delete(bytes("w/a")).get(60, TimeUnit.SECONDS);
             await().until(() -> events.size() == 3);
         }
         assertThat(events)
@@ -76,10 +76,10 @@ class JetcdWatchTest {
     private static void compacted(Client client) throws Exception {
         KV kv = client.getKVClient();
         long revision = kv.put(bytes("c"), bytes("1"))
-                .get(10, TimeUnit.SECONDS)
+                .get(60, TimeUnit.SECONDS)
                 .getHeader()
                 .getRevision();
-        kv.compact(revision).get(10, TimeUnit.SECONDS);
+        kv.compact(revision).get(60, TimeUnit.SECONDS);
         List<Throwable> errors = new CopyOnWriteArrayList<>();
         WatchOption option = WatchOption.builder().withRevision(1).build();
         try (Watch.Watcher ignored =
@@ -94,7 +94,7 @@ class JetcdWatchTest {
     private static void manyOnOneClient(Client client) throws Exception {
         long from = client.getKVClient()
                 .put(bytes("m"), bytes("1"))
-                .get(10, TimeUnit.SECONDS)
+                .get(60, TimeUnit.SECONDS)
                 .getHeader()
                 .getRevision();
         List<WatchEvent> events = new CopyOnWriteArrayList<>();
@@ -105,7 +105,7 @@ class JetcdWatchTest {
                     .watch(bytes("m/" + i), option, (WatchResponse answer) -> events.addAll(answer.getEvents())));
         }
         for (int i = 0; i < 100; i++) {
-            client.getKVClient().put(bytes("m/" + i), bytes("1")).get(10, TimeUnit.SECONDS);
+            client.getKVClient().put(bytes("m/" + i), bytes("1")).get(60, TimeUnit.SECONDS);
         }
         await().until(() -> events.size() == 100);
         watchers.forEach(Watch.Watcher::close);

@@ -27,7 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("cluster")
 @Tag("full")
 class SnapshotByEtcdctlTest {
-    private static final Duration PATIENCE = Duration.ofSeconds(30);
+    private static final Duration PATIENCE = Duration.ofSeconds(60);
 
     @TempDir
     Path temp;

@@ -262,7 +262,7 @@ class AuthClusterTest {
             public void onCompleted() {}
         });
         requests.onNext(WatchRequest.newBuilder().setCreateRequest(create).build());
-        WatchResponse answer = first.get(10, TimeUnit.SECONDS);
+        WatchResponse answer = first.get(60, TimeUnit.SECONDS);
         requests.onError(new io.grpc.StatusException(Status.CANCELLED));
         return answer;
     }

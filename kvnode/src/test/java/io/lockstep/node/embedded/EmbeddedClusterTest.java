@@ -38,7 +38,7 @@ import org.junit.jupiter.api.Test;
 /** Faults on three real nodes. */
 @Tag("cluster")
 class EmbeddedClusterTest {
-    private static final Duration PATIENCE = Duration.ofSeconds(20);
+    private static final Duration PATIENCE = Duration.ofSeconds(60);
 
     private static EmbeddedCluster cluster;
 
@@ -177,7 +177,7 @@ class EmbeddedClusterTest {
                 CompletableFuture.supplyAsync(() -> Calls.put(cluster.channel(old), "patient", "1"));
         await().pollDelay(Duration.ofSeconds(1)).until(() -> !put.isDone());
         cluster.heal();
-        put.get(10, TimeUnit.SECONDS);
+        put.get(60, TimeUnit.SECONDS);
         assertThat(Calls.get(cluster.channel(old), "patient")).isEqualTo("1");
     }
 

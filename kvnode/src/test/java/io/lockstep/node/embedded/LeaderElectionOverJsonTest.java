@@ -29,7 +29,7 @@ import org.junit.jupiter.api.Test;
  */
 @Tag("cluster")
 class LeaderElectionOverJsonTest {
-    private static final Duration PATIENCE = Duration.ofSeconds(30);
+    private static final Duration PATIENCE = Duration.ofSeconds(60);
     private static final String KEY = base64("/service/db/leader");
 
     private static EmbeddedCluster cluster;

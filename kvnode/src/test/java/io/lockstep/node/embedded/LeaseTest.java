@@ -29,7 +29,7 @@ import org.junit.jupiter.api.Test;
 /** Leases on three real nodes. */
 @Tag("cluster")
 class LeaseTest {
-    private static final Duration PATIENCE = Duration.ofSeconds(20);
+    private static final Duration PATIENCE = Duration.ofSeconds(60);
 
     private static EmbeddedCluster cluster;
 

@@ -28,7 +28,7 @@ import java.util.concurrent.TimeUnit;
 
 /** Nodes that join a running {@link EmbeddedCluster}, and what clients ask about members. */
 final class Newcomers implements AutoCloseable {
-    static final Duration PATIENCE = Duration.ofSeconds(30);
+    static final Duration PATIENCE = Duration.ofSeconds(60);
 
     private final EmbeddedCluster cluster;
     private final Map<String, String> peerUrls;

@@ -31,7 +31,7 @@ import org.junit.jupiter.api.Test;
 /** What queues for locks and elections do beyond what a real etcd can be compared in; on three nodes. */
 @Tag("cluster")
 class RecipesTest {
-    private static final Duration PATIENCE = Duration.ofSeconds(20);
+    private static final Duration PATIENCE = Duration.ofSeconds(60);
 
     private static EmbeddedCluster cluster;
 

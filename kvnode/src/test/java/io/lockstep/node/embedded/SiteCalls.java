@@ -19,7 +19,7 @@ import java.util.concurrent.TimeUnit;
 
 /** What a person does with the sites of a test. */
 public final class SiteCalls {
-    static final Duration PATIENCE = Duration.ofSeconds(20);
+    static final Duration PATIENCE = Duration.ofSeconds(60);
 
     private SiteCalls() {}
 

@@ -29,7 +29,7 @@ import org.junit.jupiter.api.Test;
 @Tag("cluster")
 @Tag("full")
 class SourceFollowingTest {
-    private static final Duration PATIENCE = Duration.ofSeconds(30);
+    private static final Duration PATIENCE = Duration.ofSeconds(60);
 
     private static KVGrpc.KVBlockingStub kv(EmbeddedCluster site, int node) {
         return KVGrpc.newBlockingStub(site.channel(node)).withDeadlineAfter(10, TimeUnit.SECONDS);

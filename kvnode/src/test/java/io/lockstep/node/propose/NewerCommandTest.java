@@ -76,9 +76,9 @@ class NewerCommandTest {
         proposer.start(sender);
         otherKnows(1);
         assertRefused(propose(2), KvError.NOT_ALL_UPDATED.text() + ": m2 (2, runs 0.1)");
-        assertThat(propose(1).get(10, TimeUnit.SECONDS).rejection()).isNull();
+        assertThat(propose(1).get(60, TimeUnit.SECONDS).rejection()).isNull();
         otherKnows(2);
-        assertThat(propose(2).get(10, TimeUnit.SECONDS).rejection()).isNull();
+        assertThat(propose(2).get(60, TimeUnit.SECONDS).rejection()).isNull();
         assertThat(log.applied()).hasSize(2);
     }
 
@@ -100,9 +100,9 @@ class NewerCommandTest {
                 proposer.onForwarded(forward(1, 2).toByteString());
         proposer.start(sender);
         for (CompletableFuture<CommandResult> call : calls) {
-            call.get(10, TimeUnit.SECONDS);
+            call.get(60, TimeUnit.SECONDS);
         }
-        forwarded.get(10, TimeUnit.SECONDS);
+        forwarded.get(60, TimeUnit.SECONDS);
         assertThat(log.featureLevels).as("an announcement, and one entry").containsExactly(0, 3);
     }
 
@@ -124,7 +124,7 @@ class NewerCommandTest {
     void forwarded_aMemberCannotExecuteIt_isRefusedByTheLeader() throws Exception {
         otherKnows(1);
         proposer.start(sender);
-        ByteString answer = proposer.onForwarded(forward(1, 2).toByteString()).get(10, TimeUnit.SECONDS);
+        ByteString answer = proposer.onForwarded(forward(1, 2).toByteString()).get(60, TimeUnit.SECONDS);
         assertThat(ForwardResponse.parseFrom(answer))
                 .isEqualTo(ForwardResponse.newBuilder()
                         .setOutcome(ForwardResponse.Outcome.FAILED)

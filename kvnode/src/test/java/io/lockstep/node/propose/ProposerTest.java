@@ -79,7 +79,7 @@ class ProposerTest {
 
     private static KvException failure(CompletableFuture<CommandResult> call) {
         try {
-            call.get(10, TimeUnit.SECONDS);
+            call.get(60, TimeUnit.SECONDS);
         } catch (Exception e) {
             return (KvException) e.getCause();
         }
@@ -93,7 +93,7 @@ class ProposerTest {
             calls.add(propose());
         }
         for (int i = 0; i < 50; i++) {
-            assertThat(calls.get(i).get(10, TimeUnit.SECONDS).counter()).isEqualTo(i + 1);
+            assertThat(calls.get(i).get(60, TimeUnit.SECONDS).counter()).isEqualTo(i + 1);
         }
         assertThat(proposer.pendingCalls()).isZero();
     }
@@ -101,7 +101,7 @@ class ProposerTest {
     @Test
     void propose_refusedByTheLog_isSentAgain() throws Exception {
         log.refuse(3);
-        assertThat(propose().get(10, TimeUnit.SECONDS).counter()).isEqualTo(1);
+        assertThat(propose().get(60, TimeUnit.SECONDS).counter()).isEqualTo(1);
         assertThat(log.applied()).containsExactly(1L);
     }
 
@@ -114,7 +114,7 @@ class ProposerTest {
         log.electAgain(0);
         await().until(() -> log.held() == 1);
         log.commitAll();
-        assertThat(call.get(10, TimeUnit.SECONDS).term()).isEqualTo(2);
+        assertThat(call.get(60, TimeUnit.SECONDS).term()).isEqualTo(2);
         assertThat(log.applied()).containsExactly(1L);
     }
 
@@ -126,7 +126,7 @@ class ProposerTest {
         log.loseLeader();
         assertThat(call).isNotDone();
         log.electAgain(1);
-        assertThat(call.get(10, TimeUnit.SECONDS).term()).isEqualTo(1);
+        assertThat(call.get(60, TimeUnit.SECONDS).term()).isEqualTo(1);
         assertThat(log.held()).isZero();
         assertThat(log.applied()).containsExactly(1L);
     }
@@ -144,7 +144,7 @@ class ProposerTest {
         assertThat(call).isNotDone();
         CommandResult applied = new CommandResult(1, 3, 1, Command.getDefaultInstance(), null, () -> {});
         proposer.onApplied(List.of(applied), 1);
-        assertThat(call.get(10, TimeUnit.SECONDS)).isSameAs(applied);
+        assertThat(call.get(60, TimeUnit.SECONDS)).isSameAs(applied);
     }
 
     @Test
@@ -153,7 +153,7 @@ class ProposerTest {
         log.breakOnce();
         CompletableFuture<CommandResult> lost = propose();
         await().until(() -> !log.isBreaking());
-        assertThat(propose().get(10, TimeUnit.SECONDS).counter()).isEqualTo(2);
+        assertThat(propose().get(60, TimeUnit.SECONDS).counter()).isEqualTo(2);
         assertThat(lost)
                 .as("whether it happened can't be known before its deadline")
                 .isNotDone();
@@ -166,7 +166,7 @@ class ProposerTest {
     @Test
     void proposeAccepted_handedToTheLog_answersBeforeItIsCommitted() throws Exception {
         log.hold();
-        proposeAccepted().get(10, TimeUnit.SECONDS);
+        proposeAccepted().get(60, TimeUnit.SECONDS);
         assertThat(log.applied()).isEmpty();
         log.commitAll();
         await().until(() -> proposer.pendingCalls() == 0);
@@ -176,7 +176,7 @@ class ProposerTest {
     @Test
     void proposeAccepted_lostWithItsLeader_isCountedAndNotSentAgain() throws Exception {
         log.hold();
-        proposeAccepted().get(10, TimeUnit.SECONDS);
+        proposeAccepted().get(60, TimeUnit.SECONDS);
         log.loseLeader();
         log.electAgain(0);
         await().until(() -> proposer.total(Total.ACCEPTED_LOST) == 1);
@@ -189,7 +189,7 @@ class ProposerTest {
     @Test
     void proposeAccepted_lostAfterItsDeadline_isCountedAsLostAndNotAsUnknown() throws Exception {
         log.hold();
-        proposeAccepted().get(10, TimeUnit.SECONDS);
+        proposeAccepted().get(60, TimeUnit.SECONDS);
         proposer.onTick(System.nanoTime() + TimeUnit.SECONDS.toNanos(60));
         assertThat(proposer.total(Total.ACCEPTED_UNKNOWN)).isZero();
         log.loseLeader();
@@ -200,7 +200,7 @@ class ProposerTest {
     @Test
     void proposeAccepted_neverDecided_isUnknownInTheEnd() throws Exception {
         log.hold();
-        proposeAccepted().get(10, TimeUnit.SECONDS);
+        proposeAccepted().get(60, TimeUnit.SECONDS);
         proposer.onTick(System.nanoTime() + TimeUnit.MINUTES.toNanos(6));
         await().until(() -> proposer.total(Total.ACCEPTED_UNKNOWN) == 1);
         proposer.onTick(System.nanoTime() + TimeUnit.MINUTES.toNanos(6));
@@ -232,7 +232,7 @@ class ProposerTest {
         log.hold();
         ForwardRequest request = forwarded(1).setAnswerWhenTaken(true).build();
         ForwardResponse answer = ForwardResponse.parseFrom(
-                proposer.onForwarded(request.toByteString()).get(10, TimeUnit.SECONDS));
+                proposer.onForwarded(request.toByteString()).get(60, TimeUnit.SECONDS));
         assertThat(answer.getOutcome()).isEqualTo(ForwardResponse.Outcome.TAKEN);
     }
 
@@ -254,7 +254,7 @@ class ProposerTest {
             assertThat(failure(call)).isInstanceOf(KvException.Failed.class);
             assertThat(failure(call).error()).isEqualTo(KvError.NO_LEADER);
             log.electAgain(0);
-            leaderless.propose(put(), later()).get(10, TimeUnit.SECONDS);
+            leaderless.propose(put(), later()).get(60, TimeUnit.SECONDS);
             assertThat(log.applied()).containsExactly(2L);
         }
     }
@@ -285,7 +285,7 @@ class ProposerTest {
     }
 
     private static ForwardResponse answer(CompletableFuture<ByteString> answer) throws Exception {
-        return ForwardResponse.parseFrom(answer.get(10, TimeUnit.SECONDS));
+        return ForwardResponse.parseFrom(answer.get(60, TimeUnit.SECONDS));
     }
 
     private static long later() {

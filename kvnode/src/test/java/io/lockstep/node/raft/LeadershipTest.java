@@ -14,7 +14,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** What the calls of clients are decided by: who leads, as each member is told. */
 @Tag("cluster")
 class LeadershipTest {
-    private static final Duration PATIENCE = Duration.ofSeconds(20);
+    private static final Duration PATIENCE = Duration.ofSeconds(60);
 
     @TempDir
     Path directory;

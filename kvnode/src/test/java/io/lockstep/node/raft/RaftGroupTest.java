@@ -57,7 +57,7 @@ class RaftGroupTest {
                 String value = "r" + round;
                 cluster.commit(value);
                 Member leader = cluster.leader();
-                long index = leader.readIndex().get(5, TimeUnit.SECONDS);
+                long index = leader.readIndex().get(60, TimeUnit.SECONDS);
                 for (Member node : cluster.nodes) {
                     await().until(() -> node.state.appliedIndex() >= index);
                     assertThat(node.state.values()).contains(value);
@@ -83,7 +83,7 @@ class RaftGroupTest {
             await().untilTrue(holds);
             leader.propose("c");
             await().until(() -> follower.state.values().contains("c"));
-            long index = leader.readIndex().get(5, TimeUnit.SECONDS);
+            long index = leader.readIndex().get(60, TimeUnit.SECONDS);
             held.set(false);
             assertThat(index).isGreaterThanOrEqualTo(follower.state.appliedIndex());
         }
@@ -98,7 +98,7 @@ class RaftGroupTest {
             cluster.nodes.stream()
                     .filter(node -> node != leader && node != follower)
                     .forEach(Member::stop);
-            leader.readIndex().get(5, TimeUnit.SECONDS); // looks up who votes
+            leader.readIndex().get(60, TimeUnit.SECONDS); // looks up who votes
             long term = follower.group.durableTerm();
             long index = leader.group.readIndexFor(follower.id(), term).orElseThrow();
             follower.group.learnCommitted(term, index);

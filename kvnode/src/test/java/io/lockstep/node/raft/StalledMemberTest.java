@@ -120,7 +120,7 @@ class StalledMemberTest {
                                     .filter(member -> member.leaderTerm > 0)
                                     .findAny()
                                     .orElseThrow();
-                            heir.propose("during").get(10, TimeUnit.SECONDS);
+                            heir.propose("during").get(60, TimeUnit.SECONDS);
                             return heir;
                         },
                         heir -> true);

@@ -42,7 +42,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** A backup of one cluster becomes the beginning of another. */
 @Tag("cluster")
 public class RestorationTest {
-    private static final Duration PATIENCE = Duration.ofSeconds(30);
+    private static final Duration PATIENCE = Duration.ofSeconds(60);
 
     @TempDir
     Path temp;

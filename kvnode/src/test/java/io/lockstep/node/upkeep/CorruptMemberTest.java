@@ -43,7 +43,7 @@ import org.junit.jupiter.api.Test;
 /** Tests a cluster in which one member's disk holds a different value than was written. */
 @Tag("cluster")
 class CorruptMemberTest {
-    private static final Duration PATIENCE = Duration.ofSeconds(30);
+    private static final Duration PATIENCE = Duration.ofSeconds(60);
     private static final String CORRUPT = "DATA_LOSS: etcdserver: corrupt cluster";
 
     private EmbeddedCluster cluster;

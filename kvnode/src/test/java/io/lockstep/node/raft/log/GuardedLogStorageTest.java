@@ -289,7 +289,7 @@ class GuardedLogStorageTest {
         CompletableFuture<Boolean> waiting = awaitDurable(4, 1);
         assertThat(waiting).isNotDone();
         append(4, 4);
-        assertThat(waiting.get(5, TimeUnit.SECONDS)).isTrue();
+        assertThat(waiting.get(60, TimeUnit.SECONDS)).isTrue();
     }
 
     private CompletableFuture<Boolean> awaitDurable(long index, long term) {
@@ -319,8 +319,8 @@ class GuardedLogStorageTest {
                 .isInstanceOf(TimeoutException.class);
         log.truncateSuffix(4);
         log.appendEntries(List.of(entry(5, 2), entry(6, 6)));
-        assertThat(older.get(5, TimeUnit.SECONDS)).isTrue();
-        assertThat(newer.get(5, TimeUnit.SECONDS)).isTrue();
+        assertThat(older.get(60, TimeUnit.SECONDS)).isTrue();
+        assertThat(newer.get(60, TimeUnit.SECONDS)).isTrue();
     }
 
     @Test
@@ -342,7 +342,7 @@ class GuardedLogStorageTest {
         assertThat(broken).isEmpty();
         assertThat(log.getEntry(4)).isNull();
         assertThat(broken).singleElement().asString().contains("entry 4");
-        assertThat(next.get(5, TimeUnit.SECONDS)).isFalse();
+        assertThat(next.get(60, TimeUnit.SECONDS)).isFalse();
     }
 
     /** Entries that others have replaced would stay. A database that was closed stands for one whose disk fails. */

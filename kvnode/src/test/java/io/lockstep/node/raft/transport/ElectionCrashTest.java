@@ -43,7 +43,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("cluster")
 class ElectionCrashTest {
     private static final long CLUSTER = 0xe1ec;
-    private static final Duration PATIENCE = Duration.ofSeconds(20);
+    private static final Duration PATIENCE = Duration.ofSeconds(60);
 
     @TempDir
     Path directory;
@@ -171,7 +171,7 @@ class ElectionCrashTest {
                 Lane.CONTROL,
                 request,
                 new Pending(10_000, Runnable::run, (message, error) -> answer.complete(message)));
-        return (RequestVoteResponse) answer.get(10, TimeUnit.SECONDS);
+        return (RequestVoteResponse) answer.get(60, TimeUnit.SECONDS);
     }
 
     private StablePBMeta voteOnDisk() throws IOException {

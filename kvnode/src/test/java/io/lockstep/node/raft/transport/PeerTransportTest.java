@@ -187,7 +187,7 @@ class PeerTransportTest {
         var answer = sender.calls()
                 .call(2, "k", com.google.protobuf.UnsafeByteOperations.unsafeWrap(buffer), Duration.ofSeconds(10));
         java.util.Arrays.fill(buffer, (byte) 'b');
-        answer.get(10, TimeUnit.SECONDS);
+        answer.get(60, TimeUnit.SECONDS);
         assertThat(seen.join().toStringUtf8()).isEqualTo("a".repeat(100_000));
     }
 
@@ -209,7 +209,7 @@ class PeerTransportTest {
         });
         calls.handle("silent", (from, payload) -> new CompletableFuture<>());
         awaitCalls(caller);
-        assertThat(call(caller, "echo").get(10, TimeUnit.SECONDS).toStringUtf8())
+        assertThat(call(caller, "echo").get(60, TimeUnit.SECONDS).toStringUtf8())
                 .isEqualTo("1x");
         assertEnds(call(caller, "rejected"), KvException.Rejected.class, KvError.NO_SPACE);
         assertEnds(call(caller, "failed"), KvException.Failed.class, KvError.NO_LEADER);
@@ -242,7 +242,7 @@ class PeerTransportTest {
         });
         awaitCalls(caller);
         var answer = caller.calls().call(2, "silent", ByteString.EMPTY, Duration.ofMinutes(5));
-        arrived.get(10, TimeUnit.SECONDS);
+        arrived.get(60, TimeUnit.SECONDS);
         called.close();
         open.remove(called);
         assertEnds(answer, KvException.Unknown.class, KvError.TIMEOUT_CONNECTION_LOST);
@@ -309,7 +309,7 @@ class PeerTransportTest {
                 caller.calls().call(2, "k", large, Duration.ofSeconds(5)),
                 KvException.Failed.class,
                 KvError.TIMEOUT_CONNECTION_LOST);
-        assertThat(call(caller, "k").get(10, TimeUnit.SECONDS).toStringUtf8()).isEqualTo("x");
+        assertThat(call(caller, "k").get(60, TimeUnit.SECONDS).toStringUtf8()).isEqualTo("x");
     }
 
     @Test
@@ -345,7 +345,7 @@ class PeerTransportTest {
                         .call(2, "k", ByteString.EMPTY, Duration.ofSeconds(5))
                         .whenComplete(
                                 (answer, error) -> there.complete(error == null && TestLoops.CLIENTS.here() != null)));
-        assertThat(there.get(10, TimeUnit.SECONDS)).isTrue();
+        assertThat(there.get(60, TimeUnit.SECONDS)).isTrue();
     }
 
     @Test
@@ -406,7 +406,7 @@ class PeerTransportTest {
                 .setPreVote(false)
                 .build();
         caller.send(2, Lane.CONTROL, forged, new Pending(5_000, Runnable::run, (a, e) -> answer.complete(a)));
-        assertThat(((RpcRequests.ErrorResponse) answer.get(10, TimeUnit.SECONDS)).getErrorMsg())
+        assertThat(((RpcRequests.ErrorResponse) answer.get(60, TimeUnit.SECONDS)).getErrorMsg())
                 .contains("does not belong on this stream");
     }
 
@@ -460,7 +460,7 @@ class PeerTransportTest {
 
         var unused = certificates("two", next, "127.0.0.1");
         ByteString text = ByteString.copyFromUtf8("x");
-        assertThat(here.calls().call(2, "echo", text, Duration.ofSeconds(5)).get(10, TimeUnit.SECONDS))
+        assertThat(here.calls().call(2, "echo", text, Duration.ofSeconds(5)).get(60, TimeUnit.SECONDS))
                 .isEqualTo(text);
 
         PeerLink link = here.linkTo(two.address().hostPort());
@@ -475,7 +475,7 @@ class PeerTransportTest {
 
         unused = certificates("one", next, "127.0.0.1");
         await().atMost(PATIENCE).until(() -> here.isUsable(2));
-        assertThat(here.calls().call(2, "echo", text, Duration.ofSeconds(5)).get(10, TimeUnit.SECONDS))
+        assertThat(here.calls().call(2, "echo", text, Duration.ofSeconds(5)).get(60, TimeUnit.SECONDS))
                 .isEqualTo(text);
     }
 

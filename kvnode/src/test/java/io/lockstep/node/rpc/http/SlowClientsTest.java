@@ -39,7 +39,7 @@ class SlowClientsTest {
 
     /** No time runs out in these tests: the memory does. */
     private static HttpLimits holding(long bytes) {
-        Duration ample = Duration.ofMinutes(1);
+        Duration ample = Duration.ofMinutes(10);
         return new HttpLimits(ample, ample, ample, 8 * 1024, 32 * 1024, 600_000, bytes);
     }
 

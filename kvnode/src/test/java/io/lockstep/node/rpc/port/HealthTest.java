@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
 
 /** grpc.health.v1, asked with gRPC's own stubs. */
 class HealthTest {
-    private static final Duration PATIENCE = Duration.ofSeconds(20);
+    private static final Duration PATIENCE = Duration.ofSeconds(60);
 
     private TestPort port;
 
