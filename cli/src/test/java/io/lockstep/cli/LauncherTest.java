@@ -12,11 +12,13 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Checks the arguments that the launcher passes to java, with a fake java that prints them. */
+@Tag("cluster")
 final class LauncherTest {
     private static final Path LAUNCHER = Path.of("../dist/src/main/bin/kv");
 

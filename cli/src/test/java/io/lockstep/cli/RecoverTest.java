@@ -5,8 +5,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import com.google.protobuf.ByteString;
+import io.grpc.Channel;
 import io.lockstep.api.KVGrpc;
+import io.lockstep.api.MaintenanceGrpc;
 import io.lockstep.api.PutRequest;
+import io.lockstep.api.StatusRequest;
 import io.lockstep.api.TxnRequest;
 import io.lockstep.cli.Machines.Machine;
 import io.lockstep.cli.command.ClusterFile;
@@ -14,6 +17,7 @@ import io.lockstep.node.config.HostPort;
 import io.lockstep.node.directory.RestoreWarnings;
 import io.lockstep.node.restore.Restoration;
 import io.lockstep.proto.file.DurableFiles;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
@@ -22,7 +26,8 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
-import java.util.concurrent.TimeUnit;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -130,24 +135,23 @@ final class RecoverTest {
 
     @Test
     void fiveMembers_formerLeaderHasTheLongestLogAndThreeDisksAreLost_keepsEveryAcknowledgedWrite() throws Exception {
-        List<Machine> rest = new ArrayList<>(machines.cluster("10.0.0", 5, "election-timeout: 3000"));
-        rest.forEach(machine -> machine.done("put", "before", "v"));
-        String oldId = header(rest.get(0), "cluster_id");
-        Machine former = rest.stream()
-                .filter(machine -> machine.node().leaderId() == machine.node().memberId())
+        // With the longest election timeout, the first leader stays, and accepts writes long after the others are gone.
+        List<Machine> all = machines.cluster("10.0.0", 5, "election-timeout: 50000");
+        all.forEach(machine -> machine.done("put", "before", "v"));
+        String oldId = header(all.get(0), "cluster_id");
+        Machine former = all.stream()
+                .filter(machine -> machine.node().isLeader())
                 .findAny()
                 .orElseThrow();
+        List<Machine> rest = new ArrayList<>(all);
         rest.remove(former);
-        var writes = KVGrpc.newFutureStub(former.node().channel());
-        ByteString key = ByteString.copyFromUtf8("unanswered");
         rest.parallelStream().forEach(Machine::powerOff);
-        // Its log gets at least two of these writes, and nobody acknowledges them.
-        IntStream.range(0, 12)
-                .mapToObj(i -> writes.withDeadlineAfter(3, TimeUnit.SECONDS)
-                        .put(PutRequest.newBuilder().setKey(key).build()))
-                .toList()
-                .forEach(put -> assertThat(put).failsWithin(Machines.PATIENCE));
+        appendUnansweredWrites(former, 2);
         former.powerOff();
+        for (Machine machine : all) {
+            Path settings = machine.file("/etc/lockstep/lockstep.yaml");
+            Files.writeString(settings, Files.readString(settings).replace("timeout: 50000", "timeout: 3000"));
+        }
         for (Machine machine : rest) {
             machine.start();
         }
@@ -161,6 +165,9 @@ final class RecoverTest {
         assertThat(KVGrpc.newFutureStub(survivor.node().channel()).txn(paid.build()))
                 .succeedsWithin(Machines.PATIENCE);
         long seen = Long.parseLong(header(survivor, "revision"));
+        assertThat(revisionAfterTheLog(former))
+                .as("set-up: the former leader's log has the most writes")
+                .isGreaterThan(seen);
         assertThat(survivor.kv("recover", data(former).toString(), "--yes").err())
                 .contains("is running at");
         machines.close();
@@ -180,6 +187,37 @@ final class RecoverTest {
         assertThat(header(former, "cluster_id")).isNotEqualTo(oldId);
         assertThat(Long.parseLong(header(former, "revision"))).isGreaterThan(seen + 1_000_000_000);
         assertThat(done(former.kv("recover"))).contains("nothing to recover");
+    }
+
+    /** Sends writes to a leader without followers, until its log has grown by so many entries. */
+    private static void appendUnansweredWrites(Machine leader, int entries) {
+        Channel channel = leader.node().channel();
+        PutRequest put = PutRequest.newBuilder()
+                .setKey(ByteString.copyFromUtf8("unanswered"))
+                .build();
+        long wanted = lastLogIndex(channel) + entries;
+        List<Future<?>> puts = new ArrayList<>();
+        await("the entries in the leader's log")
+                .atMost(Machines.PATIENCE)
+                .pollInSameThread()
+                .until(() -> {
+                    puts.add(KVGrpc.newFutureStub(channel).put(put));
+                    return lastLogIndex(channel) >= wanted;
+                });
+        assertThat(puts).allSatisfy(each -> assertThatThrownBy(each::get).isInstanceOf(ExecutionException.class));
+    }
+
+    private static long lastLogIndex(Channel member) {
+        return MaintenanceGrpc.newBlockingStub(member)
+                .status(StatusRequest.getDefaultInstance())
+                .getRaftIndex();
+    }
+
+    /** The revision that a stopped member would have if it applied its whole log. */
+    private long revisionAfterTheLog(Machine stopped) throws IOException {
+        Path report = temp.resolve(name(stopped) + ".report");
+        done(recover(stopped, "--report", report.toString()));
+        return Long.parseLong(Files.readString(report).replaceAll("(?s).*?\\n *revision: (\\d+).*", "$1"));
     }
 
     @Test

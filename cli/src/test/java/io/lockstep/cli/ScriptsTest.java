@@ -31,6 +31,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** {@code kv} in scripts that were written for etcdctl, or on other systems. */
 @Tag("cluster")
+@Tag("core")
 final class ScriptsTest {
     @TempDir
     static Path folder;

@@ -10,6 +10,7 @@ import java.io.OutputStream;
 import java.io.PrintStream;
 import java.nio.file.Path;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -256,6 +257,7 @@ final class UsageTest {
     }
 
     @Test
+    @Tag("cluster")
     void completion_ofBash_isAScriptThatBashCanRead() throws Exception {
         Path script = directory.resolve("completion.bash");
         java.nio.file.Files.writeString(script, run("completion", "bash").out());

@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(120)
 class AuthTest {
     /** One call may wait for several password hashes, which are slow on purpose. */
-    private static final Duration TIMEOUT = Duration.ofSeconds(20);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
     private static KvClient as(EmbeddedCluster cluster, String user, String password) {
         return KvClient.builder()

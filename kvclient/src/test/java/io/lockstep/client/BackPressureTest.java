@@ -17,6 +17,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -190,6 +191,7 @@ final class BackPressureTest {
     }
 
     @Test
+    @Tag("timing")
     void write_alwaysTooManyRequests_failsDefinitelyBeforeTheDeadline() {
         try (FakeMember member = new FakeMember();
                 KvClient client = builder(member, CallLimits.DEFAULT).build()) {

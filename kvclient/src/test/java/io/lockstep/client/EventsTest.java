@@ -176,6 +176,7 @@ class EventsTest extends OnThreeNodes {
     }
 
     @Test
+    @Tag("timing")
     void client_closedWhileSubscribersWait_completesTheirStreams() {
         Heard stalled = subscribe(WatchOptions.key("closed").from(put("closed", 3)));
         stalled.request(1);

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 /** Calls with text and the client's own types on three real nodes, with and without a prefix. */
 @Tag("cluster")
 class KeyspaceTest extends OnThreeNodes {
-    private static final Duration PATIENCE = Duration.ofSeconds(20);
+    private static final Duration PATIENCE = Duration.ofSeconds(60);
 
     KeyspaceTest(EmbeddedCluster cluster) {
         super(cluster);

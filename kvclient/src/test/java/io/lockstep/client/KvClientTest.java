@@ -26,6 +26,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -130,6 +131,7 @@ final class KvClientTest {
     }
 
     @Test
+    @Tag("timing")
     void write_neverALeader_failsDefinitelyBeforeTheDeadline() {
         try (FakeMember one = new FakeMember();
                 KvClient client =
@@ -280,10 +282,11 @@ final class KvClientTest {
                 KvClient client = builder(one.endpoint(), other.endpoint())
                         .timeout(Duration.ofMillis(500))
                         .build()) {
+            client.withTimeout(Duration.ofSeconds(30)).sync().get("connected from here on");
             one.next(silenceAfterApplying(), silenceAfterApplying());
             assertThatThrownBy(() -> client.sync().put("k", "v")).isInstanceOf(UnknownOutcome.class);
 
-            client.sync().put("k", "v");
+            client.withTimeout(Duration.ofSeconds(30)).sync().put("k", "v");
 
             assertThat(other.applied).hasValue(1);
         }

@@ -39,6 +39,7 @@ class LeasesTest extends OnThreeNodes {
     }
 
     @Test
+    @Tag("timing")
     void openLease_outlivesItsTtlUntilItIsClosed() {
         Lease lease = client.sync().openLease(TTL);
         attach("open", lease);
@@ -53,6 +54,7 @@ class LeasesTest extends OnThreeNodes {
     }
 
     @Test
+    @Tag("timing")
     void openLease_survivesTheLossOfTheNodeThatItIsKeptAliveAt() {
         try (Lease lease = client.sync().openLease(Duration.ofSeconds(6))) {
             attach("survives", lease);
@@ -76,8 +78,8 @@ class LeasesTest extends OnThreeNodes {
 
     @Test
     void leaseThatNobodyAnswersFor_isNoLongerAliveAfterItsTtl() {
-        Lease lease = client.sync().openLease(TTL);
         long begun = System.nanoTime();
+        Lease lease = client.sync().openLease(TTL);
         cluster.partition(Set.of(0), Set.of(1), Set.of(2));
         await().atMost(PATIENCE).until(() -> lease.lost().isDone());
         assertThat(lease.isAlive()).isFalse();
@@ -96,6 +98,7 @@ class LeasesTest extends OnThreeNodes {
     }
 
     @Test
+    @Tag("timing")
     void manyLeases_shareOneStream() {
         List<Lease> leases = new ArrayList<>();
         Duration ttl = TTL.multipliedBy(3); // so many renewals take a while on a busy machine

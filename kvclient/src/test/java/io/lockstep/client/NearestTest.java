@@ -12,12 +12,14 @@ import io.lockstep.node.ports.SparePorts;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Which endpoint a read goes to. */
+@Tag("timing")
 @Timeout(60)
 final class NearestTest {
     private static final ByteString KEY = ByteString.copyFromUtf8("k");

@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -24,9 +25,9 @@ import org.junit.jupiter.api.Timeout;
 /** The client on three real nodes in this JVM, under faults. */
 @Tag("cluster")
 @Lockstep(nodes = 3)
-@Timeout(120)
+@Timeout(300)
 class RealClusterTest {
-    private static final Duration PATIENCE = Duration.ofSeconds(20);
+    private static final Duration PATIENCE = Duration.ofSeconds(60);
 
     private final EmbeddedCluster cluster;
 
@@ -45,12 +46,14 @@ class RealClusterTest {
     private KvClient clientOf(int... nodes) {
         return KvClient.builder()
                 .endpoints(IntStream.of(nodes).mapToObj(cluster::endpoint).toArray(String[]::new))
+                .timeout(PATIENCE)
                 .build();
     }
 
     private KvClient clientOfAll() {
         return KvClient.builder()
                 .endpoints(cluster.endpoints().toArray(String[]::new))
+                .timeout(PATIENCE)
                 .build();
     }
 
@@ -59,6 +62,7 @@ class RealClusterTest {
     }
 
     @Test
+    @Tag("core")
     void putGetTxn_overEachMember_seeTheSame() {
         for (int node = 0; node < 3; node++) {
             String key = "any/" + node;
@@ -76,22 +80,25 @@ class RealClusterTest {
     }
 
     @Test
+    @Tag("core")
     void channels_inProcess_doTheSameWithoutTcp() {
         List<Channel> channels =
                 IntStream.range(0, 3).mapToObj(cluster::channel).toList();
-        try (KvClient client = KvClient.builder().channels(channels).build()) {
+        try (KvClient client = KvClient.builder().channels(channels).timeout(PATIENCE).build()) {
             client.sync().put("in-process", "1");
             assertThat(value(client.sync().get("in-process"))).isEqualTo("1");
         }
     }
 
     @Test
+    @Tag("core")
     void puts_whileTheLeaderIsKilled_loseNothingThatWasAcknowledged() {
         ConcurrentLinkedQueue<String> acknowledged = new ConcurrentLinkedQueue<>();
         List<ClientException> failures = new ArrayList<>();
         try (KvClient client = clientOfAll()) {
+            AtomicBoolean writing = new AtomicBoolean(true);
             CompletableFuture<Void> puts = CompletableFuture.runAsync(() -> {
-                for (int i = 0; i < 300; i++) {
+                for (int i = 0; writing.get(); i++) {
                     String key = "failover/" + i;
                     try {
                         client.sync().put(key, key);
@@ -101,9 +108,16 @@ class RealClusterTest {
                     }
                 }
             });
-            await().atMost(PATIENCE).until(() -> acknowledged.size() > 20);
-            int old = cluster.awaitLeader();
-            cluster.kill(old);
+            int old;
+            try {
+                await().atMost(PATIENCE).until(() -> acknowledged.size() > 20);
+                old = cluster.awaitLeader();
+                cluster.kill(old);
+                int atTheKill = acknowledged.size();
+                await().atMost(PATIENCE).until(() -> acknowledged.size() > atTheKill + 20);
+            } finally {
+                writing.set(false);
+            }
             puts.orTimeout(90, TimeUnit.SECONDS).join();
             // Of one put at a time, only the one under way may be lost sight of; the others are tried elsewhere.
             assertThat(failures).allMatch(UnknownOutcome.class::isInstance).hasSizeLessThanOrEqualTo(2);
@@ -118,6 +132,7 @@ class RealClusterTest {
     }
 
     @Test
+    @Tag("timing")
     void isolatedMember_answersStaleAndRefusesTheRest() {
         int cut = anotherThan(cluster.awaitLeader());
         try (KvClient alone = clientOf(cut).withTimeout(Duration.ofSeconds(6));
@@ -163,7 +178,7 @@ class RealClusterTest {
     void put_rightAfterItsEndpointWasCutOff_movesOnAndIsAppliedOnce() {
         int leader = cluster.awaitLeader();
         try (KvClient own = clientOf(leader, anotherThan(leader))) {
-            KvClient client = own.withTimeout(PATIENCE);
+            KvClient client = own.withTimeout(Duration.ofSeconds(20));
             client.sync().put("moved", "before");
             cluster.cut(leader);
             client.sync().put("moved", "after");

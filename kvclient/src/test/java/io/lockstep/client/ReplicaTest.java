@@ -50,6 +50,7 @@ class ReplicaTest extends OnThreeNodes {
     }
 
     @Test
+    @Tag("timing")
     void replica_whoseMemberIsCutOff_stillAnswersAndSaysThatItAges() {
         int leader = cluster.awaitLeader();
         int cut = (leader + 1) % 3;
@@ -59,7 +60,7 @@ class ReplicaTest extends OnThreeNodes {
                         .timeout(Duration.ofSeconds(2))
                         .build();
                 KvClient others =
-                        KvClient.builder().endpoints(cluster.endpoint(leader)).build();
+                        KvClient.builder().endpoints(cluster.endpoint(leader)).timeout(PATIENCE).build();
                 Replica copy = alone.sync().replica("cut/")) {
             cluster.isolate(cut);
             long missed = others.withPrefix("").put("cut/1", "after").revision().orElseThrow();

@@ -37,6 +37,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -241,6 +242,7 @@ final class SiteSwitchTest {
     }
 
     @Test
+    @Tag("timing")
     void takeOver_thisSiteStaysBehind_failsDefinitelyAndTheOtherOneLeads() {
         a.revision = 100 + SiteSwitch.MAX_BEHIND + 1;
 
@@ -251,6 +253,7 @@ final class SiteSwitchTest {
     }
 
     @Test
+    @Tag("timing")
     void takeOver_thisSiteDoesNotReachTheOther_failsDefinitelyAndTheOtherOneLeads() {
         b.link = SourceLink.newBuilder().setFollows(true).build();
 
@@ -271,6 +274,7 @@ final class SiteSwitchTest {
     }
 
     @Test
+    @Tag("timing")
     void takeOver_secondHalfTakesTooLong_isUnknownAndSaysWhatFollows() {
         b.notYet = Status.UNAVAILABLE.withDescription("lockstep: still catching up");
 

@@ -27,6 +27,7 @@ import org.junit.jupiter.api.Timeout;
 
 /** {@code update} and {@code commitOnce}, also over a connection that loses answers and delivers requests again later. */
 @Tag("cluster")
+@Tag("core")
 @Lockstep(nodes = 1)
 @Timeout(180)
 final class UpdateTest {

@@ -63,7 +63,7 @@ class WatchTest extends OnThreeNodes {
     }
 
     private long put(String key, String value) {
-        return client.sync().put(key, value).getHeader().getRevision();
+        return client.withTimeout(PATIENCE).sync().put(key, value).getHeader().getRevision();
     }
 
     private static WatchCreateRequest key(String key, long from) {
@@ -74,6 +74,7 @@ class WatchTest extends OnThreeNodes {
     }
 
     @Test
+    @Tag("core")
     void watch_whoseMemberDies_goesOnElsewhereWithoutGapOrDouble() {
         long first = put("resumed", "0");
         Heard heard = new Heard();
@@ -85,10 +86,13 @@ class WatchTest extends OnThreeNodes {
             // Whichever member the watch is at, it is one of these two or moves when they come back.
             for (int member = 0; member < 3; member++) {
                 cluster.kill(member);
+                // A read is always retried, so after it the client has left the dead member.
+                var unused = client.withTimeout(PATIENCE).sync().get("resumed");
                 for (int i = 0; i < 5; i++) {
                     put("resumed", Integer.toString(11 + member * 5 + i));
                 }
                 cluster.restart(member);
+                cluster.awaitReady(PATIENCE);
             }
             await().atMost(PATIENCE).until(() -> heard.events.size() >= 26);
         }

@@ -245,7 +245,9 @@ class KvNodeTest {
             for (KvNode node : nodes) {
                 assertThat(staleGet(node, "k")).isEqualTo("all");
             }
-            KvNode leader = nodes.stream().filter(KvNode::isLeader).findFirst().orElseThrow();
+            KvNode leader = await().until(
+                            () -> nodes.stream().filter(KvNode::isLeader).findFirst(), Optional::isPresent)
+                    .orElseThrow();
             String name = List.copyOf(cluster.keySet()).get(nodes.indexOf(leader));
             leader.close();
             nodes.remove(leader);

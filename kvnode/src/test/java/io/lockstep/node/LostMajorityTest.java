@@ -34,10 +34,10 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -343,7 +343,13 @@ class LostMajorityTest {
 
     @Test
     void backup_ofAStoppedMember_hasUncommittedEntriesAndUsersAndLeavesItsFilesAlone() throws IOException {
-        nodes.found(Recovery.NONE, "a", "b");
+        // With a long election timeout, the first leader stays, and accepts a write after the other member is gone.
+        for (String name : List.of("a", "b")) {
+            nodes.start(nodes.settings(name, "a", "b")
+                    .recovery(Recovery.NONE)
+                    .timing(Duration.ofMillis(50), Duration.ofSeconds(20)));
+        }
+        nodes.awaitMembers("a", "a", "b");
         String leader = nodes.node("a").isLeader() ? "a" : "b";
         assertThatThrownBy(() -> backupOf(leader)).hasMessageContaining("is in use");
         AuthUserAddRequest ann = AuthUserAddRequest.newBuilder()
@@ -354,12 +360,13 @@ class LostMajorityTest {
                 () -> AuthGrpc.newBlockingStub(nodes.node(leader).channel()).userAdd(ann));
         nodes.put(leader, "acknowledged");
         nodes.crash(leader.equals("a") ? "b" : "a");
+        var maintenance = MaintenanceGrpc.newBlockingStub(nodes.node(leader).channel());
+        long committed = maintenance.status(StatusRequest.getDefaultInstance()).getRaftIndex();
         Throwable outcome = catchThrowable(() -> {
-            var unused = nodes.kv(leader).withDeadlineAfter(2, TimeUnit.SECONDS).put(NamedNodes.put("unknown"));
+            var unused = nodes.kv(leader).put(NamedNodes.put("unknown"));
         });
-        long lastIndex = MaintenanceGrpc.newBlockingStub(nodes.node(leader).channel())
-                .status(StatusRequest.getDefaultInstance())
-                .getRaftIndex();
+        long lastIndex = maintenance.status(StatusRequest.getDefaultInstance()).getRaftIndex();
+        assertThat(lastIndex).as("set-up: the write is in the leader's log").isGreaterThan(committed);
         BackupManifest served = BackupReader.check(
                         RestorationTest.save(nodes.node(leader).channel(), temp.resolve("served.db")), false)
                 .manifest();

@@ -265,10 +265,10 @@ class ReturningMemberTest {
     /** Vault #10620: a node that joined under the leader's name took the leader's place, and ended the cluster. */
     @Test
     void newMember_withTheLeadersName_isAMemberOfItsOwn() {
-        String leader = Stream.of(ALL)
+        String leader = NamedNodes.served(() -> Stream.of(ALL)
                 .filter(name -> nodes.node(name).isLeader())
                 .findAny()
-                .orElse("a");
+                .orElseThrow());
         String other = leader.equals("a") ? "b" : "a";
         nodes.add("a", "d", false);
         EmbeddedConfig namesake = NodeConfig.embedded(nodes.directory("d"))

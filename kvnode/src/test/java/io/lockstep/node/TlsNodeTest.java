@@ -51,7 +51,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** A node whose clients show certificates. */
 @Tag("cluster")
 class TlsNodeTest {
-    private static final Duration PATIENCE = Duration.ofSeconds(20);
+    private static final Duration PATIENCE = Duration.ofSeconds(60);
 
     @TempDir
     Path directory;

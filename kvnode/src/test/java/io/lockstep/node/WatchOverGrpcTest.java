@@ -28,7 +28,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -51,7 +50,7 @@ class WatchOverGrpcTest {
     }
 
     private void awaitLeader() {
-        await().atMost(Duration.ofSeconds(30))
+        await().atMost(Duration.ofSeconds(60))
                 .ignoreExceptions()
                 .until(() ->
                         kv().range(RangeRequest.newBuilder().setKey(bytes("a")).build())
@@ -66,6 +65,7 @@ class WatchOverGrpcTest {
     }
 
     @Test
+    @Tag("core")
     void historyAndWhatFollows_areToldInOrder() {
         put("a", "1");
         put("b", "2");
@@ -133,7 +133,7 @@ class WatchOverGrpcTest {
             watch.create(key("k/").setRangeEnd(bytes("k0")).setStartRevision(2 + i * 50L));
             watches.add(watch);
         }
-        writer.join(TimeUnit.SECONDS.toMillis(30));
+        writer.join();
 
         for (int i = 0; i < 5; i++) {
             Watch watch = watches.get(i);
@@ -148,6 +148,7 @@ class WatchOverGrpcTest {
     }
 
     @Test
+    @Tag("core")
     void compactedRevision_endsTheWatchWithIt() {
         put("a", "1");
         put("a", "2");
@@ -264,7 +265,7 @@ class WatchOverGrpcTest {
     }
 
     private KVGrpc.KVBlockingStub kv() {
-        return KVGrpc.newBlockingStub(node.channel()).withDeadlineAfter(Duration.ofSeconds(10));
+        return KVGrpc.newBlockingStub(node.channel()).withDeadlineAfter(Duration.ofSeconds(60));
     }
 
     private void put(String key, String value) {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 final class LeftoverCheckTest {
@@ -22,6 +23,7 @@ final class LeftoverCheckTest {
     }
 
     @Test
+    @Tag("cluster")
     void check_processRuns_namesIt() throws Exception {
         Process process = new ProcessBuilder("sleep", "600").start();
         try {

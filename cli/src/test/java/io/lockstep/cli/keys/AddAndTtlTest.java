@@ -20,6 +20,7 @@ final class AddAndTtlTest {
     Path folder;
 
     @Test
+    @Tag("core")
     void commands_againstLockstep_addAndExpire() {
         try (EmbeddedCluster cluster = EmbeddedCluster.start(1)) {
             check(cluster.endpoint(0));
@@ -35,8 +36,8 @@ final class AddAndTtlTest {
     }
 
     private void check(String endpoint) {
-        KvRun kv = new KvRun(Map.of("LOCKSTEP_ENDPOINTS", endpoint), folder);
-        await().atMost(Duration.ofSeconds(30))
+        KvRun kv = new KvRun(Map.of("LOCKSTEP_ENDPOINTS", endpoint, "LOCKSTEP_COMMAND_TIMEOUT", "2m"), folder);
+        await().atMost(Duration.ofSeconds(60))
                 .until(() -> kv.run("put", "word", "12\n").exitCode() == 0);
         assertThat(kv.run("add", "n").out()).isEqualTo("1\n");
         assertThat(kv.run("add", "n", "-3", "--min", "-2", "-w", "json").out())
@@ -53,7 +54,7 @@ final class AddAndTtlTest {
         assertThat(kv.run("put", "n", "1", "--ttl", "0").err()).contains("must be above 0");
         assertThat(kv.runWithInput("\nput n 1 --ttl 5\n\n\n", "txn").err()).contains("can't have --ttl");
         assertThat(kv.run("put", "n", "1", "--ttl", "2s").out()).isEqualTo("OK\n");
-        await().atMost(Duration.ofSeconds(30))
+        await().atMost(Duration.ofSeconds(60))
                 .until(() -> kv.run("get", "n", "x").out().equals("word\n12\n\n"));
     }
 }

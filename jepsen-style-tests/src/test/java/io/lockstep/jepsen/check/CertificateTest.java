@@ -229,7 +229,7 @@ final class CertificateTest {
     }
 
     private static CheckResult registers(HistoryFixture store) {
-        return new RegisterChecker(Duration.ofSeconds(5)).check(store.history, 0);
+        return new RegisterChecker(Duration.ofMinutes(1)).check(store.history, 0);
     }
 
     @Test

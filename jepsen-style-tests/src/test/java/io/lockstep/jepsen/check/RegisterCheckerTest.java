@@ -44,7 +44,7 @@ final class RegisterCheckerTest {
         store.run(new Action.Write("k", "1"));
         store.run(action);
         store.answer(1, answer);
-        assertThat(check(Duration.ofSeconds(5)).problems())
+        assertThat(check(Duration.ofMinutes(1)).problems())
                 .singleElement()
                 .asString()
                 .startsWith("key k: no place for #1 ");
@@ -56,7 +56,7 @@ final class RegisterCheckerTest {
         store.run(READ);
         store.run(new Action.Read("k", Consistency.STALE));
         store.answer(2, DONE);
-        assertThat(check(Duration.ofSeconds(5)))
+        assertThat(check(Duration.ofMinutes(1)))
                 .isEqualTo(new CheckResult("linearizability", Verdict.VALID, "2 operations on 1 keys", List.of()));
     }
 

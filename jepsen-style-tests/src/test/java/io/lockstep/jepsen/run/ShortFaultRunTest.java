@@ -20,7 +20,8 @@ import org.junit.jupiter.api.Timeout;
  * never skipped.
  */
 @Tag("cluster")
-@Timeout(400)
+@Tag("core")
+@Timeout(600)
 final class ShortFaultRunTest {
     private static final List<FaultKind> FAULTS = List.of(FaultKind.PARTITION_LEADER, FaultKind.KILL_LEADER);
 

@@ -25,6 +25,7 @@ import org.junit.jupiter.api.Test;
 
 /** jetcd does its lease operations; first on a real etcd, to see that the test expects the right things. */
 @Tag("cluster")
+@Tag("timing")
 class JetcdLeaseTest {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
 

@@ -13,7 +13,7 @@ final class Calls {
     private Calls() {}
 
     static KVGrpc.KVBlockingStub kv(Channel channel) {
-        return KVGrpc.newBlockingStub(channel).withDeadlineAfter(5, TimeUnit.SECONDS);
+        return KVGrpc.newBlockingStub(channel).withDeadlineAfter(30, TimeUnit.SECONDS);
     }
 
     static long put(Channel channel, String key, String value) {

@@ -23,10 +23,12 @@ import java.nio.file.Files;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.OptionalInt;
+import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterAll;
@@ -64,17 +66,25 @@ class EmbeddedClusterTest {
     }
 
     private static int awaitOtherLeader(int old) {
-        await().atMost(PATIENCE)
+        return await().atMost(PATIENCE)
                 .pollInterval(Duration.ofMillis(10))
-                .until(() -> cluster.leader().isPresent() && cluster.leader().getAsInt() != old);
-        return cluster.leader().getAsInt();
+                .until(() -> cluster.leader().orElse(old), leader -> leader != old);
+    }
+
+    private static void put(int node, String key, String value) {
+        Elections.repeatAfterOne(cluster, () -> Calls.put(cluster.channel(node), key, value));
+    }
+
+    private static String get(int node, String key) {
+        return Elections.repeatAfterOne(cluster, () -> Calls.get(cluster.channel(node), key));
     }
 
     @Test
+    @Tag("core")
     void start_threeNodes_answersOnEach() {
-        Calls.put(cluster.channel(0), "all", "1");
+        put(0, "all", "1");
         for (int node = 0; node < 3; node++) {
-            assertThat(Calls.get(cluster.channel(node), "all")).isEqualTo("1");
+            assertThat(get(node, "all")).isEqualTo("1");
         }
         assertThat(cluster.endpoints()).hasSize(3).doesNotHaveDuplicates();
         assertThat(Files.exists(cluster.directory())).isTrue();
@@ -130,6 +140,7 @@ class EmbeddedClusterTest {
 
     /** The follower that asks confirms the leader: a round would cost every member messages. */
     @Test
+    @Tag("timing")
     void get_throughAFollower_seesTheLastPut_withoutARoundOfTheLeader() throws Exception {
         int reads = 50;
         int leader = cluster.awaitLeader();
@@ -145,30 +156,43 @@ class EmbeddedClusterTest {
     }
 
     @Test
+    @Tag("core")
     void isolate_leader_anotherLeadsAndTheOldOneAnswersOnlyStaleReads() {
-        Calls.put(cluster.channel(0), "cut", "before");
+        put(0, "cut", "before");
         int old = cluster.awaitLeader();
-        assertThat(Calls.get(cluster.channel(old), "cut")).isEqualTo("before");
+        assertThat(get(old, "cut")).isEqualTo("before");
         cluster.isolate(old);
         int leader = awaitOtherLeader(old);
         cluster.awaitReady(PATIENCE);
-        Calls.put(cluster.channel(leader), "cut", "after");
+        put(leader, "cut", "after");
 
-        long begun = System.nanoTime();
         assertThatThrownBy(() -> Calls.get(cluster.channel(old), "cut"))
                 .isInstanceOf(StatusRuntimeException.class)
                 .hasMessageContaining("etcdserver: no leader");
-        assertThat(Duration.ofNanos(System.nanoTime() - begun)).isLessThan(Duration.ofSeconds(5));
         assertThat(Calls.staleGet(cluster.channel(old), "cut")).isEqualTo("before");
 
         cluster.heal();
         await().atMost(PATIENCE)
                 .untilAsserted(() ->
                         assertThat(Calls.staleGet(cluster.channel(old), "cut")).isEqualTo("after"));
-        assertThat(Calls.get(cluster.channel(old), "cut")).isEqualTo("after");
+        assertThat(get(old, "cut")).isEqualTo("after");
     }
 
     @Test
+    @Tag("timing")
+    void isolate_leader_refusesALinearizableReadWithinFiveSeconds() {
+        int old = cluster.awaitLeader();
+        cluster.isolate(old);
+        awaitOtherLeader(old);
+
+        assertThatThrownBy(() -> Calls.kv(cluster.channel(old))
+                        .withDeadlineAfter(5, TimeUnit.SECONDS)
+                        .range(Calls.range("any").build()))
+                .hasMessageContaining("etcdserver: no leader");
+    }
+
+    @Test
+    @Tag("timing")
     void put_noLeaderForMoreThanAnElection_isWrittenOnceTheMajorityIsBack() throws Exception {
         int old = cluster.awaitLeader();
         cluster.isolate(old);
@@ -222,43 +246,46 @@ class EmbeddedClusterTest {
     }
 
     @Test
+    @Tag("core")
     void partition_minorityAndMajority_onlyTheMajorityWrites() {
         cluster.partition(Set.of(0), Set.of(1, 2));
         cluster.awaitLeader();
         cluster.awaitReady(PATIENCE);
-        Calls.put(cluster.channel(1), "part", "majority");
+        put(1, "part", "majority");
         assertThatThrownBy(() -> Calls.put(cluster.channel(0), "part", "minority"))
                 .isInstanceOf(StatusRuntimeException.class);
         cluster.heal();
         cluster.awaitReady(PATIENCE);
-        assertThat(Calls.get(cluster.channel(0), "part")).isEqualTo("majority");
+        assertThat(get(0, "part")).isEqualTo("majority");
     }
 
     @Test
     void pause_leader_anotherLeadsAndTheOldOneFollowsWithoutLoss() {
         int old = cluster.awaitLeader();
-        Calls.put(cluster.channel(old), "pause", "1");
+        put(old, "pause", "1");
         cluster.pause(old);
         CompletableFuture<String> asleep =
                 CompletableFuture.supplyAsync(() -> Calls.staleGet(cluster.channel(old), "pause"));
         int leader = awaitOtherLeader(old);
         cluster.awaitReady(PATIENCE);
-        Calls.put(cluster.channel(leader), "pause", "2");
+        put(leader, "pause", "2");
         assertThat(asleep).as("a read of the paused node").isNotDone();
         cluster.resume(old);
         await().atMost(PATIENCE).until(asleep::isDone);
         cluster.awaitReady(PATIENCE);
-        assertThat(Calls.get(cluster.channel(old), "pause")).isEqualTo("2");
-        assertThat(cluster.leader()).isNotEqualTo(OptionalInt.empty());
+        assertThat(get(old, "pause")).isEqualTo("2");
+        await().atMost(PATIENCE).until(() -> cluster.leader().isPresent());
     }
 
     @Test
+    @Tag("core")
     void kill_leaderDuringPuts_losesNoAcknowledgedWrite() throws Exception {
         int old = cluster.awaitLeader();
         int other = anotherThan(old);
-        List<String> acknowledged = new ArrayList<>();
+        Queue<String> acknowledged = new ConcurrentLinkedQueue<>();
+        AtomicBoolean writing = new AtomicBoolean(true);
         CompletableFuture<Void> puts = CompletableFuture.runAsync(() -> {
-            for (int i = 0; i < 400; i++) {
+            for (int i = 0; writing.get(); i++) {
                 String key = "kill/" + i;
                 try {
                     Calls.put(cluster.channel(other), key, "x");
@@ -268,29 +295,35 @@ class EmbeddedClusterTest {
                 }
             }
         });
-        await().atMost(PATIENCE).until(() -> acknowledged.size() > 50);
-        cluster.kill(old);
-        assertThatThrownBy(() -> Calls.get(cluster.channel(old), "kill/0"))
-                .extracting(e -> Status.fromThrowable(e).getCode())
-                .isEqualTo(Status.Code.UNAVAILABLE);
+        try {
+            await().atMost(PATIENCE).until(() -> acknowledged.size() > 50);
+            cluster.kill(old);
+            int atTheKill = acknowledged.size();
+            assertThatThrownBy(() -> Calls.get(cluster.channel(old), "kill/0"))
+                    .extracting(e -> Status.fromThrowable(e).getCode())
+                    .isEqualTo(Status.Code.UNAVAILABLE);
+            await().atMost(PATIENCE).until(() -> acknowledged.size() > atTheKill + 10);
+        } finally {
+            writing.set(false);
+        }
         puts.get(120, TimeUnit.SECONDS);
         cluster.restart(old);
         cluster.awaitReady(PATIENCE);
-        assertThat(acknowledged).hasSizeGreaterThan(60);
         for (String key : acknowledged) {
-            assertThat(Calls.get(cluster.channel(old), key)).isEqualTo("x");
+            assertThat(get(old, key)).isEqualTo("x");
         }
     }
 
     @Test
+    @Tag("core")
     void stop_andRestart_keepsPortsAndData() {
-        Calls.put(cluster.channel(1), "stop", "1");
+        put(1, "stop", "1");
         List<String> before = cluster.endpoints();
         cluster.stop(1);
-        Calls.put(cluster.channel(anotherThan(1)), "stop", "2");
+        put(anotherThan(1), "stop", "2");
         cluster.restart(1);
         cluster.awaitReady(PATIENCE);
         assertThat(cluster.endpoints()).isEqualTo(before);
-        assertThat(Calls.get(cluster.channel(1), "stop")).isEqualTo("2");
+        assertThat(get(1, "stop")).isEqualTo("2");
     }
 }

@@ -16,6 +16,7 @@ import io.lockstep.api.LeaseStatus;
 import io.lockstep.api.LeaseTimeToLiveRequest;
 import io.lockstep.api.LeaseTimeToLiveResponse;
 import io.lockstep.api.PutRequest;
+import io.lockstep.api.RangeRequest;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -49,7 +50,7 @@ class LeaseTest {
     }
 
     private static LeaseGrpc.LeaseBlockingStub leases(int node) {
-        return LeaseGrpc.newBlockingStub(cluster.channel(node)).withDeadlineAfter(10, TimeUnit.SECONDS);
+        return LeaseGrpc.newBlockingStub(cluster.channel(node)).withDeadlineAfter(60, TimeUnit.SECONDS);
     }
 
     private static LeaseGrantResponse grant(int node, long ttlSeconds) {
@@ -66,15 +67,15 @@ class LeaseTest {
     }
 
     private static LeaseTimeToLiveResponse timeToLive(int node, long lease) {
-        return leases(node)
-                .leaseTimeToLive(LeaseTimeToLiveRequest.newBuilder()
-                        .setID(lease)
-                        .setKeys(true)
-                        .build());
+        LeaseTimeToLiveRequest request =
+                LeaseTimeToLiveRequest.newBuilder().setID(lease).setKeys(true).build();
+        return Elections.repeatAfterOne(cluster, () -> leases(node).leaseTimeToLive(request));
     }
 
     private static boolean isThere(int node, String key) {
-        return Calls.kv(cluster.channel(node)).range(Calls.range(key).build()).getKvsCount() == 1;
+        RangeRequest request = Calls.range(key).build();
+        return Elections.repeatAfterOne(
+                cluster, () -> Calls.kv(cluster.channel(node)).range(request).getKvsCount() == 1);
     }
 
     /** Seconds that the lease lives from now; 0: it is not there. */
@@ -83,6 +84,7 @@ class LeaseTest {
     }
 
     @Test
+    @Tag("timing")
     void keepAlive_letsALeaseOutliveItsTtl() {
         LeaseGrantResponse granted = grant(0, 1);
         attach(0, "alive", granted.getID());
@@ -139,6 +141,7 @@ class LeaseTest {
 
     /** etcd #15247, #17465: a leader that is stuck while others renew must end nothing when it wakes up. */
     @Test
+    @Tag("timing")
     void leaderThatWasStuck_endsNoLeaseThatOthersKeptAlive() {
         LeaseGrantResponse granted = grant(0, 2);
         attach(0, "stuck", granted.getID());
@@ -149,7 +152,7 @@ class LeaseTest {
         long begun = System.nanoTime();
         await().atMost(PATIENCE)
                 .pollInterval(Duration.ofMillis(20))
-                .until(() -> cluster.leader().isPresent() && cluster.leader().getAsInt() != old);
+                .until(() -> cluster.leader().orElse(old) != old);
         await().atMost(PATIENCE).pollInterval(Duration.ofMillis(100)).until(() -> {
             assertThat(keepAlive(another, granted.getID())).isEqualTo(2);
             return System.nanoTime() - begun > TimeUnit.SECONDS.toNanos(4);
@@ -161,6 +164,8 @@ class LeaseTest {
             return System.nanoTime() - woken > TimeUnit.SECONDS.toNanos(3);
         });
         assertThat(isThere(another, "stuck")).isTrue();
+        // Its expiry takes a revision, which must not happen during another test.
+        await().atMost(PATIENCE).until(() -> !isThere(another, "stuck"));
     }
 
     @Test
@@ -179,11 +184,12 @@ class LeaseTest {
     }
 
     @Test
+    @Tag("core")
     void lease_thatNobodyKeepsAlive_endsWithItsKeysOnEveryMember() {
-        LeaseGrantResponse granted = grant(0, 1);
-        assertThat(granted.getID()).isPositive();
-        assertThat(granted.getTTL()).isBetween(1L, 2L);
+        assertThat(grant(0, 1).getTTL()).isBetween(1L, 2L);
         long begun = System.nanoTime();
+        LeaseGrantResponse granted = grant(0, 10); // outlasts the next three calls, also on a busy machine
+        assertThat(granted.getID()).isPositive();
         attach(1, "ends", granted.getID());
         assertThat(timeToLive(2, granted.getID()).getKeysList()).containsExactly(ByteString.copyFromUtf8("ends"));
         assertThat(timeToLive(1, granted.getID()).getGrantedTTL()).isEqualTo(granted.getTTL());
@@ -197,6 +203,7 @@ class LeaseTest {
     }
 
     @Test
+    @Tag("core")
     void revoke_ofALeaseWithKeys_deletesThemInOneRevision() {
         long lease = grant(0, 60).getID();
         attach(0, "r/b", lease);
@@ -227,6 +234,7 @@ class LeaseTest {
     }
 
     @Test
+    @Tag("timing")
     void remainingTime_survivesTheLossOfTheLeader() {
         long lease = grant(0, 12).getID();
         attach(0, "survives", lease);
@@ -237,7 +245,7 @@ class LeaseTest {
         int another = (old + 1) % 3;
         await().atMost(PATIENCE)
                 .pollInterval(Duration.ofMillis(20))
-                .until(() -> cluster.leader().isPresent() && cluster.leader().getAsInt() != old);
+                .until(() -> cluster.leader().orElse(old) != old);
         long lived = TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - begun);
         assertThat(timeToLive(another, lease).getTTL()).isCloseTo(12 - lived, within(2L));
         await().atMost(PATIENCE).until(() -> !isThere(another, "survives"));

@@ -15,7 +15,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -25,10 +24,18 @@ class MemberChangeTest {
     private EmbeddedCluster cluster;
     private Newcomers newcomers;
 
-    @BeforeEach
-    void start() {
+    /** For a test that waits for elections. */
+    private void start() {
+        start(Duration.ofSeconds(1));
+    }
+
+    private void startWithStableLeader() {
+        start(Elections.LONG_TIMEOUT);
+    }
+
+    private void start(Duration electionTimeout) {
         cluster = EmbeddedCluster.builder(3)
-                .timing(Duration.ofMillis(100), Duration.ofMillis(1_000))
+                .timing(Duration.ofMillis(100), electionTimeout)
                 .start();
         newcomers = new Newcomers(cluster);
         Newcomers.awaitAllStarted(channel());
@@ -50,6 +57,7 @@ class MemberChangeTest {
 
     @Test
     void deadMember_isReplacedByANewOneThatCountsForTheMajority() {
+        start();
         Calls.put(cluster.channel(0), "before", "1");
         int dead = cluster.awaitLeader();
         long deadId = cluster.node(dead).memberId();
@@ -100,7 +108,9 @@ class MemberChangeTest {
     }
 
     @Test
+    @Tag("core")
     void learner_getsTheDataAndServesStaleReadsAloneUntilItIsPromoted() {
+        startWithStableLeader();
         Calls.put(cluster.channel(0), "k", "1");
         int leader = cluster.awaitLeader();
         Channel channel = cluster.channel(leader);
@@ -149,7 +159,9 @@ class MemberChangeTest {
     }
 
     @Test
+    @Tag("core")
     void leader_removedByItself_handsOverAndStops() {
+        startWithStableLeader();
         int leader = cluster.awaitLeader();
         long id = cluster.node(leader).memberId();
         long term = cluster.node(after(leader)).term();
@@ -170,6 +182,7 @@ class MemberChangeTest {
 
     @Test
     void changes_thatWouldHurt_areRefusedInEtcdsWords() {
+        start();
         Channel channel = channel();
         List<Member> members = Newcomers.list(channel);
         assertRefused(
@@ -221,6 +234,7 @@ class MemberChangeTest {
 
     @Test
     void stranger_orOneWhoseDiskWasWiped_isNotLetIn() {
+        startWithStableLeader();
         Channel channel = channel();
         String url = newcomers.newPeerUrl("n4");
         assertThatThrownBy(() -> newcomers.start("n4"))
@@ -236,6 +250,7 @@ class MemberChangeTest {
 
     @Test
     void leaderLostRightAfterAChange_nextOneFinishesIt() {
+        start();
         Member added = Newcomers.add(channel(), newcomers.newPeerUrl("n4"), true);
         KvNode joined = newcomers.start("n4");
         crashTheLeader();
@@ -284,6 +299,7 @@ class MemberChangeTest {
 
     @Test
     void clusterShrunkToOne_growsAgainWithoutAPause() {
+        start();
         Channel channel = cluster.channel(0);
         Calls.put(channel, "k", "1");
         Newcomers.remove(channel, cluster.node(1).memberId());
@@ -308,6 +324,7 @@ class MemberChangeTest {
 
     @Test
     void removedWhileCutOff_returnsStopsAndDisturbsNobody() {
+        startWithStableLeader();
         int leader = cluster.awaitLeader();
         int away = after(leader);
         int other = after(away);
@@ -327,6 +344,7 @@ class MemberChangeTest {
 
     @Test
     void learnerThatRestartedAndWasPromoted_standsForElection() {
+        start();
         int leader = cluster.awaitLeader();
         int behind = after(leader);
         Channel channel = cluster.channel(leader);
@@ -361,6 +379,7 @@ class MemberChangeTest {
 
     @Test
     void founderOfItsOwn_whoseDiskWasWipedAfterOthersJoined_isStopped() {
+        start();
         try (EmbeddedCluster alone = EmbeddedCluster.builder(1)
                         .timing(Duration.ofMillis(100), Duration.ofMillis(1_000))
                         .start();

@@ -100,7 +100,7 @@ final class Newcomers implements AutoCloseable {
     }
 
     static ClusterGrpc.ClusterBlockingStub members(Channel channel) {
-        return ClusterGrpc.newBlockingStub(channel).withDeadlineAfter(10, TimeUnit.SECONDS);
+        return ClusterGrpc.newBlockingStub(channel).withDeadlineAfter(60, TimeUnit.SECONDS);
     }
 
     static Member add(Channel channel, String peerUrl, boolean learner) {

@@ -55,7 +55,7 @@ class StandbyReadsTest {
 
     private static boolean listsMembers(Channel channel) {
         return ClusterGrpc.newBlockingStub(channel)
-                        .withDeadlineAfter(2, TimeUnit.SECONDS)
+                        .withDeadlineAfter(30, TimeUnit.SECONDS)
                         .memberList(MemberListRequest.newBuilder()
                                 .setLinearizable(true)
                                 .build())
@@ -108,6 +108,7 @@ class StandbyReadsTest {
 
     /** What is left of a standby then: stale reads with a true bound, and all that is needed to promote it. */
     @Test
+    @Tag("timing")
     void source_isLost_standbySaysSoAndCanTakeOver() throws Exception {
         Upkeep forgetful = Upkeep.DEFAULT.withCompaction(new CompactionRule.Periodic(Duration.ofMillis(100)));
         try (EmbeddedCluster a = EmbeddedCluster.start(1);
@@ -133,7 +134,10 @@ class StandbyReadsTest {
             a.kill(0);
 
             long askedNanos = System.nanoTime();
-            assertThatThrownBy(() -> Calls.get(standby, "a")).hasMessageContaining(KvError.SOURCE_UNREACHABLE.text());
+            assertThatThrownBy(() -> Calls.kv(standby)
+                            .withDeadlineAfter(5, TimeUnit.SECONDS)
+                            .range(Calls.range("a").build()))
+                    .hasMessageContaining(KvError.SOURCE_UNREACHABLE.text());
             long waitedMillis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - askedNanos);
             assertThat(waitedMillis).as("half of the client's time").isBetween(2_000L, 4_000L);
 

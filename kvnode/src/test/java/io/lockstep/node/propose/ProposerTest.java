@@ -239,9 +239,9 @@ class ProposerTest {
     @Test
     void tick_deadlinePassedWhileSent_isUnknown() {
         log.hold();
-        CompletableFuture<CommandResult> call = proposer.propose(put(), System.nanoTime() + 1_000_000_000);
+        CompletableFuture<CommandResult> call = proposer.propose(put(), later());
         await().until(() -> log.held() == 1);
-        proposer.onTick(System.nanoTime() + 2_000_000_000);
+        proposer.onTick(later() + TimeUnit.SECONDS.toNanos(1));
         assertThat(failure(call)).isInstanceOf(KvException.Unknown.class);
         assertThat(failure(call).error()).isEqualTo(KvError.TIMEOUT);
     }

@@ -239,7 +239,8 @@ class FencesTest {
 
     @Test
     void leaderThatCloses_handsOverFirst() throws Exception {
-        try (TestCluster cluster = new TestCluster(directory, 3).startAll()) {
+        try (TestCluster cluster =
+                new TestCluster(directory, 3).withStableLeader().startAll()) {
             cluster.commit("a");
             cluster.awaitSame();
             Member old = cluster.leader();

@@ -21,7 +21,8 @@ class LeadershipTest {
 
     @Test
     void leadership_ofThreeMembers_isTheSameLeaderAndTermOnEach() throws Exception {
-        try (TestCluster cluster = new TestCluster(directory, 3).startAll()) {
+        try (TestCluster cluster =
+                new TestCluster(directory, 3).withStableLeader().startAll()) {
             Member leader = cluster.leader();
             cluster.commit("a");
             for (Member node : cluster.nodes) {
@@ -74,7 +75,8 @@ class LeadershipTest {
 
     @Test
     void applyLag_appliedMember_isNothing() throws Exception {
-        try (TestCluster cluster = new TestCluster(directory, 3).startAll()) {
+        try (TestCluster cluster =
+                new TestCluster(directory, 3).withStableLeader().startAll()) {
             cluster.commit("a", 50);
             for (Member node : cluster.nodes) {
                 await().atMost(PATIENCE)

@@ -52,7 +52,8 @@ class RaftGroupTest {
 
     @Test
     void readIndex_ofTheLeader_holdsWhatWasCommittedBefore() throws Exception {
-        try (TestCluster cluster = new TestCluster(directory, 3).startAll()) {
+        try (TestCluster cluster =
+                new TestCluster(directory, 3).withStableLeader().startAll()) {
             for (int round = 0; round < 5; round++) {
                 String value = "r" + round;
                 cluster.commit(value);
@@ -69,7 +70,8 @@ class RaftGroupTest {
     /** The others hear of what is committed with the next entry, and may acknowledge it before the leader has begun to apply it. */
     @Test
     void readIndex_leaderAppliesLaterThanTheOthers_holdsWhatTheyHaveApplied() throws Exception {
-        try (TestCluster cluster = new TestCluster(directory, 3).startAll()) {
+        try (TestCluster cluster =
+                new TestCluster(directory, 3).withStableLeader().startAll()) {
             cluster.commit("a");
             Member leader = cluster.leader();
             Member follower = cluster.follower();
@@ -91,7 +93,8 @@ class RaftGroupTest {
 
     @Test
     void readIndex_ofAFollowerThatTellsItsTerm_needsNobodyElse() throws Exception {
-        try (TestCluster cluster = new TestCluster(directory, 3).startAll()) {
+        try (TestCluster cluster =
+                new TestCluster(directory, 3).withStableLeader().startAll()) {
             cluster.commit("a");
             Member leader = cluster.leader();
             Member follower = cluster.follower();
@@ -109,6 +112,7 @@ class RaftGroupTest {
     }
 
     @Test
+    @Tag("timing")
     void propose_committed_isAppliedByAllBeforeTheNextHeartbeat() throws Exception {
         try (TestCluster cluster = new TestCluster(directory, 3)) {
             cluster.heartbeat = Duration.ofSeconds(10);

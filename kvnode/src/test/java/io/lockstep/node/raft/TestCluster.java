@@ -162,6 +162,12 @@ final class TestCluster implements AutoCloseable {
         }
     }
 
+    /** Sets an election timeout so long that a busy machine causes no election. Call it before any member starts. */
+    TestCluster withStableLeader() {
+        electionTimeout = Duration.ofSeconds(10);
+        return this;
+    }
+
     TestCluster startAll() throws RaftStartException, IOException {
         for (Member node : nodes) {
             node.start();

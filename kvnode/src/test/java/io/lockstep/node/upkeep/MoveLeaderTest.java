@@ -8,6 +8,7 @@ import io.lockstep.api.MaintenanceGrpc;
 import io.lockstep.api.MoveLeaderRequest;
 import io.lockstep.api.MoveLeaderResponse;
 import io.lockstep.node.embedded.EmbeddedCluster;
+import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -20,7 +21,10 @@ class MoveLeaderTest {
 
     @BeforeAll
     static void start() {
-        cluster = EmbeddedCluster.start(3);
+        // With a long election timeout, the leader changes only when a test moves it.
+        cluster = EmbeddedCluster.builder(3)
+                .timing(Duration.ofMillis(100), Duration.ofSeconds(10))
+                .start();
     }
 
     @AfterAll

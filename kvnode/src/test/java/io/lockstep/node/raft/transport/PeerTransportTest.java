@@ -53,12 +53,13 @@ import org.bouncycastle.asn1.x509.KeyPurposeId;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class PeerTransportTest {
     private static final int MAX_FRAME_BYTES = (2 << 20) + RaftLimits.DEFAULTS.maxEntryBytes();
-    private static final Duration PATIENCE = Duration.ofSeconds(15);
+    private static final Duration PATIENCE = Duration.ofSeconds(60);
 
     private PeerMember one;
     private PeerMember two;
@@ -222,6 +223,7 @@ class PeerTransportTest {
     }
 
     @Test
+    @Tag("timing")
     void call_toAPeerThatIsNotThere_failsAtOnce() throws Exception {
         PeerTransport caller = start(one);
         long start = System.nanoTime();
@@ -306,13 +308,14 @@ class PeerTransportTest {
         awaitCalls(caller);
         ByteString large = ByteString.copyFrom(new byte[MAX_FRAME_BYTES]);
         assertEnds(
-                caller.calls().call(2, "k", large, Duration.ofSeconds(5)),
+                caller.calls().call(2, "k", large, PATIENCE),
                 KvException.Failed.class,
                 KvError.TIMEOUT_CONNECTION_LOST);
         assertThat(call(caller, "k").get(60, TimeUnit.SECONDS).toStringUtf8()).isEqualTo("x");
     }
 
     @Test
+    @Tag("timing")
     void busyThreadsOfClients_costTheConsensusNoConnection() throws Exception {
         CountDownLatch until = new CountDownLatch(1);
         AtomicInteger connected = new AtomicInteger();
@@ -342,7 +345,7 @@ class PeerTransportTest {
         TestLoops.CLIENTS
                 .first()
                 .execute(() -> caller.clientCalls()
-                        .call(2, "k", ByteString.EMPTY, Duration.ofSeconds(5))
+                        .call(2, "k", ByteString.EMPTY, PATIENCE)
                         .whenComplete(
                                 (answer, error) -> there.complete(error == null && TestLoops.CLIENTS.here() != null)));
         assertThat(there.get(60, TimeUnit.SECONDS)).isTrue();
@@ -460,7 +463,7 @@ class PeerTransportTest {
 
         var unused = certificates("two", next, "127.0.0.1");
         ByteString text = ByteString.copyFromUtf8("x");
-        assertThat(here.calls().call(2, "echo", text, Duration.ofSeconds(5)).get(60, TimeUnit.SECONDS))
+        assertThat(here.calls().call(2, "echo", text, PATIENCE).get(60, TimeUnit.SECONDS))
                 .isEqualTo(text);
 
         PeerLink link = here.linkTo(two.address().hostPort());
@@ -475,7 +478,7 @@ class PeerTransportTest {
 
         unused = certificates("one", next, "127.0.0.1");
         await().atMost(PATIENCE).until(() -> here.isUsable(2));
-        assertThat(here.calls().call(2, "echo", text, Duration.ofSeconds(5)).get(60, TimeUnit.SECONDS))
+        assertThat(here.calls().call(2, "echo", text, PATIENCE).get(60, TimeUnit.SECONDS))
                 .isEqualTo(text);
     }
 

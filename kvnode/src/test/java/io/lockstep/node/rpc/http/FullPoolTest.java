@@ -74,7 +74,7 @@ class FullPoolTest {
         ((CompletableFuture<CommandResult>) port.node.unanswered.get(0))
                 .complete(new CommandResult(1, 2, 3, PutResponse.getDefaultInstance(), null, () -> {}));
 
-        assertThat(put).succeedsWithin(Duration.ofSeconds(10));
+        assertThat(put).succeedsWithin(Duration.ofSeconds(60));
         assertThat(put.join().statusCode()).isEqualTo(200);
     }
 

@@ -133,7 +133,9 @@ class HttpSideTest {
 
     @Test
     void expectContinue_isAnsweredFirst() throws IOException {
-        try (Socket socket = port.connect()) {
+        // With the usual limits, because the request takes two steps.
+        try (TestPort usual = new TestPort();
+                Socket socket = usual.connect()) {
             TestPort.write(socket, "POST /v3/kv/range HTTP/1.1\r\nContent-Length: 14\r\nExpect: 100-continue\r\n\r\n");
             BufferedReader in =
                     new BufferedReader(new InputStreamReader(socket.getInputStream(), StandardCharsets.US_ASCII));

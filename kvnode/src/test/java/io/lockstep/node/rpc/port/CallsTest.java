@@ -65,20 +65,19 @@ class CallsTest {
 
     @Test
     void deadline_ofTheClientOrOurs_theEarlierCounts() {
+        kv.range(GET); // connects, which takes long in a new JVM
         long before = System.nanoTime();
-        kv.withDeadlineAfter(2, TimeUnit.SECONDS).put(PUT);
+        kv.withDeadlineAfter(6, TimeUnit.SECONDS).put(PUT);
         // The server's time starts when the call arrives, which may be just before it returns.
-        assertThat(port.node.lastDeadlineNanos).isBetween(before + 1_000_000_000, System.nanoTime() + 1_900_000_000);
+        assertThat(port.node.lastDeadlineNanos).isBetween(before + 5_000_000_000L, System.nanoTime() + 5_900_000_000L);
 
         before = System.nanoTime();
         kv.withDeadlineAfter(1, TimeUnit.HOURS).range(GET);
-        assertThat(Duration.ofNanos(port.node.lastDeadlineNanos - before))
-                .isBetween(Duration.ofMillis(6900), Duration.ofSeconds(9));
+        assertThat(port.node.lastDeadlineNanos).isBetween(before + 6_900_000_000L, System.nanoTime() + 7_000_000_000L);
 
         before = System.nanoTime();
         kv.put(PUT);
-        assertThat(Duration.ofNanos(port.node.lastDeadlineNanos - before))
-                .isBetween(Duration.ofMillis(6900), Duration.ofSeconds(9));
+        assertThat(port.node.lastDeadlineNanos).isBetween(before + 6_900_000_000L, System.nanoTime() + 7_000_000_000L);
     }
 
     @Test

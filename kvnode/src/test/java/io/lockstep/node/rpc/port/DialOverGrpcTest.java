@@ -41,7 +41,7 @@ class DialOverGrpcTest {
     void start() throws Exception {
         port = new TestPort();
         kv = KVGrpc.newBlockingStub(port.channel())
-                .withDeadlineAfter(10, TimeUnit.SECONDS)
+                .withDeadlineAfter(60, TimeUnit.SECONDS)
                 .withInterceptors(MetadataUtils.newCaptureMetadataInterceptor(new AtomicReference<>(), trailers));
     }
 

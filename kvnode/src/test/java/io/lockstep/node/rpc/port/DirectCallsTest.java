@@ -30,6 +30,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
@@ -153,6 +154,7 @@ class DirectCallsTest {
 
     /** The answer to the ping proves that the headers were read alone. A slow machine may need several attempts. */
     @Test
+    @Tag("timing")
     void request_thatArrivesAfterItsHeaders_isStillDirect() {
         await().untilAsserted(() -> {
             try (RawHttp2 client = connect()) {
@@ -268,6 +270,7 @@ class DirectCallsTest {
     }
 
     @Test
+    @Tag("timing")
     void timeout_ofTheClient_limitsTheCall() throws Exception {
         try (RawHttp2 client = connect()) {
             client.headers(1, RawHttp2.headersOf(PUT).add("grpc-timeout", "300m"))

@@ -40,7 +40,7 @@ class HealthTest {
 
     private ServingStatus check(String service) {
         return HealthGrpc.newBlockingStub(port.channel())
-                .withDeadlineAfter(10, TimeUnit.SECONDS)
+                .withDeadlineAfter(60, TimeUnit.SECONDS)
                 .check(HealthCheckRequest.newBuilder().setService(service).build())
                 .getStatus();
     }

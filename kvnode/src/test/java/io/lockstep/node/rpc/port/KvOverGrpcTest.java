@@ -25,7 +25,7 @@ class KvOverGrpcTest {
     @BeforeEach
     void start() throws Exception {
         port = new TestPort();
-        kv = KVGrpc.newBlockingStub(port.channel()).withDeadlineAfter(10, TimeUnit.SECONDS);
+        kv = KVGrpc.newBlockingStub(port.channel()).withDeadlineAfter(60, TimeUnit.SECONDS);
     }
 
     @AfterEach

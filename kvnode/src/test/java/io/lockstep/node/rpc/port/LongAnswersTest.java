@@ -41,6 +41,7 @@ import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -193,6 +194,7 @@ class LongAnswersTest {
     }
 
     @Test
+    @Tag("timing")
     void httpClient_thatTakesNothing_isGivenUp() throws Exception {
         start(10, Duration.ofSeconds(1));
         try (Socket socket = slowHttp("HTTP/1.1", "HTTP/1.1 200 OK")) {
@@ -230,6 +232,7 @@ class LongAnswersTest {
     }
 
     @Test
+    @Tag("timing")
     void client_thatTakesNothing_holdsLittleMemoryAndIsGivenUp() throws Exception {
         start(10, Duration.ofSeconds(1));
         CompletableFuture<Status> end = new CompletableFuture<>();

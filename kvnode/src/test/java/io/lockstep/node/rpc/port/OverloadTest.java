@@ -35,6 +35,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -74,6 +75,7 @@ class OverloadTest {
     }
 
     @Test
+    @Tag("timing")
     void callWhoseRequestNeverComes_givesItsPlaceBack() throws Exception {
         start(100, 3, 1 << 20, Duration.ofSeconds(1));
         List<Status> ends = new CopyOnWriteArrayList<>();

@@ -12,20 +12,25 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What a connection is taken for, by its bytes alone. */
 class SniffingTest {
     static final String PREFACE = "PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n";
     static final String EMPTY_SETTINGS = "\0\0\0\4\0\0\0\0\0";
-    private static final HttpLimits SHORT = new HttpLimits(
-            Duration.ofMillis(300), Duration.ofSeconds(20), Duration.ofSeconds(20), 1024, 2048, 4096, 1 << 27);
+    private static final Duration AMPLE = Duration.ofMinutes(1);
+    private static final Duration SHORT = Duration.ofMillis(300);
 
     private TestPort port;
 
     @BeforeEach
     void start() throws IOException {
-        port = new TestPort(TestPort.LIMITS, SHORT);
+        port = portThatAwaitsFirstBytesFor(AMPLE);
+    }
+
+    private static TestPort portThatAwaitsFirstBytesFor(Duration limit) throws IOException {
+        return new TestPort(TestPort.LIMITS, new HttpLimits(limit, AMPLE, AMPLE, 1024, 2048, 4096, 1 << 27));
     }
 
     @AfterEach
@@ -78,8 +83,9 @@ class SniffingTest {
 
     @Test
     void silence_isClosedAfterTheLimit() throws IOException {
-        try (Socket silent = port.connect();
-                Socket half = port.connect()) {
+        try (TestPort strict = portThatAwaitsFirstBytesFor(SHORT);
+                Socket silent = strict.connect();
+                Socket half = strict.connect()) {
             write(half, PREFACE.substring(0, 20));
 
             assertThat(readAll(silent)).isEmpty();
@@ -88,8 +94,10 @@ class SniffingTest {
     }
 
     @Test
+    @Tag("timing")
     void http2_afterTheFirstBytes_mayBeSilent() throws Exception {
-        try (Socket socket = port.connect()) {
+        try (TestPort strict = portThatAwaitsFirstBytesFor(SHORT);
+                Socket socket = strict.connect()) {
             write(socket, PREFACE + EMPTY_SETTINGS);
             assertThat(firstFrameType(socket)).isEqualTo(4);
             // Longer than the limit for first bytes; then a ping, which is answered.

@@ -35,7 +35,7 @@ public final class TestPort implements AutoCloseable {
     private final ManagedChannel channel;
     private final HttpClient http = HttpClient.newBuilder()
             .version(HttpClient.Version.HTTP_1_1)
-            .connectTimeout(Duration.ofSeconds(5))
+            .connectTimeout(Duration.ofSeconds(60))
             .build();
 
     public TestPort() throws IOException {

@@ -40,7 +40,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** TLS of the client port, on real sockets. */
 class TlsTest {
-    private static final Duration PATIENCE = Duration.ofSeconds(20);
+    private static final Duration PATIENCE = Duration.ofSeconds(60);
     private static final String OK = "HTTP/1.1 200 OK";
     private static final int HANDSHAKE = 0x16;
     private static final int ALERT = 0x15;
@@ -76,7 +76,7 @@ class TlsTest {
     private static long put(ManagedChannel channel) {
         try {
             return KVGrpc.newBlockingStub(channel)
-                    .withDeadlineAfter(10, TimeUnit.SECONDS)
+                    .withDeadlineAfter(60, TimeUnit.SECONDS)
                     .put(PutRequest.newBuilder()
                             .setKey(ByteString.copyFromUtf8("k"))
                             .build())

@@ -30,6 +30,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A client that stops reading holds nothing for ever: what its stream has taken is given back. */
@@ -78,6 +79,7 @@ class UnreadStreamTest {
     }
 
     @Test
+    @Tag("timing")
     void backup_thatIsRead_isWhole() {
         Pieces pieces = new Pieces(100);
         node.backup = pieces;
@@ -94,6 +96,7 @@ class UnreadStreamTest {
     }
 
     @Test
+    @Tag("timing")
     void watch_thatNobodyReads_isGivenUpAndOthersGoOn() {
         Reader<WatchRequest, WatchResponse> idle = watch();
         idle.call.request(1);

@@ -32,6 +32,7 @@ import org.junit.platform.testkit.engine.Events;
 
 /** The extension as JUnit runs it, on small classes that are no tests by themselves. */
 @Tag("cluster")
+@Tag("core")
 class LockstepExtensionTest {
     private static final List<EmbeddedCluster> SEEN = new ArrayList<>();
 
@@ -111,7 +112,7 @@ class LockstepExtensionTest {
 
     private static void put(Channel channel) {
         var unused = KVGrpc.newBlockingStub(channel)
-                .withDeadlineAfter(10, TimeUnit.SECONDS)
+                .withDeadlineAfter(60, TimeUnit.SECONDS)
                 .put(PutRequest.newBuilder()
                         .setKey(ByteString.copyFromUtf8("k"))
                         .build());
