@@ -8,6 +8,7 @@ import io.lockstep.cli.command.Console;
 import io.lockstep.cli.command.ShellSession;
 import io.lockstep.cli.usage.Bytes;
 import io.lockstep.cli.usage.CommandFailed;
+import io.lockstep.node.config.AuthSettings;
 import io.lockstep.node.embedded.EmbeddedCluster;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -212,7 +213,9 @@ final class ScriptsTest {
 
     @Test
     void passwords_fromAWindowsFileWork_andAWrongOneIsNamed() {
-        try (EmbeddedCluster guarded = EmbeddedCluster.start(1)) {
+        AuthSettings cheapHashes =
+                new AuthSettings(AuthSettings.DEFAULT.tokens(), AuthSettings.DEFAULT.tokenIdle(), 4, false);
+        try (EmbeddedCluster guarded = EmbeddedCluster.builder(1).auth(cheapHashes).start()) {
             KvRun kv = kv(guarded, Map.of());
             kv.runWithInput("\ufeffgrün\r\n", "user", "add", "root", "--interactive=false");
             assertThat(kv.run("auth", "enable").exitCode()).isZero();

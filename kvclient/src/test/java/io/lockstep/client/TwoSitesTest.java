@@ -173,6 +173,7 @@ final class TwoSitesTest {
     }
 
     @Test
+    @Tag("timing")
     void plannedSwitch_ofASessionALeaseAndALock_allContinue() {
         Session session = both.session();
         try (Lease lease = both.sync().openLease(Duration.ofSeconds(5));

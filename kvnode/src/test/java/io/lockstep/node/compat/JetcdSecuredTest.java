@@ -14,6 +14,7 @@ import io.etcd.jetcd.Watch;
 import io.etcd.jetcd.auth.Permission;
 import io.etcd.jetcd.maintenance.StatusResponse;
 import io.grpc.netty.GrpcSslContexts;
+import io.lockstep.node.embedded.CheapHashes;
 import io.lockstep.node.embedded.EmbeddedCluster;
 import io.netty.handler.ssl.SslContextBuilder;
 import java.io.ByteArrayOutputStream;
@@ -120,7 +121,7 @@ class JetcdSecuredTest {
 
     @Test
     void maintenance_ofACluster_isDone() throws Exception {
-        try (EmbeddedCluster cluster = EmbeddedCluster.start(3);
+        try (EmbeddedCluster cluster = EmbeddedCluster.builder(3).auth(CheapHashes.SETTINGS).start();
                 Client client = Client.builder()
                         .endpoints(cluster.endpoint(cluster.awaitLeader()))
                         .build()) {

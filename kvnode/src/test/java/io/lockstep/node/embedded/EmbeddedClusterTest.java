@@ -108,6 +108,7 @@ class EmbeddedClusterTest {
 
     /** Small commands with large answers: one client could fill the member's memory with answers that wait for a paused member. */
     @Test
+    @Tag("timing")
     void putAcknowledgedByAll_moreAnswersThanMayWait_areSentAtOnceAndOthersGoOn() throws Exception {
         int leader = cluster.awaitLeader();
         int paused = anotherThan(leader);

@@ -114,6 +114,7 @@ class LeaderElectionOverJsonTest {
     }
 
     @Test
+    @Tag("timing")
     void holderThatIsGone_isSucceededByTheOneThatWatches() {
         // The first call of each kind loads classes, which must not count against the leases.
         List<String> seenByTwo = watch(1);

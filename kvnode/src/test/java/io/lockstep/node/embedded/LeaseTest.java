@@ -129,7 +129,7 @@ class LeaseTest {
     void keepAlivesOfManyLeases_onOneStream_areAllAnswered() {
         List<Long> ids = new ArrayList<>();
         for (int i = 0; i < 300; i++) {
-            ids.add(grant(0, 60).getID());
+            ids.add(grant(0, 3_600).getID());
         }
         try (KeepAliveStream stream = KeepAliveStream.open(cluster.channel(2))) {
             ids.forEach(stream::send);

@@ -75,7 +75,7 @@ class SharesServiceTest {
     @BeforeAll
     static void start() throws IOException {
         peer = new ServerSocket(0, 50, InetAddress.getByName("127.0.0.1"));
-        site = EmbeddedCluster.start(3);
+        site = EmbeddedCluster.builder(3).auth(CheapHashes.SETTINGS).start();
         AuthGrpc.AuthBlockingStub auth = AuthGrpc.newBlockingStub(site.channel(0));
         addUser(auth, "root");
         addUser(auth, "reader", permission(Permission.Type.READ, "carts/", "carts0"));
