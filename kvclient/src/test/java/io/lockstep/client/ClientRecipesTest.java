@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 class ClientRecipesTest extends OnThreeNodes {
     private static final Duration PATIENCE = Duration.ofSeconds(30);
     private static final Duration SHORT = Duration.ofMillis(300);
-    private static final Duration TTL = Duration.ofSeconds(5);
+    private static final Duration TTL = Duration.ofSeconds(60);
 
     private final SyncKvClient kv = client.sync();
 

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 @Tag("cluster")
 class LocksTest extends OnThreeNodes {
     private static final Duration PATIENCE = Duration.ofSeconds(30);
-    private static final Duration TTL = Duration.ofSeconds(5);
+    private static final Duration TTL = Duration.ofSeconds(60);
 
     LocksTest(EmbeddedCluster cluster) {
         super(cluster);
@@ -54,8 +54,9 @@ class LocksTest extends OnThreeNodes {
     }
 
     @Test
+    @Tag("timing")
     void lockOfAHolderThatIsGone_isFreeAfterItsLease() {
-        Lease gone = client.sync().openLease(TTL);
+        Lease gone = client.sync().openLease(Duration.ofSeconds(5));
         var unused = client.sync().lock("gone", gone, PATIENCE);
         gone.leave();
         try (Lease lease = client.sync().openLease(TTL);

@@ -52,6 +52,7 @@ import org.springframework.test.context.TestPropertySource;
             "spring.main.banner-mode=off"
         })
 @Tag("cluster")
+@Tag("timing")
 @SpringBootTest(properties = "lockstep.lease-ttl=2s")
 @Lockstep
 class TheatreTest {
