@@ -28,7 +28,8 @@ class HungDiskCommandTest {
 
         assertThat(exit).as(said.toString()).isZero();
         assertThat(said.toString())
-                .containsPattern(" 1: the disk of n[123] hung; writes resumed after [1-9].* the lease expired after [1-9]")
+                .containsPattern(
+                        " 1: the disk of n[123] hung; writes resumed after [1-9].* the lease expired after [1-9]")
                 .contains(" 0 lost");
     }
 }

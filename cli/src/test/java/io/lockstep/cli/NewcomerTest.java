@@ -95,8 +95,7 @@ final class NewcomerTest {
     void help_listsEveryCommandUnderAHeading() {
         String help = run("help").out();
 
-        assertThat(help)
-                .containsSubsequence("\nMore on keys:\n  add ", "\nOperating a cluster:\n  node ", "Examples:");
+        assertThat(help).containsSubsequence("\nMore on keys:\n  add ", "\nOperating a cluster:\n  node ", "Examples:");
         assertThat(Commands.all())
                 .allSatisfy(command -> assertThat(help).containsOnlyOnce("\n  " + command.name() + "  "));
     }

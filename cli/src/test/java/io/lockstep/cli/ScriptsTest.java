@@ -215,7 +215,8 @@ final class ScriptsTest {
     void passwords_fromAWindowsFileWork_andAWrongOneIsNamed() {
         AuthSettings cheapHashes =
                 new AuthSettings(AuthSettings.DEFAULT.tokens(), AuthSettings.DEFAULT.tokenIdle(), 4, false);
-        try (EmbeddedCluster guarded = EmbeddedCluster.builder(1).auth(cheapHashes).start()) {
+        try (EmbeddedCluster guarded =
+                EmbeddedCluster.builder(1).auth(cheapHashes).start()) {
             KvRun kv = kv(guarded, Map.of());
             kv.runWithInput("\ufeffgrün\r\n", "user", "add", "root", "--interactive=false");
             assertThat(kv.run("auth", "enable").exitCode()).isZero();

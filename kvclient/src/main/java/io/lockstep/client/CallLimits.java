@@ -23,7 +23,7 @@ public record CallLimits(int maxCalls, long maxBytes, int maxWaiting) {
     public CallLimits {
         if (maxCalls < 1 || maxBytes < 1 || maxWaiting < 0) {
             throw new IllegalArgumentException("maxCalls is " + maxCalls + ", maxBytes " + maxBytes + " and maxWaiting "
-            + maxWaiting + "; the first two must be at least 1, and maxWaiting at least 0");
+                    + maxWaiting + "; the first two must be at least 1, and maxWaiting at least 0");
         }
     }
 

@@ -84,7 +84,8 @@ class RealClusterTest {
     void channels_inProcess_doTheSameWithoutTcp() {
         List<Channel> channels =
                 IntStream.range(0, 3).mapToObj(cluster::channel).toList();
-        try (KvClient client = KvClient.builder().channels(channels).timeout(PATIENCE).build()) {
+        try (KvClient client =
+                KvClient.builder().channels(channels).timeout(PATIENCE).build()) {
             client.sync().put("in-process", "1");
             assertThat(value(client.sync().get("in-process"))).isEqualTo("1");
         }

@@ -59,8 +59,10 @@ class ReplicaTest extends OnThreeNodes {
                         .endpoints(cluster.endpoint(cut))
                         .timeout(Duration.ofSeconds(2))
                         .build();
-                KvClient others =
-                        KvClient.builder().endpoints(cluster.endpoint(leader)).timeout(PATIENCE).build();
+                KvClient others = KvClient.builder()
+                        .endpoints(cluster.endpoint(leader))
+                        .timeout(PATIENCE)
+                        .build();
                 Replica copy = alone.sync().replica("cut/")) {
             cluster.isolate(cut);
             long missed = others.withPrefix("").put("cut/1", "after").revision().orElseThrow();

@@ -160,7 +160,9 @@ class ReturningMemberTest {
 
         assertThat(nodes.awaitFatal())
                 .contains(
-                        "rolled back to when it was alone", "may hold writes that the cluster lacks", "kv snapshot save");
+                        "rolled back to when it was alone",
+                        "may hold writes that the cluster lacks",
+                        "kv snapshot save");
     }
 
     /** Starts a copy of a member that is down, at an address that no member knows. */

@@ -13,7 +13,6 @@ public final class LoadFailedException extends RuntimeException {
      * errors.
      */
     static LoadFailedException unanswered(long calls, long seconds) {
-        return new LoadFailedException(
-                calls + " calls had no answer " + seconds + " s after the load: a server hangs");
+        return new LoadFailedException(calls + " calls had no answer " + seconds + " s after the load: a server hangs");
     }
 }

@@ -138,8 +138,8 @@ final class CertsCommand implements Callable<Integer> {
         for (String name : made.keySet()) {
             for (Path file : List.of(certificate(folder, name), key(folder, name))) {
                 if (Files.exists(file, LinkOption.NOFOLLOW_LINKS)) {
-                    throw new CommandFailed("\"" + file
-                            + "\" already exists and is not overwritten: give another --out, or remove it");
+                    throw new CommandFailed(
+                            "\"" + file + "\" already exists and is not overwritten: give another --out, or remove it");
                 }
             }
         }

@@ -64,7 +64,8 @@ public record Moments(KvClient client, Console console) {
             throw candidates.refusal(answer.getCandidatesList(), console);
         }
         if (answer.getEarliest()) {
-            console.note("two leaders' clocks differed a little at that time, so kv uses the earliest revision that matches");
+            console.note(
+                    "two leaders' clocks differed a little at that time, so kv uses the earliest revision that matches");
         }
         return answer.getRevision();
     }
@@ -83,9 +84,9 @@ public record Moments(KvClient client, Console console) {
         long millis = Objects.requireNonNull(past.time()).toEpochMilli();
         boolean isNewest = answer.getRevision() != 0 && answer.getNextMillis() == 0;
         if (isNewest && millis > theirs && millis < sentMillis - CLOCK_ERROR_MILLIS) {
-            throw new CommandFailed(
-                    clocks + ", where " + past.inWords() + " is in the future: correct the clock that is wrong, or give "
-                            + past.option() + " a revision; the newest is " + answer.getRevision());
+            throw new CommandFailed(clocks + ", where " + past.inWords()
+                    + " is in the future: correct the clock that is wrong, or give " + past.option()
+                    + " a revision; the newest is " + answer.getRevision());
         }
         console.note(clocks + ": changes are stamped with the cluster's time");
     }

@@ -33,8 +33,9 @@ public final class Passwords {
     static String own(Console console, boolean inputIsTaken) {
         Optional<Prompter> prompter = prompter(console);
         if (prompter.isEmpty() && inputIsTaken) {
-            throw CommandFailed.usage("there is no terminal to prompt for the password, and standard input is in use for"
-                    + " something else: give it with --user NAME:PASSWORD, --password or LOCKSTEP_PASSWORD");
+            throw CommandFailed.usage(
+                    "there is no terminal to prompt for the password, and standard input is in use for"
+                            + " something else: give it with --user NAME:PASSWORD, --password or LOCKSTEP_PASSWORD");
         }
         return prompter.isEmpty() ? line(console) : prompter.get().ask("Password: ");
     }

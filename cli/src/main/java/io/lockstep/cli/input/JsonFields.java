@@ -27,7 +27,9 @@ public final class JsonFields {
     public Optional<ByteString> bytes(String name) {
         Optional<String> text = take(name);
         Optional<String> base64 = take(name + "_base64");
-        require(text.isEmpty() || base64.isEmpty(), "both \"" + name + "\" and \"" + name + "_base64\" are present: keep one");
+        require(
+                text.isEmpty() || base64.isEmpty(),
+                "both \"" + name + "\" and \"" + name + "_base64\" are present: keep one");
         require(
                 StandardCharsets.UTF_8.newEncoder().canEncode(text.orElse("")),
                 "\"" + name + "\" has an unpaired UTF-16 surrogate");

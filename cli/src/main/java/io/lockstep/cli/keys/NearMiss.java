@@ -18,7 +18,8 @@ record NearMiss(KvClient client, Console console) {
         String prefix = withoutPattern(key);
         long keys = count(prefix);
         if (keys > 0) {
-            console.note("kv: no key is named " + Bytes.quoted(key) + (prefix.equals(key) ? "" : " (* is not a wildcard)")
+            console.note("kv: no key is named " + Bytes.quoted(key)
+                    + (prefix.equals(key) ? "" : " (* is not a wildcard)")
                     + ", but " + begin(keys, prefix) + ": " + ShellWord.of(Bytes.of(prefix)) + " --prefix selects "
                     + (keys == 1 ? "it" : "them"));
         }
@@ -29,8 +30,8 @@ record NearMiss(KvClient client, Console console) {
         String prefix = withoutPattern(typed);
         long keys = prefix.equals(typed) ? 0 : count(prefix);
         if (keys > 0) {
-            console.note(
-                    "kv: * is not a wildcard, but " + begin(keys, prefix) + ": write " + ShellWord.of(Bytes.of(prefix)));
+            console.note("kv: * is not a wildcard, but " + begin(keys, prefix) + ": write "
+                    + ShellWord.of(Bytes.of(prefix)));
         }
     }
 

@@ -21,7 +21,7 @@ final class FaultText {
         }
         faults.slowTo(node).stream()
                 .collect(Collectors.groupingBy(other -> faults.delay(node, other), TreeMap::new, Collectors.toList()))
-                .forEach((delay, others) -> 
+                .forEach((delay, others) ->
                         parts.add("on slow links to " + names(others) + " (" + millis(delay) + " ms each way)"));
         return String.join(", ", parts);
     }

@@ -144,7 +144,8 @@ public final class LocalCluster implements AutoCloseable {
         }
         if (taken == null) {
             channel.close();
-            throw new CommandFailed("another kv command is changing the cluster in " + directory + ": wait until it is done");
+            throw new CommandFailed(
+                    "another kv command is changing the cluster in " + directory + ": wait until it is done");
         }
         return channel;
     }

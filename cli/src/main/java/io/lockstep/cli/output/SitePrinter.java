@@ -44,7 +44,8 @@ public record SitePrinter(Format format) {
                                 ? "; no site follows it"
                                 : "");
             case FOLLOWS -> site.name() + " follows " + site.other() + ": " + revision + distance(site);
-            case SUPERSEDED -> site.name() + " accepts no writes, since " + site.other() + " has taken over: " + revision;
+            case SUPERSEDED ->
+                site.name() + " accepts no writes, since " + site.other() + " has taken over: " + revision;
         };
     }
 

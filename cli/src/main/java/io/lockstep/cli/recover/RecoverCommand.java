@@ -168,7 +168,8 @@ final class RecoverCommand extends ClientCommand {
         refuseOtherSite("recovers stopped members");
         if (report != null) {
             typed.refuse(
-                    "can't be combined with --report, which only describes this member: give it in the next step", CHOOSING);
+                    "can't be combined with --report, which only describes this member: give it in the next step",
+                    CHOOSING);
         }
         boolean hasDirectories = sources.stream().map(this::path).anyMatch(Files::isDirectory);
         if (hasDirectories || !settings().isEmpty()) {
@@ -246,7 +247,8 @@ final class RecoverCommand extends ClientCommand {
             return false;
         }
         if (!yes && !console().isTyped()) {
-            throw new CommandFailed("nothing was changed: there is no terminal to ask for confirmation, so add --yes to go ahead");
+            throw new CommandFailed(
+                    "nothing was changed: there is no terminal to ask for confirmation, so add --yes to go ahead");
         }
         if (!yes && !Question.isAgreed(question, console())) {
             throw new CommandFailed("nothing was changed");

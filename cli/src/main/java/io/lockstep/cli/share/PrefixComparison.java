@@ -130,7 +130,9 @@ final class PrefixComparison {
             return "only " + SitePrinter.number(Suspects.MAX_KEYS)
                     + " unequal keys are read again: repeat the command when fewer keys are written";
         }
-        return suspects.undecided() == 0 ? "" : "writes kept changing them: repeat the command when the writes have stopped";
+        return suspects.undecided() == 0
+                ? ""
+                : "writes kept changing them: repeat the command when the writes have stopped";
     }
 
     private void readAgain(List<ByteString> batch) {

@@ -93,8 +93,8 @@ final class SiteSwitchCommand extends SiteCommand {
             try {
                 Waiting.on(partner.sites().status());
             } catch (ClientException silent) {
-                throw new CommandFailed(site.other() + " did not report its status (" + silent.reason() + "), and may have taken"
-                        + " over; if it is lost, run " + advice(client, "promote"));
+                throw new CommandFailed(site.other() + " did not report its status (" + silent.reason()
+                        + "), and may have taken" + " over; if it is lost, run " + advice(client, "promote"));
             }
             SiteStatus leads = Waiting.on(client.sites().abortSwitch(partner));
             out.line("the switch is aborted: "

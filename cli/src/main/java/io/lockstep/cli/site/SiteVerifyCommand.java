@@ -93,7 +93,8 @@ final class SiteVerifyCommand extends ClientCommand {
             String lost = "lost --other-endpoints " + SiteCommand.urls((leads ? client : there).endpoints());
             throw new CommandFailed((comparison.sharedRevision() == 0
                             ? "the sites have no history in common"
-                            : "the sites have diverged after revision " + SitePrinter.number(comparison.sharedRevision()))
+                            : "the sites have diverged after revision "
+                                    + SitePrinter.number(comparison.sharedRevision()))
                     + ": " + SiteCommand.advice(leads ? there : client, lost)
                     + " lists what only " + (leads ? "the other" : "this") + " one has");
         }

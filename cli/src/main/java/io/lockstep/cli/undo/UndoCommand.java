@@ -255,7 +255,8 @@ final class UndoCommand extends ClientCommand {
     private void confirm(long total) {
         if (!yes && !console().isTyped()) {
             throw new CommandFailed(
-                    "nothing was written: there is no terminal to ask for confirmation; add --yes to write " + keys(total));
+                    "nothing was written: there is no terminal to ask for confirmation; add --yes to write "
+                            + keys(total));
         }
         if (!yes && !Question.isAgreed("Write " + keys(total) + "?", console())) {
             throw new CommandFailed("nothing was written");

@@ -141,8 +141,8 @@ public final class When {
             throw refused(
                     offsets.isEmpty()
                             ? "did not exist in the zone " + zone + ", where the clocks were put forward"
-                            : "occurred twice in the zone " + zone + ": write " + local + offsets.get(0) + " or " + local
-                                    + offsets.get(1));
+                            : "occurred twice in the zone " + zone + ": write " + local + offsets.get(0) + " or "
+                                    + local + offsets.get(1));
         }
         return local.toInstant(offsets.get(0));
     }

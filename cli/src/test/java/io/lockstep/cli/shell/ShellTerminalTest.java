@@ -132,7 +132,9 @@ final class ShellTerminalTest {
                 });
                 shell.type(Character.toString(CTRL_C));
                 shell.shows();
-                assertThat(shell.since()).as("the watch ended at once").doesNotContain("keeps running in the background");
+                assertThat(shell.since())
+                        .as("the watch ended at once")
+                        .doesNotContain("keeps running in the background");
 
                 shell.type("given up" + CTRL_C);
                 shell.shows();

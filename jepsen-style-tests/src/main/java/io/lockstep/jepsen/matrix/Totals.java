@@ -31,7 +31,8 @@ public final class Totals {
         if (workloads.isEmpty()) {
             return String.format("%nEvery workload was run under every group of faults.%n");
         }
-        StringBuilder text = new StringBuilder(String.format("%nWorkloads that have not run yet, by group of faults:%n"));
+        StringBuilder text =
+                new StringBuilder(String.format("%nWorkloads that have not run yet, by group of faults:%n"));
         workloads.forEach((group, names) -> text.append(String.format("- %s: %s%n", group, names)));
         return text.toString();
     }

@@ -107,7 +107,8 @@ final class ClusterFaults {
                     long member = member(cluster, node);
                     String killed = dead ? cluster.kill(List.of(node)) : "";
                     cluster.excuse(List.of(node));
-                    return ProblemList.of(killed, remove(cluster, neighbour(cluster, node), node, member), awaitEnd(cluster, node));
+                    return ProblemList.of(
+                            killed, remove(cluster, neighbour(cluster, node), node, member), awaitEnd(cluster, node));
                 },
                 () -> comeBack(cluster, neighbour(cluster, node), node));
     }
@@ -245,7 +246,9 @@ final class ClusterFaults {
                     long revision = lastDeletion(cluster, leader, Collections.min(revisions));
                     cluster.compact(leader, revision);
                     boolean gone = isCompacted(cluster.operator(leader), revision - 1);
-                    return gone ? ProblemList.NONE : ProblemList.of("revision " + (revision - 1) + " can still be read");
+                    return gone
+                            ? ProblemList.NONE
+                            : ProblemList.of("revision " + (revision - 1) + " can still be read");
                 },
                 () -> ProblemList.NONE);
     }
@@ -314,10 +317,11 @@ final class ClusterFaults {
                     problems = apart.end();
                 }
                 try {
-                    problems = problems.and(within(REFUSAL, "n" + node + " accepted a damaged snapshot, or was sent none", () -> {
-                        damage.inflict();
-                        return timesPrinted(cluster, node, ARRIVED_DAMAGED) > refusedBefore;
-                    }));
+                    problems = problems.and(
+                            within(REFUSAL, "n" + node + " accepted a damaged snapshot, or was sent none", () -> {
+                                damage.inflict();
+                                return timesPrinted(cluster, node, ARRIVED_DAMAGED) > refusedBefore;
+                            }));
                 } finally {
                     damage.mend();
                 }

@@ -74,8 +74,7 @@ final class DiskFaults {
 
     static Fault frozen(Cluster cluster, List<Integer> nodes) {
         return Fault.of(
-                () -> ProblemList.ofEach(nodes, node -> cluster.disk(node).freeze()),
-                () -> {
+                () -> ProblemList.ofEach(nodes, node -> cluster.disk(node).freeze()), () -> {
                     for (int node : nodes) {
                         cluster.disk(node).thaw();
                     }

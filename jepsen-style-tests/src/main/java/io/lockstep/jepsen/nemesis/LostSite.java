@@ -91,7 +91,8 @@ final class LostSite implements Fault {
         ProblemList problems = ProblemList.of(sites.standby().cable().cut());
         Pause.millis(AHEAD_MILLIS);
         if (dead) {
-            problems = problems.and(cluster.kill(cluster.nodes()), sites.standby().cable().mend());
+            problems = problems.and(
+                    cluster.kill(cluster.nodes()), sites.standby().cable().mend());
         }
         String promoted = ClusterFaults.within(Nemesis.RECOVERY, "the standby was not promoted", () -> {
             sentNanos = Math.min(sentNanos, System.nanoTime());

@@ -84,7 +84,8 @@ final class NetworkFaults {
         return (cluster, nodes) -> new Fault() {
             @Override
             public ProblemList begin() throws IOException {
-                return ProblemList.ofEach(nodes, node -> cluster.equipment().links().trouble(node, trouble));
+                return ProblemList.ofEach(
+                        nodes, node -> cluster.equipment().links().trouble(node, trouble));
             }
 
             @Override

@@ -54,7 +54,8 @@ final class OperatorFaults {
             cluster.start(survivor, Map.of("--force-new-cluster", "true"));
             ProblemList problems = ProblemList.of(ClusterFaults.awaitLeader(cluster, survivor));
             // Restart the node without --force-new-cluster. Otherwise that flag would have no effect the next time.
-            problems = problems.and(cluster.stop(alone), cluster.start(alone), ClusterFaults.awaitLeader(cluster, survivor));
+            problems = problems.and(
+                    cluster.stop(alone), cluster.start(alone), ClusterFaults.awaitLeader(cluster, survivor));
             for (int node : nodes) {
                 if (node != survivor) {
                     problems = problems.and(ClusterFaults.comeBack(cluster, survivor, node));

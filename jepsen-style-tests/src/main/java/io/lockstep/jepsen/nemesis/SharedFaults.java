@@ -57,10 +57,11 @@ final class SharedFaults {
             AtomicBoolean stopped = new AtomicBoolean();
             String repaired = cable.mend();
             String exchanged = sharing.awaitExchange(Nemesis.RECOVERY, (refusing, prefix) -> {
-                        stopped.set(true);
-                        refusing.acceptClock(prefix, sharing.peerOf(refusing));
-                    });
-            return ProblemList.of(repaired, exchanged, stopped.get() ? "" : "the link did not stop").and(behind.end());
+                stopped.set(true);
+                refusing.acceptClock(prefix, sharing.peerOf(refusing));
+            });
+            return ProblemList.of(repaired, exchanged, stopped.get() ? "" : "the link did not stop")
+                    .and(behind.end());
         });
     }
 }

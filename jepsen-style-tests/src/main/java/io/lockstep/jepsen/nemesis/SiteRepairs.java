@@ -86,7 +86,8 @@ final class SiteRepairs {
     private static ProblemList awaitReadsOfOperator(Cluster site) throws IOException {
         return ProblemList.ofEach(site.nodes(), node -> {
             try (NodeProbe probe = new NodeProbe(site.host(node), Gate.OPERATOR_PORT)) {
-                return ClusterFaults.within(Nemesis.RECOVERY, "wiped n" + node + " answers no read", probe::answersRead);
+                return ClusterFaults.within(
+                        Nemesis.RECOVERY, "wiped n" + node + " answers no read", probe::answersRead);
             }
         });
     }

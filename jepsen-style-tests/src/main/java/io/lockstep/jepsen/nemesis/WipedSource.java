@@ -67,8 +67,10 @@ final class WipedSource implements Fault {
                     IntStream.range(0, WRITERS).boxed().toList(),
                     writer -> writeUpTo(client, newest + REVISIONS_AHEAD, deadline));
         }
-        ProblemList problems = Fault.super.last(millis)
-                .and(ClusterFaults.within(Nemesis.RECOVERY, "the standby does not report a wiped source", this::isRefused));
+        ProblemList problems = Fault.super
+                .last(millis)
+                .and(ClusterFaults.within(
+                        Nemesis.RECOVERY, "the standby does not report a wiped source", this::isRefused));
         long reached = SiteFaults.revision(standby);
         if (reached > newest) {
             cluster.wrong(

@@ -51,8 +51,8 @@ public final class Bank {
     public record Options(int accounts, long balance, int customers, Duration time) {
         public Options {
             if (accounts < 2 || accounts > 100 || balance < 1 || customers < 1) {
-                throw new IllegalArgumentException("accounts is " + accounts + ", balance " + balance + " and customers "
-                + customers + "; accounts must be 2 to 100, and the others at least 1");
+                throw new IllegalArgumentException("accounts is " + accounts + ", balance " + balance
+                        + " and customers " + customers + "; accounts must be 2 to 100, and the others at least 1");
             }
         }
 

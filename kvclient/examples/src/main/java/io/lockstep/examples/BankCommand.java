@@ -54,7 +54,7 @@ final class BankCommand extends Show {
         out.print(audits.toString().indent(2));
         out.printf(
                 "  %,d transfers in %.1f s; %,d abandoned because an account had changed; %,d calls failed,"
-                + " %,d unknown%n",
+                        + " %,d unknown%n",
                 result.transfers(),
                 result.took().toMillis() / 1e3,
                 result.conflicts(),

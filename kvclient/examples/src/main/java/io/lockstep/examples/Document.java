@@ -61,7 +61,7 @@ public final class Document {
         public Options {
             if (editors < 1 || editors > NAMES.size() || paragraphs < 1 || paragraphs > 50) {
                 throw new IllegalArgumentException("editors is " + editors + " and paragraphs " + paragraphs
-                + "; editors must be 1 to " + NAMES.size() + ", and paragraphs 1 to 50");
+                        + "; editors must be 1 to " + NAMES.size() + ", and paragraphs 1 to 50");
             }
         }
     }

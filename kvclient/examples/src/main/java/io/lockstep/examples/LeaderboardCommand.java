@@ -54,7 +54,7 @@ final class LeaderboardCommand extends Show {
         out.println(verdict(
                 result.holds(),
                 result.tooOld() + " boards were staler than they reported, and " + result.wentBack()
-                + " went back in time"));
+                        + " went back in time"));
         return result.holds();
     }
 

@@ -105,7 +105,7 @@ public final class Shop {
     static void checkSizes(int items, int stock, int buyers) {
         if (items < 1 || items > 50 || stock < 1 || buyers < 1) {
             throw new IllegalArgumentException("items is " + items + ", stock " + stock + " and buyers " + buyers
-            + "; items must be 1 to 50, and the others at least 1");
+                    + "; items must be 1 to 50, and the others at least 1");
         }
     }
 

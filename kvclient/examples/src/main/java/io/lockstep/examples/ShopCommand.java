@@ -94,7 +94,7 @@ final class ShopCommand extends Show {
         if (way != Ways.BLIND) {
             Shop.Result right = Shop.run(client, options(Shop.Way.COMPARE));
             out.println("Bought with a transaction that compares, after a read of the stock that is at most "
-            + boundMillis + " ms stale:");
+                    + boundMillis + " ms stale:");
             print(right, out);
             out.println(verdict(right.holds(), "orders and stock left add up to the stock at the start"));
             holds = right.holds();
@@ -110,7 +110,7 @@ final class ShopCommand extends Show {
                     wrong.oversold() > 0
                             ? "oversold: " + wrong.oversold() + " of " + wrong.orders()
                                     + " orders are for items that were out of stock"
-                                    : "not oversold this time, by luck: try more --buyers or --stock");
+                            : "not oversold this time, by luck: try more --buyers or --stock");
         }
         return holds;
     }
@@ -181,7 +181,7 @@ final class ShopCommand extends Show {
                 result.receipts(), result.left(), result.longestPause().toMillis());
         out.printf(
                 "  retried: %,d because the stock had changed, %,d after a failure, %,d because the order was lost"
-                + " with its site%n",
+                        + " with its site%n",
                 result.conflicts(), result.repeated(), result.lostOrders());
         out.println(verdict(result.holds(), "no item was sold twice, and no receipt is lost"));
     }

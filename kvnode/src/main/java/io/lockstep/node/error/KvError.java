@@ -127,7 +127,8 @@ public enum KvError {
     /** The error's message also says what the site is still missing. */
     SITE_NOT_READY(Code.UNAVAILABLE, "lockstep: the site that takes over is not ready"),
     /** The command does not fit this site's current role or history. The error's message adds the reason. */
-    SITE_CHANGED(Code.FAILED_PRECONDITION, "lockstep: not possible in the current state of the sites: see kv site status"),
+    SITE_CHANGED(
+            Code.FAILED_PRECONDITION, "lockstep: not possible in the current state of the sites: see kv site status"),
     NOT_NEXT_REVISION(
             Code.FAILED_PRECONDITION, "lockstep: the changes of the source do not follow the newest revision here"),
     /** The message adds the reason for the refusal, and what to do. */
@@ -185,8 +186,7 @@ public enum KvError {
     PERMISSION_NOT_GIVEN(Code.INVALID_ARGUMENT, "etcdserver: permission not given"),
     INVALID_AUTH_MANAGEMENT(Code.INVALID_ARGUMENT, "etcdserver: invalid auth management"),
     AUTH_OLD_REVISION(Code.INVALID_ARGUMENT, "etcdserver: revision of auth store is old"),
-    PASSWORD_TOO_LONG(
-            Code.INVALID_ARGUMENT, "lockstep: the password is longer than 72 bytes, which is bcrypt's limit"),
+    PASSWORD_TOO_LONG(Code.INVALID_ARGUMENT, "lockstep: the password is longer than 72 bytes, which is bcrypt's limit"),
     ROOT_USER_NOT_EXIST(Code.FAILED_PRECONDITION, "etcdserver: root user does not exist"),
     ROOT_ROLE_NOT_EXIST(Code.FAILED_PRECONDITION, "etcdserver: root user does not have root role"),
     USER_ALREADY_EXISTS(Code.FAILED_PRECONDITION, "etcdserver: user name already exists"),

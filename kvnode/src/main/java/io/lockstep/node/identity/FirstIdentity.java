@@ -36,14 +36,16 @@ public final class FirstIdentity {
 
     private FirstIdentity() {}
 
-    static NodeIdentity of(NodeConfig config, Optional<PeerTls> tls, boolean isLost) throws IOException, RaftStartException {
+    static NodeIdentity of(NodeConfig config, Optional<PeerTls> tls, boolean isLost)
+            throws IOException, RaftStartException {
         Path directory = config.dataDirectory();
         if (config.recovery().forceNewCluster()) {
             throw new ConfigException("--force-new-cluster needs a member's data, and \"" + directory
                     + "\" has none: check --data-dir, or start without --force-new-cluster");
         }
         Optional<JoinReply> welcome = Joining.welcome(directory);
-        NodeIdentity identity = welcome.isPresent() ? NodeIdentity.of(welcome.get()) : fromSettings(config, tls, isLost);
+        NodeIdentity identity =
+                welcome.isPresent() ? NodeIdentity.of(welcome.get()) : fromSettings(config, tls, isLost);
         RejoinMark.delete(directory);
         StoredState.delete(DataEntry.STATE.in(directory));
         if (Identity.owner(directory)
@@ -54,7 +56,8 @@ public final class FirstIdentity {
         return identity;
     }
 
-    private static NodeIdentity fromSettings(NodeConfig config, Optional<PeerTls> tls, boolean isLost) throws IOException, RaftStartException {
+    private static NodeIdentity fromSettings(NodeConfig config, Optional<PeerTls> tls, boolean isLost)
+            throws IOException, RaftStartException {
         Founding.check(config.name(), config.advertisePeerUrl(), config.initialCluster());
         Optional<RejoinMark> rejoin = RejoinMark.in(config.dataDirectory());
         Stream<HostPort> marked =

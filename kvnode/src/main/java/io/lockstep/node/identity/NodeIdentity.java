@@ -45,7 +45,8 @@ public record NodeIdentity(long clusterId, long memberId, PeerAddress address, L
      * @param tls for the connections to those members; empty if the peer port has no TLS
      * @param isLost whether the node knows that its cluster runs without it, so that it must not bootstrap one
      */
-    public static NodeIdentity of(NodeConfig config, Optional<PeerTls> tls, boolean isLost) throws IOException, RaftStartException {
+    public static NodeIdentity of(NodeConfig config, Optional<PeerTls> tls, boolean isLost)
+            throws IOException, RaftStartException {
         Path directory = config.dataDirectory();
         PeerReach.warning(config).ifPresent(LOG::warn);
         ClusterOfOne alone = new ClusterOfOne(config);

@@ -120,8 +120,8 @@ public final class Joining {
             boolean speaksForAll = !asker.request().getReplace() || reply.getReplacesLost();
             if (!reply.getTryAgain()
                     && (speaksForAll || ++refusals == asker.others().size())) {
-                throw new RaftStartException("the cluster refuses to let this node join (says " + member.hostPort() + "): "
-                        + reply.getRefusal());
+                throw new RaftStartException("the cluster refuses to let this node join (says " + member.hostPort()
+                        + "): " + reply.getRefusal());
             }
             if (!reply.getRefusal().equals(reasons.put(member, reply.getRefusal()))) {
                 LOG.info("waits to join (asked {}): {}", member.hostPort(), reply.getRefusal());

@@ -40,7 +40,8 @@ public record PeerAddress(String host, int port, int incarnation) {
         int port = Integer.parseInt(hostPort.substring(colon + 1));
         boolean isIpv6 = host.startsWith("[") && host.endsWith("]");
         if (isIpv6 != (host.indexOf(':') >= 0)) {
-            throw new IllegalArgumentException("\"" + hostPort + "\": an IPv6 address, and nothing else, must be in brackets");
+            throw new IllegalArgumentException(
+                    "\"" + hostPort + "\": an IPv6 address, and nothing else, must be in brackets");
         }
         return new PeerAddress(
                 isIpv6

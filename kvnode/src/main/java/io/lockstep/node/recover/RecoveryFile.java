@@ -26,8 +26,9 @@ record RecoveryFile(Path file, RecoveryPlan plan) {
         }
         results.removeIf(result -> result.plan().getWaitingCount() == 0);
         if (!results.isEmpty() && results.size() < files.size()) {
-            throw new Choice.Refused(results.get(0).file() + " is the result of a recovery, and can't be combined with a report or"
-                    + " backup: name only the file that \"kv recover\" has printed last");
+            throw new Choice.Refused(
+                    results.get(0).file() + " is the result of a recovery, and can't be combined with a report or"
+                            + " backup: name only the file that \"kv recover\" has printed last");
         }
         return results.stream().max(Comparator.comparing(result -> result.plan().getToken()));
     }

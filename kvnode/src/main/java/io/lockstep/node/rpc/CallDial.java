@@ -85,7 +85,8 @@ public record CallDial(OptionalLong maxStalenessMillis, long minRevision, Ack ac
         String cluster = parts.group(1);
         if (cluster != null && !hasSameRevisions(Long.parseUnsignedLong(cluster, 16), clusterId, site)) {
             throw new KvException.Rejected(
-                    KvError.OTHER_CLUSTER, "it began in cluster " + cluster + ", and this is " + Long.toHexString(clusterId));
+                    KvError.OTHER_CLUSTER,
+                    "it began in cluster " + cluster + ", and this is " + Long.toHexString(clusterId));
         }
         return revision;
     }

@@ -99,7 +99,8 @@ record PeerAdmission(Share share, Peer peer, long origin, Peer known) {
             String terms = Refusals.terms(share.getRule(), share.getRetentionMillis());
             throw Refusals.refused("site " + share.getSite() + " shares with " + terms + ", and site " + peer.getSite()
                     + " with " + Refusals.terms(request.getRule(), request.getRetentionMillis())
-                    + ": use the same settings at all sites, for example with " + Refusals.changeTerms(share) + " " + terms);
+                    + ": use the same settings at all sites, for example with " + Refusals.changeTerms(share) + " "
+                    + terms);
         }
         require();
         if (known.getJoining()) {

@@ -128,8 +128,9 @@ final class ShareRows {
     /** @throws KvException.Rejected SHARE_REFUSED if the row fits into no command */
     static Row sendable(Row row, Share share) {
         if (row.getSerializedSize() > ShareLimits.MAX_ROW_BYTES) {
-            throw Refusals.refused("the key " + Refusals.word(row.getKey()) + " was written before the prefix was shared, and is too"
-                    + " large to share: at site " + share.getSite() + ", delete it or put a smaller value");
+            throw Refusals.refused(
+                    "the key " + Refusals.word(row.getKey()) + " was written before the prefix was shared, and is too"
+                            + " large to share: at site " + share.getSite() + ", delete it or put a smaller value");
         }
         return row;
     }

@@ -23,7 +23,8 @@ final class WriteRules {
                     + ShareLimits.MAX_WRITE_BYTES + ": split the value");
         }
         if (value == null && share.getDeletions() >= ShareLimits.MAX_DELETIONS) {
-            throw refused(share.getDeletions() + " deletions wait for a peer to confirm them, which is the limit: repair"
+            throw refused(share.getDeletions()
+                    + " deletions wait for a peer to confirm them, which is the limit: repair"
                     + " the link that kv site status names, or run " + Refusals.unshare(share) + " --peer NAME");
         }
     }

@@ -44,7 +44,10 @@ public final class AgeFile implements AgeNotes {
                 stored = decode(Files.readAllBytes(file));
             }
         } catch (IOException e) {
-            LOG.warn("{} can't be read, so the ages of its revisions or leases restart from zero: {}", file, Reason.of(e));
+            LOG.warn(
+                    "{} can't be read, so the ages of its revisions or leases restart from zero: {}",
+                    file,
+                    Reason.of(e));
         }
         return stored;
     }

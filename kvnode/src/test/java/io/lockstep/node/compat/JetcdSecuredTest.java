@@ -121,7 +121,8 @@ class JetcdSecuredTest {
 
     @Test
     void maintenance_ofACluster_isDone() throws Exception {
-        try (EmbeddedCluster cluster = EmbeddedCluster.builder(3).auth(CheapHashes.SETTINGS).start();
+        try (EmbeddedCluster cluster =
+                        EmbeddedCluster.builder(3).auth(CheapHashes.SETTINGS).start();
                 Client client = Client.builder()
                         .endpoints(cluster.endpoint(cluster.awaitLeader()))
                         .build()) {

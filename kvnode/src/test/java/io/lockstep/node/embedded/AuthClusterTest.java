@@ -71,7 +71,10 @@ class AuthClusterTest {
 
     @BeforeEach
     void start() {
-        cluster = EmbeddedCluster.builder(3).directory(dir).auth(CheapHashes.SETTINGS).start();
+        cluster = EmbeddedCluster.builder(3)
+                .directory(dir)
+                .auth(CheapHashes.SETTINGS)
+                .start();
         AuthGrpc.AuthBlockingStub auth = auth(cluster.channel(0));
         auth.userAdd(AuthUserAddRequest.newBuilder()
                 .setName("root")

@@ -246,8 +246,8 @@ public final class Story {
         long deadline = System.nanoTime() + TourSite.TIMEOUT.toNanos();
         while (!condition.getAsBoolean()) {
             if (System.nanoTime() - deadline > 0) {
-                throw new CommandFailed(
-                        "timed out after " + TourSite.TIMEOUT.toSeconds() + " s of waiting until " + what + ": try again");
+                throw new CommandFailed("timed out after " + TourSite.TIMEOUT.toSeconds() + " s of waiting until "
+                        + what + ": try again");
             }
             sleep(RETRY_PAUSE);
         }

@@ -88,7 +88,8 @@ public final class SharedChecks {
     private static CheckResult rest(Ending ending) {
         Findings findings = new Findings();
         if (!ending.before().equals(ending.after())) {
-            findings.violation("the sites keep changing without clients: %s, and then %s", ending.before(), ending.after());
+            findings.violation(
+                    "the sites keep changing without clients: %s, and then %s", ending.before(), ending.after());
         }
         boolean forgot = ending.after().stream().allMatch(Ending.Counters::hasForgotten);
         if (!forgot && !ending.clocksMoved()) {

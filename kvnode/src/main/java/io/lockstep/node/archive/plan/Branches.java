@@ -127,7 +127,8 @@ record Branches(List<Branch> all) {
 
     static PlanRefusedException several(Moment moment, List<? extends Find> found) {
         return new PlanRefusedException(
-                Why.SEVERAL_HISTORIES, "several clusters were writing it at " + moment.inWords() + ": add " + runs(found));
+                Why.SEVERAL_HISTORIES,
+                "several clusters were writing it at " + moment.inWords() + ": add " + runs(found));
     }
 
     private static String runs(List<? extends Find> found) {

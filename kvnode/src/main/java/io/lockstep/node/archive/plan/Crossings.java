@@ -194,7 +194,8 @@ final class Crossings implements Branches.Find {
                     + Times.of(byNames.passedOver().millis()) + ", were passed over");
         }
         if (hasTakenEarliest || byNames.verdict() == Verdict.EARLIEST) {
-            notes.accept("two leaders' clocks differed a little, so several states match that time. The earliest one is used");
+            notes.accept(
+                    "two leaders' clocks differed a little, so several states match that time. The earliest one is used");
         }
     }
 }

@@ -68,8 +68,8 @@ public record Excerpt(Branch branch, List<Name> segments, long afterIndex, long 
             Crossings found = new Crossings(branch, time.value() - (isStart ? 1 : 0), nowMillis);
             List<Crossings.Point> points = found.points(contents);
             if (points.size() > 1) {
-                notes.accept(
-                        "a leader's clock was wrong around " + time + ", so the list may include requests from before or after that time");
+                notes.accept("a leader's clock was wrong around " + time
+                        + ", so the list may include requests from before or after that time");
             }
             return points.isEmpty() ? found.pointsAtEdge(contents) : points;
         }

@@ -80,7 +80,8 @@ record LatestEnd(Branches branches, Contents contents, long nowMillis) {
                 Timelines.lastShared(history.getTimelinesList(), earlierHistory.getTimelinesList()) < 0
                         ? (wasEmptyBefore(earlierHistory, earlier, later) && history.getRevision() > Timelines.EMPTY)
                                 || history.getTimelinesList().stream().anyMatch(next -> hasLeft(next, later, earlier))
-                        : Kinship.departure(history, earlierHistory).stream().anyMatch(next -> hasLeft(next, later, earlier));
+                        : Kinship.departure(history, earlierHistory).stream()
+                                .anyMatch(next -> hasLeft(next, later, earlier));
         };
     }
 

@@ -86,7 +86,8 @@ public final class BatchService {
     }
 
     private CompletableFuture<TicketResponse> ticket(TicketRequest request, RpcCall call) {
-        return upgradeCheck.afterUpgrade(call)
+        return upgradeCheck
+                .afterUpgrade(call)
                 .thenCompose(ready -> reads.local(call, Reads.Cost.POINT, (view, header) -> {
                     // A standby has its source's timeline, but not its deduplication table.
                     SiteRefusal.requireLeading(view.site());
@@ -104,7 +105,8 @@ public final class BatchService {
 
     private CompletableFuture<BatchResponse> batch(BatchRequest request, RpcCall call) {
         NumberedBatch.Builder batch = RequestIds.numbered(request);
-        return upgradeCheck.afterUpgrade(call)
+        return upgradeCheck
+                .afterUpgrade(call)
                 .thenCompose(ready -> checks.check(request.getWritesList(), call))
                 .thenCompose(checked -> {
                     Ack ack = commands.ack(request.getWrites(0), call);

@@ -275,7 +275,8 @@ public final class Reads {
      */
     private <R> CompletableFuture<R> lagging(RpcCall call, ReadDial dial, long ageMillis, Cost cost, Body<R> body) {
         if (dial.local()) {
-            return CompletableFuture.failedFuture(tooStale(dial, ageMillis, "and this read may not ask another member"));
+            return CompletableFuture.failedFuture(
+                    tooStale(dial, ageMillis, "and this read may not ask another member"));
         }
         return linearizable(call, cost, body).exceptionallyCompose(failure -> {
             Throwable cause = KvException.causeOf(failure);
@@ -291,7 +292,8 @@ public final class Reads {
 
     private KvException tooStale(ReadDial dial, long ageMillis, String why) {
         metrics.tooStale();
-        String lag = ageMillis == Staleness.UNPROVEN ? "its lag is unknown" : "it may be up to " + ageMillis + " ms behind";
+        String lag =
+                ageMillis == Staleness.UNPROVEN ? "its lag is unknown" : "it may be up to " + ageMillis + " ms behind";
         return new KvException.Failed(
                 KvError.STALENESS_NOT_PROVEN,
                 lag + ", but the read allows " + dial.maxStalenessMillis().orElseThrow() + " ms (" + why + ")");

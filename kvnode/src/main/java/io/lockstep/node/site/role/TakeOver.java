@@ -152,7 +152,8 @@ public final class TakeOver {
                 .thenApply(copied -> lead)
                 .exceptionallyCompose(failure -> self.later(
                         deadlineNanos,
-                        "the last rows of the shared prefixes have not arrived yet: " + FollowException.describe(failure),
+                        "the last rows of the shared prefixes have not arrived yet: "
+                                + FollowException.describe(failure),
                         () -> prepare(deadlineNanos)));
     }
 

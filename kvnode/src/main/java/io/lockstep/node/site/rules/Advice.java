@@ -219,13 +219,15 @@ public record Advice(SiteState here, SiteAnswer look, List<SiteAnswer> others, l
         } else if (knowsOthers && !here.keepsMarks()) {
             warnings.add(
                     "this site has no term ids, so only a sample of keys can reveal a disk that was rolled back; once all"
-                            + " its members are upgraded and you will not downgrade them, run " + AdvisedCommands.finishUpgrade(here.site()));
+                            + " its members are upgraded and you will not downgrade them, run "
+                            + AdvisedCommands.finishUpgrade(here.site()));
         }
         if (source != null
                 && source.fitness().getAuthEnabled()
                 && !here.fitness().getAuthEnabled()) {
-            warnings.add("auth is enabled at the source but not at this site, so anybody can read all keys here: enable it,"
-                    + " or copy the users with " + AdvisedCommands.followWithUsers(here.site(), source.site()));
+            warnings.add(
+                    "auth is enabled at the source but not at this site, so anybody can read all keys here: enable it,"
+                            + " or copy the users with " + AdvisedCommands.followWithUsers(here.site(), source.site()));
         }
         if (knowsOthers && here.fitness().getSharedPrefixes() > 0 && !here.keepsMarks()) {
             warnings.add("this site shares prefixes, but a standby" + WITHOUT_INHERITANCE);

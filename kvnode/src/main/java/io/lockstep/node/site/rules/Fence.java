@@ -58,11 +58,13 @@ public final class Fence {
     public static Optional<String> objection(SiteState here, SiteAnswer look) {
         SiteState standby = look.site();
         if (standby == null) {
-            return Optional.of("it runs with --site-lease, but can't reach this site to have its lease confirmed: " + look.why());
+            return Optional.of(
+                    "it runs with --site-lease, but can't reach this site to have its lease confirmed: " + look.why());
         }
         return confirms(standby, here)
                 ? Optional.empty()
-                : Optional.of("it runs with --site-lease, but this site can't confirm that lease: upgrade all members of this site to 0.3.0 or newer");
+                : Optional.of(
+                        "it runs with --site-lease, but this site can't confirm that lease: upgrade all members of this site to 0.3.0 or newer");
     }
 
     /**

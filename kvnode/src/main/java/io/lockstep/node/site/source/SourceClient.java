@@ -93,7 +93,8 @@ public final class SourceClient implements AutoCloseable {
             return HostPort.parse("endpoints", endpoint.contains("://") ? endpoint : "http://" + endpoint);
         } catch (ConfigException e) {
             throw new IllegalArgumentException(
-                    "endpoint \"" + endpoint + "\" must have the form http://host:port, https://host:port or host:port", e);
+                    "endpoint \"" + endpoint + "\" must have the form http://host:port, https://host:port or host:port",
+                    e);
         }
     }
 

@@ -35,8 +35,7 @@ import org.junit.jupiter.api.Test;
 
 /** A client that stops reading holds nothing for ever: what its stream has taken is given back. */
 class UnreadStreamTest {
-    private static final String TEXT =
-            "lockstep: the client has not read from the stream for too long: open it again";
+    private static final String TEXT = "lockstep: the client has not read from the stream for too long: open it again";
     private static final ByteString KEY = ByteString.copyFromUtf8("k");
     private static final ByteString LARGE = ByteString.copyFrom(new byte[32 * 1024]);
 
