@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import io.lockstep.bench.ceiling.NullServer;
-import io.lockstep.node.ports.SparePorts;
+import io.lockstep.node.boot.ports.SparePorts;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Files;

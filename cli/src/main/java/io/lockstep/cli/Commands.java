@@ -101,11 +101,11 @@ public final class Commands {
                     command("snapshot save", "snapshot.SnapshotSaveCommand"),
                     delegated(
                             "snapshot status",
-                            "io.lockstep.node.restore.BackupCommands",
+                            "io.lockstep.node.datadir.restore.BackupCommands",
                             "Checks a backup, and prints its hash, revision, number of keys and size."),
                     delegated(
                             "snapshot restore",
-                            "io.lockstep.node.restore.BackupCommands",
+                            "io.lockstep.node.datadir.restore.BackupCommands",
                             "Creates a member's data directory from a backup."),
                     withServer("snapshot import", "snapshot.SnapshotImportCommand"),
                     withServer("recover", "recover.RecoverCommand"),

@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.lockstep.node.KvNode;
+import io.lockstep.node.boot.ports.SparePorts;
 import io.lockstep.node.config.NodeFlags;
 import io.lockstep.node.config.SettingSources;
-import io.lockstep.node.ports.SparePorts;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;

@@ -13,7 +13,7 @@ import io.lockstep.api.MaintenanceGrpc;
 import io.lockstep.api.PutRequest;
 import io.lockstep.api.SnapshotRequest;
 import io.lockstep.api.SnapshotResponse;
-import io.lockstep.node.backup.BackupReader;
+import io.lockstep.node.datadir.backup.BackupReader;
 import io.lockstep.node.embedded.EmbeddedCluster;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lockstep.cli.command.Console;
 import io.lockstep.cli.usage.CommandFailed;
-import io.lockstep.node.ports.SparePorts;
+import io.lockstep.node.boot.ports.SparePorts;
 import java.io.InputStream;
 import java.nio.file.Path;
 import java.util.ArrayList;

@@ -2,7 +2,7 @@ package io.lockstep.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.lockstep.node.restore.BackupCommands;
+import io.lockstep.node.datadir.restore.BackupCommands;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

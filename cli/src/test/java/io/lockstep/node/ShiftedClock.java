@@ -1,11 +1,11 @@
 package io.lockstep.node;
 
-import io.lockstep.node.clock.UpkeepClock;
+import io.lockstep.node.base.clock.UpkeepClock;
+import io.lockstep.node.boot.wiring.CatchUpAtStart;
+import io.lockstep.node.boot.wiring.Node;
+import io.lockstep.node.boot.wiring.NodeHost;
+import io.lockstep.node.boot.wiring.PeerCut;
 import io.lockstep.node.config.NodeConfig;
-import io.lockstep.node.wiring.CatchUpAtStart;
-import io.lockstep.node.wiring.Node;
-import io.lockstep.node.wiring.NodeHost;
-import io.lockstep.node.wiring.PeerCut;
 import java.time.Duration;
 
 /** The wall clock of one machine, which a test can set wrong while its node runs. */

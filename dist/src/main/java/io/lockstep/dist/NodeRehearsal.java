@@ -1,7 +1,7 @@
 package io.lockstep.dist;
 
+import io.lockstep.node.boot.process.NodeProcess;
 import io.lockstep.node.embedded.EmbeddedCluster;
-import io.lockstep.node.process.NodeProcess;
 import java.io.File;
 import java.io.IOException;
 import java.io.OutputStream;

@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.lockstep.node.KvNode;
+import io.lockstep.node.boot.ports.SparePorts;
 import io.lockstep.node.config.HostPort;
 import io.lockstep.node.config.NodeConfig;
-import io.lockstep.node.ports.SparePorts;
-import io.lockstep.node.restore.Restoration;
+import io.lockstep.node.datadir.restore.Restoration;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Files;

@@ -6,8 +6,8 @@ import static org.awaitility.Awaitility.await;
 
 import com.google.protobuf.ByteString;
 import io.lockstep.api.ResponseHeader;
+import io.lockstep.node.boot.ports.SparePorts;
 import io.lockstep.node.error.KvError;
-import io.lockstep.node.ports.SparePorts;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;

@@ -1,6 +1,6 @@
 package io.lockstep.node;
 
-import io.lockstep.node.restore.BackupCommands;
+import io.lockstep.node.datadir.restore.BackupCommands;
 
 /**
  * The commands {@code kv snapshot status} and {@code kv snapshot restore}.

@@ -2,7 +2,7 @@ package io.lockstep.node;
 
 import io.lockstep.api.mvcc.Event;
 import io.lockstep.api.mvcc.KeyValue;
-import io.lockstep.node.restore.BackupBuilder;
+import io.lockstep.node.datadir.restore.BackupBuilder;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Path;

@@ -1,13 +1,13 @@
 package io.lockstep.node;
 
 import io.grpc.Channel;
-import io.lockstep.node.clock.UpkeepClock;
+import io.lockstep.node.base.clock.UpkeepClock;
+import io.lockstep.node.boot.wiring.CatchUpAtStart;
+import io.lockstep.node.boot.wiring.Node;
+import io.lockstep.node.boot.wiring.NodeHost;
+import io.lockstep.node.boot.wiring.PeerCut;
 import io.lockstep.node.config.ConfigException;
 import io.lockstep.node.config.NodeConfig;
-import io.lockstep.node.wiring.CatchUpAtStart;
-import io.lockstep.node.wiring.Node;
-import io.lockstep.node.wiring.NodeHost;
-import io.lockstep.node.wiring.PeerCut;
 import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.Objects;

@@ -1,7 +1,7 @@
 package io.lockstep.node;
 
 import ch.qos.logback.classic.spi.ConfiguratorRank;
-import io.lockstep.node.logging.LogConfigurator;
+import io.lockstep.node.boot.logging.LogConfigurator;
 
 /**
  * Configures Logback as in the process of a node.

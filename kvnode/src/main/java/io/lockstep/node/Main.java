@@ -1,7 +1,7 @@
 package io.lockstep.node;
 
-import io.lockstep.node.process.AddressCache;
-import io.lockstep.node.process.NodeProcess;
+import io.lockstep.node.boot.process.AddressCache;
+import io.lockstep.node.boot.process.NodeProcess;
 
 /** The entry point of a node's process. Only this class may end the process. */
 public final class Main {

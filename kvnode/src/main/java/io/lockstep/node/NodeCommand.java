@@ -1,6 +1,6 @@
 package io.lockstep.node;
 
-import io.lockstep.node.process.NodeProcess;
+import io.lockstep.node.boot.process.NodeProcess;
 
 /**
  * The command {@code kv node}.

@@ -1,7 +1,7 @@
 package io.lockstep.node;
 
+import io.lockstep.node.boot.wiring.Node;
 import io.lockstep.node.config.NodeConfig;
-import io.lockstep.node.wiring.Node;
 import io.lockstep.proto.fault.LinkFaults;
 import java.time.Duration;
 import java.util.Map;

@@ -1,6 +1,6 @@
 package io.lockstep.node;
 
-import io.lockstep.node.version.Version;
+import io.lockstep.node.base.version.Version;
 
 /**
  * The version of this software.

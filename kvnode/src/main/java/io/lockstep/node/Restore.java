@@ -1,7 +1,7 @@
 package io.lockstep.node;
 
 import io.lockstep.node.config.HostPort;
-import io.lockstep.node.restore.Restoration;
+import io.lockstep.node.datadir.restore.Restoration;
 import io.lockstep.proto.backup.BackupManifest;
 import java.io.IOException;
 import java.nio.file.Path;

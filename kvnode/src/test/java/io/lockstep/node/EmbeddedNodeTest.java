@@ -19,7 +19,7 @@ import io.lockstep.api.PutRequest;
 import io.lockstep.api.RangeRequest;
 import io.lockstep.api.RangeResponse;
 import io.lockstep.node.config.NodeConfig;
-import io.lockstep.node.directory.DataDirectory;
+import io.lockstep.node.datadir.directory.DataDirectory;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;

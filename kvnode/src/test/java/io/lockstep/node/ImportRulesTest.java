@@ -48,7 +48,7 @@ class ImportRulesTest {
 
         /** A name is that of a package, or of a class and what is nested in it. */
         boolean allows(JavaClass target) {
-            return Stream.of(packages, imports, List.of("clock", "layout"))
+            return Stream.of(packages, imports, List.of("base.clock", "base.layout"))
                     .flatMap(List::stream)
                     .map(name -> BASE + "." + name)
                     .anyMatch(name -> target.getPackageName().equals(name)
@@ -64,7 +64,7 @@ class ImportRulesTest {
                 .skip(2)
                 .takeWhile(line -> line.startsWith("|"))
                 .filter(line ->
-                        Stream.of("| root", "| `wiring`", "| `embedded`").noneMatch(line::startsWith))
+                        Stream.of("| root", "| `boot.wiring`", "| `embedded`").noneMatch(line::startsWith))
                 .map(Row::parse)
                 .toList();
     }
@@ -97,12 +97,14 @@ class ImportRulesTest {
     @Test
     void everyPackage_isInTheTable() throws IOException {
         String[] known = Stream.concat(
-                        rows().stream().flatMap(row -> row.packages().stream()), Stream.of("wiring", "embedded"))
+                        rows().stream().flatMap(row -> row.packages().stream()), Stream.of("boot.wiring", "embedded"))
                 .map(name -> BASE + "." + name)
                 .toArray(String[]::new);
         classes()
                 .that()
                 .resideOutsideOfPackage(BASE)
+                .and()
+                .doNotHaveSimpleName("package-info")
                 .should()
                 .resideInAnyPackage(known)
                 .check(classes);
@@ -123,7 +125,7 @@ class ImportRulesTest {
     void wiring_knowsNothingOfTheApi() {
         noClasses()
                 .that()
-                .resideInAPackage(BASE + ".wiring")
+                .resideInAPackage(BASE + ".boot.wiring")
                 .should()
                 .dependOnClassesThat()
                 .resideInAPackage(BASE)
@@ -157,7 +159,7 @@ class ImportRulesTest {
     void rocksDb_isUsedByStorageAlone() {
         noClasses()
                 .that()
-                .resideOutsideOfPackage(BASE + ".storage..")
+                .resideOutsideOfPackage(BASE + ".state.storage..")
                 .and()
                 .doNotHaveFullyQualifiedName(BASE + ".raft.log.LogStorageSettings")
                 .should()
@@ -181,7 +183,7 @@ class ImportRulesTest {
     void errorsAndReplicatedCode_knowNoTransport() {
         noClasses()
                 .that()
-                .resideInAnyPackage(packages("error", "storage", "mvcc", "lease", "auth", "share", "writer", "apply"))
+                .resideInAnyPackage(packages("error", "state.storage", "state.mvcc", "state.lease", "state.auth", "state.share", "state.writer", "state.apply"))
                 .should()
                 .dependOnClassesThat()
                 .resideInAnyPackage("io.grpc..", "io.netty..")
@@ -192,7 +194,7 @@ class ImportRulesTest {
     void replicatedCode_readsNoClockNoRandomNumbersAndNoHashOrder() {
         noClasses()
                 .that()
-                .resideInAnyPackage(packages("mvcc", "lease", "auth", "share", "writer", "apply"))
+                .resideInAnyPackage(packages("state.mvcc", "state.lease", "state.auth", "state.share", "state.writer", "state.apply"))
                 .should()
                 .callMethod(System.class, "currentTimeMillis")
                 .orShould()
@@ -230,8 +232,8 @@ class ImportRulesTest {
         assertThat(usersOf("java.lang.System.nanoTime"))
                 .filteredOn(
                         name -> name.matches(
-                                "(upkeep|archive|writer|apply|mvcc|share)\\..*|wiring.(Node(Upkeep|Writers|Archive|Storage)|PartConfigs|StateComparison)"))
-                .containsOnly("upkeep.Breaks");
+                                "(serve.upkeep|archive|state.(writer|apply|mvcc|share))\\..*|boot.wiring.(Node(Upkeep|Writers|Archive|Storage)|PartConfigs|StateComparison)"))
+                .containsOnly("serve.upkeep.Breaks");
     }
 
     /** The exceptions run once at a start or without a node, or watch the machine's clock itself. */
@@ -240,10 +242,10 @@ class ImportRulesTest {
         assertThat(
                         usersOf(
                                 "java.lang.System.currentTimeMillis|java.time.\\w+.now|java.time.(Clock|InstantSource).system.*"))
-                .filteredOn(name -> !name.matches("(clock|recover|restore|archive.read)\\..*"))
-                .isSubsetOf("identity.ClusterOfOne", "ports.NodeTls", "raft.Twins", "read.Clocks");
+                .filteredOn(name -> !name.matches("(base.clock|datadir.(recover|restore)|archive.read)\\..*"))
+                .isSubsetOf("datadir.identity.ClusterOfOne", "boot.ports.NodeTls", "raft.Twins", "serve.read.Clocks");
         assertThat(usersOf(".*UpkeepClock.SYSTEM"))
-                .containsOnly("clock.UpkeepClock", "KvNode", "process.NodeProcess", "apply.ReplicatedState");
+                .containsOnly("base.clock.UpkeepClock", "KvNode", "boot.process.NodeProcess", "state.apply.ReplicatedState");
     }
 
     /** A new job gets its ticks from NodeBackground. Apart from the state's, these timers serve Raft and connections. */
@@ -251,7 +253,7 @@ class ImportRulesTest {
     void periodicJobs_haveNoTimersOfTheirOwn() {
         assertThat(usersOf(".*\\.schedule(WithFixedDelay|AtFixedRate)|java.util.Timer\\..*"))
                 .containsOnly(
-                        "apply.HousekeepingThread", "raft.WatchdogThread", "rpc.port.ClientPort", "watch.WatchHub");
+                        "state.apply.HousekeepingThread", "raft.WatchdogThread", "rpc.port.ClientPort", "serve.watch.WatchHub");
     }
 
     /** Returns the top-level classes that call, refer to or read a member whose full name matches. */
@@ -266,9 +268,8 @@ class ImportRulesTest {
     }
 
     private static String[] packages(String... names) {
-        // The package below share holds its links, which are not replicated.
         return Stream.of(names)
-                .map(name -> BASE + "." + name + (name.equals("share") ? "" : ".."))
+                .map(name -> BASE + "." + name + "..")
                 .toArray(String[]::new);
     }
 }

@@ -1,6 +1,6 @@
 package io.lockstep.node;
 
-import io.lockstep.node.wiring.Node;
+import io.lockstep.node.boot.wiring.Node;
 
 /** Lets tests of other packages reach the node behind the public handle. */
 public final class Inner {

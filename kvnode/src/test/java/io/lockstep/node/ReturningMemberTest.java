@@ -10,7 +10,7 @@ import io.lockstep.api.StatusRequest;
 import io.lockstep.node.config.EmbeddedConfig;
 import io.lockstep.node.config.NodeConfig;
 import io.lockstep.node.config.Recovery;
-import io.lockstep.node.restore.RestorationTest;
+import io.lockstep.node.datadir.restore.RestorationTest;
 import io.lockstep.proto.file.DurableFiles;
 import io.lockstep.proto.peer.Progress;
 import io.lockstep.proto.peer.RunRecord;

@@ -1,6 +1,6 @@
 package io.lockstep.bench.micro;
 
-import io.lockstep.node.mvcc.ReadView;
+import io.lockstep.node.state.mvcc.ReadView;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;

@@ -2,8 +2,8 @@ package io.lockstep.bench.micro;
 
 import com.google.protobuf.ByteString;
 import io.lockstep.api.RangeRequest;
-import io.lockstep.node.mvcc.RangeResult;
-import io.lockstep.node.mvcc.ReadView;
+import io.lockstep.node.state.mvcc.RangeResult;
+import io.lockstep.node.state.mvcc.ReadView;
 import java.io.IOException;
 import java.util.SplittableRandom;
 import org.openjdk.jmh.annotations.Benchmark;

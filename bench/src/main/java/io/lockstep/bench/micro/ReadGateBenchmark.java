@@ -1,9 +1,9 @@
 package io.lockstep.bench.micro;
 
-import io.lockstep.node.read.Position;
-import io.lockstep.node.read.ReadGate;
-import io.lockstep.node.read.ReadLimits;
-import io.lockstep.node.read.StalenessBound;
+import io.lockstep.node.serve.read.Position;
+import io.lockstep.node.serve.read.ReadGate;
+import io.lockstep.node.serve.read.ReadLimits;
+import io.lockstep.node.serve.read.StalenessBound;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;

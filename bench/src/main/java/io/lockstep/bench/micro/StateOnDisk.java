@@ -1,10 +1,10 @@
 package io.lockstep.bench.micro;
 
-import io.lockstep.node.apply.ApplyListener;
-import io.lockstep.node.apply.ReplicatedState;
-import io.lockstep.node.apply.StateConfig;
-import io.lockstep.node.apply.StateLimits;
-import io.lockstep.node.mvcc.ReadView;
+import io.lockstep.node.state.apply.ApplyListener;
+import io.lockstep.node.state.apply.ReplicatedState;
+import io.lockstep.node.state.apply.StateConfig;
+import io.lockstep.node.state.apply.StateLimits;
+import io.lockstep.node.state.mvcc.ReadView;
 import io.lockstep.proto.file.DurableFiles;
 import io.lockstep.proto.log.Command;
 import io.lockstep.proto.log.MemberRecord;

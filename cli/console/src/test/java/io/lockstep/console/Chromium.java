@@ -5,7 +5,7 @@ import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.abort;
 
 import com.sun.security.auth.module.UnixSystem;
-import io.lockstep.node.ports.SparePorts;
+import io.lockstep.node.boot.ports.SparePorts;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;

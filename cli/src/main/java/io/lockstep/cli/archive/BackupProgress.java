@@ -2,8 +2,8 @@ package io.lockstep.cli.archive;
 
 import io.lockstep.cli.command.Console;
 import io.lockstep.cli.command.Progress;
-import io.lockstep.node.backup.ReadListener;
-import io.lockstep.node.restore.BackupCommands;
+import io.lockstep.node.datadir.backup.ReadListener;
+import io.lockstep.node.datadir.restore.BackupCommands;
 
 /** Shows the progress and the warnings of the server's code for backups and archives. */
 public final class BackupProgress implements ReadListener {

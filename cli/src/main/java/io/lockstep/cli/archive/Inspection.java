@@ -18,7 +18,7 @@ import io.lockstep.node.archive.plan.Planner;
 import io.lockstep.node.archive.read.AuditTrail;
 import io.lockstep.node.archive.read.Request;
 import io.lockstep.node.archive.read.Verification;
-import io.lockstep.node.position.TimeToPosition;
+import io.lockstep.node.base.position.TimeToPosition;
 import io.lockstep.proto.failure.Reason;
 import io.lockstep.proto.text.ShellWord;
 import io.lockstep.proto.time.Times;

@@ -2,8 +2,8 @@ package io.lockstep.cli.recover;
 
 import io.lockstep.cli.command.ClusterFile;
 import io.lockstep.cli.local.LocalArchive;
-import io.lockstep.node.recover.ArchiveSetting;
-import io.lockstep.node.recover.Place;
+import io.lockstep.node.datadir.recover.ArchiveSetting;
+import io.lockstep.node.datadir.recover.Place;
 import io.lockstep.proto.backup.FormerMember;
 import java.io.IOException;
 import java.nio.file.Path;

@@ -3,7 +3,7 @@ package io.lockstep.cli.snapshot;
 import io.lockstep.cli.command.Console;
 import io.lockstep.cli.command.OutputFile;
 import io.lockstep.cli.command.Progress;
-import io.lockstep.node.directory.StoppedMember;
+import io.lockstep.node.datadir.directory.StoppedMember;
 import java.io.IOException;
 import java.nio.file.Path;
 

@@ -17,7 +17,7 @@ import io.lockstep.client.ClientException;
 import io.lockstep.client.KvClient;
 import io.lockstep.client.Watch;
 import io.lockstep.client.WatchListener;
-import io.lockstep.node.restore.BackupBuilder;
+import io.lockstep.node.datadir.restore.BackupBuilder;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;

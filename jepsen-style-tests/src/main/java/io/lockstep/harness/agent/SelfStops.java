@@ -1,12 +1,12 @@
 package io.lockstep.harness.agent;
 
-import io.lockstep.node.mvcc.ReadView;
-import io.lockstep.node.read.Position;
-import io.lockstep.node.read.RoundQuestion;
-import io.lockstep.node.read.Staleness;
-import io.lockstep.node.read.StalenessBound;
+import io.lockstep.node.boot.wiring.Decorator;
 import io.lockstep.node.rpc.Views;
-import io.lockstep.node.wiring.Decorator;
+import io.lockstep.node.serve.read.Position;
+import io.lockstep.node.serve.read.RoundQuestion;
+import io.lockstep.node.serve.read.Staleness;
+import io.lockstep.node.serve.read.StalenessBound;
+import io.lockstep.node.state.mvcc.ReadView;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -2,10 +2,10 @@ package io.lockstep.harness.cluster;
 
 import io.lockstep.client.Endpoint;
 import io.lockstep.client.KvClient;
-import io.lockstep.node.backup.BackupReader;
 import io.lockstep.node.config.HostPort;
-import io.lockstep.node.directory.StoppedMember;
-import io.lockstep.node.restore.Restoration;
+import io.lockstep.node.datadir.backup.BackupReader;
+import io.lockstep.node.datadir.directory.StoppedMember;
+import io.lockstep.node.datadir.restore.Restoration;
 import io.lockstep.proto.backup.BackupManifest;
 import java.io.IOException;
 import java.io.OutputStream;

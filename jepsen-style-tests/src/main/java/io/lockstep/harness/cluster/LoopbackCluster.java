@@ -7,7 +7,7 @@ import io.lockstep.harness.process.Pause;
 import io.lockstep.harness.process.ProcessUsage;
 import io.lockstep.harness.process.ServerProcess;
 import io.lockstep.harness.server.ServerKind;
-import io.lockstep.node.ports.SparePorts;
+import io.lockstep.node.boot.ports.SparePorts;
 import io.lockstep.proto.file.DurableFiles;
 import java.io.IOException;
 import java.nio.file.Files;

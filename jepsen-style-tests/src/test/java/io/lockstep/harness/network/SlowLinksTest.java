@@ -2,7 +2,7 @@ package io.lockstep.harness.network;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.lockstep.node.ports.SparePorts;
+import io.lockstep.node.boot.ports.SparePorts;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;

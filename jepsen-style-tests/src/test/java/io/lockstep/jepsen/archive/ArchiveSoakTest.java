@@ -21,7 +21,7 @@ import io.lockstep.node.archive.read.Archive;
 import io.lockstep.node.archive.read.Replay;
 import io.lockstep.node.archive.read.Verification;
 import io.lockstep.node.archive.store.Vault;
-import io.lockstep.node.backup.ReadListener;
+import io.lockstep.node.datadir.backup.ReadListener;
 import io.lockstep.proto.backup.BackupManifest;
 import java.io.IOException;
 import java.io.OutputStream;

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.lockstep.harness.network.Relay;
 import io.lockstep.harness.process.ServerProcess;
 import io.lockstep.jepsen.run.Machine;
-import io.lockstep.node.ports.SparePorts;
+import io.lockstep.node.boot.ports.SparePorts;
 import java.net.InetSocketAddress;
 import java.net.URI;
 import java.nio.file.Path;

@@ -10,7 +10,7 @@ import io.lockstep.jepsen.archive.ShiftedCluster.Write;
 import io.lockstep.node.archive.plan.Moment;
 import io.lockstep.node.archive.read.Archive;
 import io.lockstep.node.archive.store.Vault;
-import io.lockstep.node.backup.BackupReader;
+import io.lockstep.node.datadir.backup.BackupReader;
 import io.lockstep.proto.backup.BackupManifest;
 import io.lockstep.proto.time.Times;
 import java.io.ByteArrayOutputStream;

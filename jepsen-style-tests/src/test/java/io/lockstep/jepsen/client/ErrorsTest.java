@@ -13,7 +13,7 @@ import io.lockstep.api.PutResponse;
 import io.lockstep.jepsen.history.Action;
 import io.lockstep.jepsen.history.Consistency;
 import io.lockstep.jepsen.history.Outcome;
-import io.lockstep.node.ports.SparePorts;
+import io.lockstep.node.boot.ports.SparePorts;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.concurrent.CountDownLatch;

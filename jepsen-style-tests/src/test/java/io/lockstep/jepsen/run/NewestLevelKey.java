@@ -1,10 +1,10 @@
 package io.lockstep.jepsen.run;
 
 import com.google.protobuf.ByteString;
-import io.lockstep.node.apply.ClusterLevel;
-import io.lockstep.node.apply.FeatureLevel;
-import io.lockstep.node.propose.Levels;
-import io.lockstep.node.wiring.Decorator;
+import io.lockstep.node.boot.wiring.Decorator;
+import io.lockstep.node.serve.propose.Levels;
+import io.lockstep.node.state.apply.ClusterLevel;
+import io.lockstep.node.state.apply.FeatureLevel;
 import io.lockstep.proto.log.CommandOrBuilder;
 
 /**

@@ -1,7 +1,7 @@
 package io.lockstep.jepsen.run;
 
 import io.lockstep.harness.server.LockstepServer;
-import io.lockstep.node.apply.FeatureLevel;
+import io.lockstep.node.state.apply.FeatureLevel;
 import java.io.File;
 import java.io.IOException;
 import java.net.URL;

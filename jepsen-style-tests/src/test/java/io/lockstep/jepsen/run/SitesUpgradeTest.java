@@ -16,7 +16,7 @@ import io.lockstep.jepsen.client.NodeClient;
 import io.lockstep.jepsen.history.Action;
 import io.lockstep.jepsen.history.Consistency;
 import io.lockstep.jepsen.history.Version;
-import io.lockstep.node.apply.FeatureLevel;
+import io.lockstep.node.state.apply.FeatureLevel;
 import java.io.IOException;
 import java.net.URLClassLoader;
 import java.nio.file.Path;

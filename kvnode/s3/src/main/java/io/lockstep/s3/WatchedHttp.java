@@ -1,6 +1,6 @@
 package io.lockstep.s3;
 
-import io.lockstep.node.loops.DaemonThreads;
+import io.lockstep.node.base.loops.DaemonThreads;
 import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;

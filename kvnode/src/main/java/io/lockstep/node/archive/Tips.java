@@ -2,7 +2,7 @@ package io.lockstep.node.archive;
 
 import com.google.common.collect.Iterables;
 import com.google.common.collect.Lists;
-import io.lockstep.node.position.TimeToPosition;
+import io.lockstep.node.base.position.TimeToPosition;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Comparator;

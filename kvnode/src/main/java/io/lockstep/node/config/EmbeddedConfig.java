@@ -1,6 +1,6 @@
 package io.lockstep.node.config;
 
-import io.lockstep.node.layout.DataEntry;
+import io.lockstep.node.base.layout.DataEntry;
 import io.lockstep.proto.failure.Reason;
 import io.lockstep.proto.file.DurableFiles;
 import io.lockstep.proto.file.Posix;

@@ -1,6 +1,6 @@
 package io.lockstep.node.config;
 
-import io.lockstep.node.layout.DataEntry;
+import io.lockstep.node.base.layout.DataEntry;
 import io.lockstep.proto.text.ShellWord;
 import java.io.File;
 import java.nio.file.Files;

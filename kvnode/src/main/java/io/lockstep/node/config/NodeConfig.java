@@ -1,6 +1,6 @@
 package io.lockstep.node.config;
 
-import io.lockstep.node.layout.Holdings;
+import io.lockstep.node.base.layout.Holdings;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;

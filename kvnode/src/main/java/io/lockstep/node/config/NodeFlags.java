@@ -1,6 +1,6 @@
 package io.lockstep.node.config;
 
-import io.lockstep.node.layout.Holdings;
+import io.lockstep.node.base.layout.Holdings;
 import io.lockstep.proto.text.ShellWord;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,12 +1,12 @@
 package io.lockstep.node.config;
 
+import io.lockstep.node.base.layout.Holdings;
 import io.lockstep.node.config.etcd.BitnamiVariables;
 import io.lockstep.node.config.etcd.Fate;
 import io.lockstep.node.config.etcd.Given;
 import io.lockstep.node.config.etcd.PassedOver;
 import io.lockstep.node.config.file.SettingsFile;
 import io.lockstep.node.config.file.SettingsText;
-import io.lockstep.node.layout.Holdings;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;

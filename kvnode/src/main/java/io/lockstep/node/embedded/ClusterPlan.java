@@ -1,6 +1,6 @@
 package io.lockstep.node.embedded;
 
-import io.lockstep.node.ports.SparePorts;
+import io.lockstep.node.boot.ports.SparePorts;
 import io.lockstep.proto.file.DurableFiles;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;

@@ -3,7 +3,7 @@ package io.lockstep.node.embedded;
 import io.grpc.Channel;
 import io.lockstep.node.KvNode;
 import io.lockstep.node.NodeFaults;
-import io.lockstep.node.ports.SparePorts;
+import io.lockstep.node.boot.ports.SparePorts;
 import io.lockstep.proto.fault.LinkFaults;
 import java.io.IOException;
 import java.io.UncheckedIOException;

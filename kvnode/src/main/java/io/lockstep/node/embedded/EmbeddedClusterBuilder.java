@@ -1,11 +1,11 @@
 package io.lockstep.node.embedded;
 
+import io.lockstep.node.boot.ports.SparePorts;
 import io.lockstep.node.config.AuthSettings;
 import io.lockstep.node.config.NodeConfig;
 import io.lockstep.node.config.NodeLimits;
 import io.lockstep.node.config.SiteAccess;
 import io.lockstep.node.config.Upkeep;
-import io.lockstep.node.ports.SparePorts;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;

@@ -2,8 +2,8 @@ package io.lockstep.node.embedded;
 
 import io.grpc.Channel;
 import io.lockstep.node.KvNode;
+import io.lockstep.node.base.loops.DaemonThreads;
 import io.lockstep.node.config.NodeConfig;
-import io.lockstep.node.loops.DaemonThreads;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;

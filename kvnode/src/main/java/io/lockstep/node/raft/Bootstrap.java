@@ -2,10 +2,10 @@ package io.lockstep.node.raft;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
+import io.lockstep.node.base.layout.DataEntry;
+import io.lockstep.node.base.layout.Holdings;
 import io.lockstep.node.error.KvError;
 import io.lockstep.node.error.KvException;
-import io.lockstep.node.layout.DataEntry;
-import io.lockstep.node.layout.Holdings;
 import io.lockstep.proto.file.DurableFiles;
 import io.lockstep.proto.peer.FoundingRecord;
 import io.lockstep.proto.peer.FoundingReply;

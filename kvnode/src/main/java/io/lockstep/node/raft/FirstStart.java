@@ -1,8 +1,8 @@
 package io.lockstep.node.raft;
 
 import com.google.protobuf.ByteString;
-import io.lockstep.node.layout.Holdings;
-import io.lockstep.node.loops.DaemonThreads;
+import io.lockstep.node.base.layout.Holdings;
+import io.lockstep.node.base.loops.DaemonThreads;
 import io.lockstep.node.raft.transport.PeerTransport;
 import io.lockstep.proto.failure.Reason;
 import io.lockstep.proto.peer.JoinReply;

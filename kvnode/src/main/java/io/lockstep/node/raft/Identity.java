@@ -1,7 +1,7 @@
 package io.lockstep.node.raft;
 
-import io.lockstep.node.layout.DataEntry;
-import io.lockstep.node.layout.Holdings;
+import io.lockstep.node.base.layout.DataEntry;
+import io.lockstep.node.base.layout.Holdings;
 import io.lockstep.node.raft.log.StartChecks;
 import io.lockstep.proto.failure.Reason;
 import io.lockstep.proto.file.DurableFiles;

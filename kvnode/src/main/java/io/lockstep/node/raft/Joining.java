@@ -1,6 +1,6 @@
 package io.lockstep.node.raft;
 
-import io.lockstep.node.layout.DataEntry;
+import io.lockstep.node.base.layout.DataEntry;
 import io.lockstep.node.raft.transport.JoinClient;
 import io.lockstep.proto.file.DurableFiles;
 import io.lockstep.proto.peer.JoinRecord;

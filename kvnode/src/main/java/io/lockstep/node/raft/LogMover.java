@@ -1,6 +1,6 @@
 package io.lockstep.node.raft;
 
-import io.lockstep.node.loops.DaemonThreads;
+import io.lockstep.node.base.loops.DaemonThreads;
 import io.lockstep.node.raft.log.GuardedLogStorage;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.SynchronousQueue;

@@ -1,8 +1,8 @@
 package io.lockstep.node.raft;
 
-import io.lockstep.node.tls.MemberTls;
-import io.lockstep.node.tls.PemFiles;
-import io.lockstep.node.tls.TlsRules;
+import io.lockstep.node.base.tls.MemberTls;
+import io.lockstep.node.base.tls.PemFiles;
+import io.lockstep.node.base.tls.TlsRules;
 import java.nio.file.Path;
 import java.util.Optional;
 

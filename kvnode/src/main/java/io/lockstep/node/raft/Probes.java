@@ -1,6 +1,6 @@
 package io.lockstep.node.raft;
 
-import io.lockstep.node.loops.DaemonThreads;
+import io.lockstep.node.base.loops.DaemonThreads;
 import io.lockstep.node.raft.transport.JoinClient;
 import io.lockstep.proto.peer.FoundingRecord;
 import io.lockstep.proto.peer.JoinReply;

@@ -1,6 +1,6 @@
 package io.lockstep.node.raft;
 
-import io.lockstep.node.loops.DaemonThreads;
+import io.lockstep.node.base.loops.DaemonThreads;
 import io.lockstep.node.raft.Pace.Level;
 import io.lockstep.node.raft.StallRules.Verdict;
 import io.lockstep.node.raft.StallRules.Voters;

@@ -6,7 +6,7 @@ import com.alipay.sofa.jraft.entity.LogId;
 import com.alipay.sofa.jraft.option.RaftOptions;
 import com.alipay.sofa.jraft.storage.snapshot.Snapshot;
 import com.alipay.sofa.jraft.storage.snapshot.local.LocalSnapshotMetaTable;
-import io.lockstep.node.layout.DataEntry;
+import io.lockstep.node.base.layout.DataEntry;
 import io.lockstep.node.raft.log.GuardedLogStorage;
 import io.lockstep.node.raft.log.LogSalvage;
 import io.lockstep.node.raft.log.StartChecks;

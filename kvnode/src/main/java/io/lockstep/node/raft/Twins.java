@@ -1,7 +1,7 @@
 package io.lockstep.node.raft;
 
-import io.lockstep.node.layout.DataEntry;
-import io.lockstep.node.loops.DaemonThreads;
+import io.lockstep.node.base.layout.DataEntry;
+import io.lockstep.node.base.loops.DaemonThreads;
 import io.lockstep.proto.peer.Standing;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -1,6 +1,6 @@
 package io.lockstep.node.raft;
 
-import io.lockstep.node.loops.DaemonThreads;
+import io.lockstep.node.base.loops.DaemonThreads;
 import io.lockstep.node.raft.ReplicationWatchdog.PeerProgress;
 import io.lockstep.node.raft.ReplicationWatchdog.Verdict;
 import io.lockstep.node.raft.transport.AppendProgress;

@@ -1,10 +1,10 @@
 package io.lockstep.node.rpc;
 
+import io.lockstep.node.base.loops.DaemonThreads;
 import io.lockstep.node.error.KvError;
 import io.lockstep.node.error.KvException;
-import io.lockstep.node.loops.DaemonThreads;
-import io.lockstep.node.mvcc.AnswerFile;
-import io.lockstep.node.mvcc.LongAnswer;
+import io.lockstep.node.state.mvcc.AnswerFile;
+import io.lockstep.node.state.mvcc.LongAnswer;
 import io.lockstep.proto.failure.Reason;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;

@@ -1,9 +1,9 @@
 package io.lockstep.node.rpc;
 
-import io.lockstep.node.read.ReadBarrier;
-import io.lockstep.node.read.Staleness;
 import io.lockstep.node.rpc.auth.LogIns;
-import io.lockstep.node.watch.WatchHub;
+import io.lockstep.node.serve.read.ReadBarrier;
+import io.lockstep.node.serve.read.Staleness;
+import io.lockstep.node.serve.watch.WatchHub;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 
 /**

@@ -1,7 +1,7 @@
 package io.lockstep.node.rpc;
 
 import io.lockstep.api.AlarmMember;
-import io.lockstep.node.apply.ClusterLevel;
+import io.lockstep.node.state.apply.ClusterLevel;
 import io.lockstep.proto.site.SiteRecord;
 import java.util.List;
 

@@ -4,7 +4,7 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.CodedOutputStream;
 import io.lockstep.api.RangeResponse;
 import io.lockstep.api.ResponseHeader;
-import io.lockstep.node.mvcc.RangeResult;
+import io.lockstep.node.state.mvcc.RangeResult;
 
 /** A {@code RangeResponse} whose key-value pairs are still serialised, as the store returned them. */
 public record RangeAnswer(ResponseHeader header, RangeResult result, int sizeBytes) {

@@ -5,7 +5,7 @@ import java.util.concurrent.CompletableFuture;
 
 /** This member's quota and disk space. Any thread may call, and no method blocks. */
 public interface Space {
-    /** Whether a write of this cost fits, as {@link io.lockstep.node.mvcc.WriteCost} computes it. */
+    /** Whether a write of this cost fits, as {@link io.lockstep.node.state.mvcc.WriteCost} computes it. */
     boolean hasRoomFor(long costBytes);
 
     /** Estimates how much of this member's disk the keys of a range use. */

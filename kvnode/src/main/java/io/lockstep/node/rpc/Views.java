@@ -1,6 +1,6 @@
 package io.lockstep.node.rpc;
 
-import io.lockstep.node.mvcc.ReadView;
+import io.lockstep.node.state.mvcc.ReadView;
 
 /** Provides the newest state to reads. Any thread may call, and it does not block. */
 @FunctionalInterface

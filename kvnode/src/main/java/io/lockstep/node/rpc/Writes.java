@@ -1,7 +1,7 @@
 package io.lockstep.node.rpc;
 
-import io.lockstep.node.apply.CommandKind;
-import io.lockstep.node.apply.CommandResult;
+import io.lockstep.node.state.apply.CommandKind;
+import io.lockstep.node.state.apply.CommandResult;
 import io.lockstep.proto.log.Command;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;

@@ -2,13 +2,13 @@ package io.lockstep.node.age;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.lockstep.node.boot.ports.SparePorts;
+import io.lockstep.node.boot.wiring.CatchUpAtStart;
+import io.lockstep.node.boot.wiring.Node;
+import io.lockstep.node.boot.wiring.NodeHost;
+import io.lockstep.node.boot.wiring.PeerCut;
 import io.lockstep.node.config.NodeConfig;
 import io.lockstep.node.config.NodeFlags;
-import io.lockstep.node.ports.SparePorts;
-import io.lockstep.node.wiring.CatchUpAtStart;
-import io.lockstep.node.wiring.Node;
-import io.lockstep.node.wiring.NodeHost;
-import io.lockstep.node.wiring.PeerCut;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,6 +1,6 @@
 package io.lockstep.node.age;
 
-import io.lockstep.node.clock.UpkeepClock;
+import io.lockstep.node.base.clock.UpkeepClock;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;

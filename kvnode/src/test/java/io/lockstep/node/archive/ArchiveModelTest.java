@@ -9,7 +9,7 @@ import io.lockstep.node.archive.plan.Moment;
 import io.lockstep.node.archive.plan.Plan;
 import io.lockstep.node.archive.plan.PlanRefusedException;
 import io.lockstep.node.archive.plan.Planner;
-import io.lockstep.node.position.TimeToPosition;
+import io.lockstep.node.base.position.TimeToPosition;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;

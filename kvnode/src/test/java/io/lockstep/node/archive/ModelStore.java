@@ -3,7 +3,7 @@ package io.lockstep.node.archive;
 import com.google.common.collect.Lists;
 import io.lockstep.node.archive.plan.Contents;
 import io.lockstep.node.archive.plan.Plan;
-import io.lockstep.node.position.Placement;
+import io.lockstep.node.base.position.Placement;
 import io.lockstep.proto.site.History;
 import java.util.HashMap;
 import java.util.List;

@@ -5,7 +5,7 @@ import static org.awaitility.Awaitility.await;
 import io.lockstep.node.KvNode;
 import io.lockstep.node.config.HostPort;
 import io.lockstep.node.config.NodeConfig;
-import io.lockstep.node.restore.Restoration;
+import io.lockstep.node.datadir.restore.Restoration;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -1,10 +1,10 @@
 package io.lockstep.node.compat;
 
 import io.lockstep.node.KvNode;
+import io.lockstep.node.base.tls.TestCa;
 import io.lockstep.node.config.AuthSettings;
 import io.lockstep.node.config.NodeConfig;
 import io.lockstep.node.config.TlsFiles;
-import io.lockstep.node.tls.TestCa;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;

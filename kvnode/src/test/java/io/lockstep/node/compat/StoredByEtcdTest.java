@@ -1,6 +1,6 @@
 package io.lockstep.node.compat;
 
-import static io.lockstep.node.backup.EtcdLogWriter.message;
+import static io.lockstep.node.datadir.backup.EtcdLogWriter.message;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -12,13 +12,13 @@ import io.lockstep.api.RangeResponse;
 import io.lockstep.api.RequestOp;
 import io.lockstep.api.TxnRequest;
 import io.lockstep.node.KvNode;
-import io.lockstep.node.backup.BackupException;
-import io.lockstep.node.backup.EtcdLogWriter;
-import io.lockstep.node.backup.EtcdSamples;
 import io.lockstep.node.config.ConfigException;
 import io.lockstep.node.config.NodeConfig;
-import io.lockstep.node.directory.StoppedMember;
-import io.lockstep.node.restore.BackupCommands;
+import io.lockstep.node.datadir.backup.BackupException;
+import io.lockstep.node.datadir.backup.EtcdLogWriter;
+import io.lockstep.node.datadir.backup.EtcdSamples;
+import io.lockstep.node.datadir.directory.StoppedMember;
+import io.lockstep.node.datadir.restore.BackupCommands;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;

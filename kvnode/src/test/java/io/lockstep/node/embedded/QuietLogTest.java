@@ -88,7 +88,7 @@ class QuietLogTest {
         QuietLog.install();
 
         logback.getLogger("io.lockstep.node.raft.Lifecycle").error("n1 stops: the disk is full");
-        logback.getLogger("io.lockstep.node.upkeep.SpaceGuard").warn("little space");
+        logback.getLogger("io.lockstep.node.serve.upkeep.SpaceGuard").warn("little space");
         logback.getLogger(JRAFT + ".core.NodeImpl").error("Node {} initLogStorage failed.", "n1");
         logback.getLogger("shop.Shop").info("Fail to connect to the bank");
         logback.getLogger("io.lockstep.node.KvNode").info("serves clients");

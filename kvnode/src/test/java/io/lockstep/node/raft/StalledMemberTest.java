@@ -3,7 +3,7 @@ package io.lockstep.node.raft;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.lockstep.node.loops.TestLoops;
+import io.lockstep.node.base.loops.TestLoops;
 import io.lockstep.node.raft.StallRules.Work;
 import io.lockstep.node.raft.TestCluster.Member;
 import java.nio.file.Path;

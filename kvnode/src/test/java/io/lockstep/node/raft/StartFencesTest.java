@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import io.lockstep.node.loops.TestLoops;
+import io.lockstep.node.base.loops.TestLoops;
 import io.lockstep.node.raft.TestCluster.Member;
 import java.io.IOException;
 import java.io.RandomAccessFile;

@@ -2,9 +2,9 @@ package io.lockstep.node.raft;
 
 import static org.awaitility.Awaitility.await;
 
+import io.lockstep.node.base.loops.TestLoops;
+import io.lockstep.node.boot.ports.SparePorts;
 import io.lockstep.node.error.KvException;
-import io.lockstep.node.loops.TestLoops;
-import io.lockstep.node.ports.SparePorts;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;

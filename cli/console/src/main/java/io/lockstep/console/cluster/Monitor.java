@@ -3,7 +3,7 @@ package io.lockstep.console.cluster;
 import io.lockstep.cli.usage.CommandFailed;
 import io.lockstep.client.Endpoint;
 import io.lockstep.console.cluster.Picture.SiteView;
-import io.lockstep.node.loops.DaemonThreads;
+import io.lockstep.node.base.loops.DaemonThreads;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;

@@ -15,7 +15,7 @@ import io.lockstep.client.SharedPrefix;
 import io.lockstep.client.SiteStatus;
 import io.lockstep.console.cluster.Sighting.Contact;
 import io.lockstep.console.cluster.Sighting.Setup;
-import io.lockstep.node.loops.DaemonThreads;
+import io.lockstep.node.base.loops.DaemonThreads;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;

@@ -5,7 +5,7 @@ import io.lockstep.client.ShareOptions;
 import io.lockstep.client.SharedPrefix;
 import io.lockstep.console.fault.Faults;
 import io.lockstep.console.fault.Faults.Action;
-import io.lockstep.node.loops.DaemonThreads;
+import io.lockstep.node.base.loops.DaemonThreads;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;

@@ -1,16 +1,16 @@
 package io.lockstep.client.internal.batch;
 
-import io.lockstep.node.apply.ApplyListener;
-import io.lockstep.node.apply.CommandResult;
-import io.lockstep.node.apply.ReplicatedState;
-import io.lockstep.node.apply.StateConfig;
-import io.lockstep.node.apply.StateLimits;
-import io.lockstep.node.auth.AuthEvent;
-import io.lockstep.node.mvcc.ReadView;
 import io.lockstep.node.rpc.batch.RepeatedResult;
 import io.lockstep.node.rpc.batch.RequestIds;
-import io.lockstep.node.writer.WriterLimits;
-import io.lockstep.node.writer.WriterSummary;
+import io.lockstep.node.state.apply.ApplyListener;
+import io.lockstep.node.state.apply.CommandResult;
+import io.lockstep.node.state.apply.ReplicatedState;
+import io.lockstep.node.state.apply.StateConfig;
+import io.lockstep.node.state.apply.StateLimits;
+import io.lockstep.node.state.auth.AuthEvent;
+import io.lockstep.node.state.mvcc.ReadView;
+import io.lockstep.node.state.writer.WriterLimits;
+import io.lockstep.node.state.writer.WriterSummary;
 import io.lockstep.proto.log.Command;
 import io.lockstep.proto.log.CommandBatch;
 import io.lockstep.proto.log.NumberedBatch;

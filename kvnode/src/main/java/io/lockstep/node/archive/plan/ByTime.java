@@ -4,7 +4,7 @@ import io.lockstep.node.archive.Branch;
 import io.lockstep.node.archive.Name;
 import io.lockstep.node.archive.Stretch;
 import io.lockstep.node.archive.plan.PlanRefusedException.Why;
-import io.lockstep.node.position.Placement;
+import io.lockstep.node.base.position.Placement;
 import io.lockstep.proto.time.Times;
 import java.io.IOException;
 import java.util.ArrayList;

@@ -2,7 +2,7 @@ package io.lockstep.node.archive.plan;
 
 import io.lockstep.node.archive.Branch;
 import io.lockstep.node.archive.Name;
-import io.lockstep.node.position.Placement;
+import io.lockstep.node.base.position.Placement;
 import io.lockstep.proto.site.History;
 import java.io.IOException;
 import java.util.List;

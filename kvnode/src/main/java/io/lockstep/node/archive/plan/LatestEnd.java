@@ -5,7 +5,7 @@ import io.lockstep.node.archive.Branch;
 import io.lockstep.node.archive.Name;
 import io.lockstep.node.archive.Run;
 import io.lockstep.node.archive.plan.PlanRefusedException.Why;
-import io.lockstep.node.position.TimeToPosition;
+import io.lockstep.node.base.position.TimeToPosition;
 import io.lockstep.proto.site.History;
 import io.lockstep.proto.site.Timeline;
 import io.lockstep.proto.time.Times;

@@ -3,7 +3,7 @@ package io.lockstep.node.archive.plan;
 import io.lockstep.node.archive.Branch;
 import io.lockstep.node.archive.Name;
 import io.lockstep.node.archive.Stretch;
-import io.lockstep.node.position.TimeToPosition;
+import io.lockstep.node.base.position.TimeToPosition;
 import java.util.Optional;
 
 /**

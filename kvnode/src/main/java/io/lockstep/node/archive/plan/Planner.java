@@ -4,7 +4,7 @@ import io.lockstep.node.archive.Branch;
 import io.lockstep.node.archive.Catalog;
 import io.lockstep.node.archive.Name;
 import io.lockstep.node.archive.Stretch;
-import io.lockstep.node.position.TimeToPosition;
+import io.lockstep.node.base.position.TimeToPosition;
 import java.io.IOException;
 import java.util.LinkedHashSet;
 import java.util.List;

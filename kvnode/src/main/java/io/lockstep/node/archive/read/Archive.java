@@ -8,7 +8,7 @@ import io.lockstep.node.archive.plan.Plan;
 import io.lockstep.node.archive.plan.Planner;
 import io.lockstep.node.archive.store.DamagedObjectException;
 import io.lockstep.node.archive.store.Vault;
-import io.lockstep.node.backup.ReadListener;
+import io.lockstep.node.datadir.backup.ReadListener;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Path;

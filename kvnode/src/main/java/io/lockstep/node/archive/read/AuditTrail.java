@@ -1,12 +1,12 @@
 package io.lockstep.node.archive.read;
 
-import io.lockstep.node.apply.ApplyException;
-import io.lockstep.node.apply.Author;
-import io.lockstep.node.apply.LogEntry;
 import io.lockstep.node.archive.Branch;
 import io.lockstep.node.archive.Name;
 import io.lockstep.node.archive.plan.Excerpt;
-import io.lockstep.node.backup.ReadListener;
+import io.lockstep.node.datadir.backup.ReadListener;
+import io.lockstep.node.state.apply.ApplyException;
+import io.lockstep.node.state.apply.Author;
+import io.lockstep.node.state.apply.LogEntry;
 import io.lockstep.proto.archive.ArchivedEntry;
 import io.lockstep.proto.failure.Reason;
 import io.lockstep.proto.log.CommandBatch;

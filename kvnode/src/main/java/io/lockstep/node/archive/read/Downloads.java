@@ -6,7 +6,7 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import io.lockstep.node.archive.Name;
 import io.lockstep.node.archive.store.DamagedObjectException;
 import io.lockstep.node.archive.store.Vault;
-import io.lockstep.node.loops.DaemonThreads;
+import io.lockstep.node.base.loops.DaemonThreads;
 import io.lockstep.proto.archive.LogSegment;
 import io.lockstep.proto.failure.Reason;
 import java.io.IOException;

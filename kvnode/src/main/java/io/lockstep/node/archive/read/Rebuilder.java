@@ -4,7 +4,7 @@ import com.google.common.collect.Lists;
 import io.lockstep.node.archive.Name;
 import io.lockstep.node.archive.plan.Plan;
 import io.lockstep.node.archive.store.DamagedObjectException;
-import io.lockstep.node.backup.ReadListener;
+import io.lockstep.node.datadir.backup.ReadListener;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;

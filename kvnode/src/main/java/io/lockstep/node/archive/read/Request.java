@@ -1,7 +1,7 @@
 package io.lockstep.node.archive.read;
 
 import com.google.protobuf.ByteString;
-import io.lockstep.node.mvcc.KeyRange;
+import io.lockstep.node.state.mvcc.KeyRange;
 
 /**
  * One line of the audit trail. It holds no value and no password.

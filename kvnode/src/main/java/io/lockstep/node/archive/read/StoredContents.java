@@ -8,7 +8,7 @@ import io.lockstep.node.archive.plan.Plan;
 import io.lockstep.node.archive.store.DamagedObjectException;
 import io.lockstep.node.archive.store.UnreadableObjectException;
 import io.lockstep.node.archive.store.Vault;
-import io.lockstep.node.position.Placement;
+import io.lockstep.node.base.position.Placement;
 import io.lockstep.proto.archive.ArchivedEntry;
 import io.lockstep.proto.archive.LogPosition;
 import io.lockstep.proto.archive.LogSegment;

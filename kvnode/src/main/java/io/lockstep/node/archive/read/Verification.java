@@ -3,7 +3,7 @@ package io.lockstep.node.archive.read;
 import io.lockstep.node.archive.Name;
 import io.lockstep.node.archive.Stretch;
 import io.lockstep.node.archive.store.DamagedObjectException;
-import io.lockstep.node.backup.ReadListener;
+import io.lockstep.node.datadir.backup.ReadListener;
 import io.lockstep.proto.archive.LogSegment;
 import io.lockstep.proto.time.Times;
 import java.io.Closeable;

@@ -1,14 +1,14 @@
 package io.lockstep.node.archive.write;
 
 import com.google.common.util.concurrent.Uninterruptibles;
-import io.lockstep.node.apply.FeatureLevel;
 import io.lockstep.node.archive.Name;
 import io.lockstep.node.archive.RetentionClock;
 import io.lockstep.node.archive.RetentionRound;
 import io.lockstep.node.archive.Run;
 import io.lockstep.node.archive.store.Vault;
+import io.lockstep.node.base.loops.DaemonThreads;
 import io.lockstep.node.config.ArchiveSettings;
-import io.lockstep.node.loops.DaemonThreads;
+import io.lockstep.node.state.apply.FeatureLevel;
 import io.lockstep.proto.failure.Reason;
 import io.lockstep.proto.time.Times;
 import java.io.IOException;

@@ -1,12 +1,12 @@
 package io.lockstep.node.archive.write;
 
 import com.google.protobuf.ByteString;
-import io.lockstep.node.apply.ReplicatedState;
 import io.lockstep.node.archive.Name;
 import io.lockstep.node.archive.Run;
-import io.lockstep.node.backup.BackupSource;
-import io.lockstep.node.backup.CheckpointBackup;
-import io.lockstep.node.loops.DaemonThreads;
+import io.lockstep.node.base.loops.DaemonThreads;
+import io.lockstep.node.datadir.backup.BackupSource;
+import io.lockstep.node.datadir.backup.CheckpointBackup;
+import io.lockstep.node.state.apply.ReplicatedState;
 import io.lockstep.proto.backup.BackupManifest;
 import io.lockstep.proto.failure.Reason;
 import io.lockstep.proto.file.DurableFiles;

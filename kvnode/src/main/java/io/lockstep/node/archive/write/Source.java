@@ -2,13 +2,13 @@ package io.lockstep.node.archive.write;
 
 import com.google.common.hash.Hashing;
 import com.google.protobuf.ByteString;
-import io.lockstep.node.apply.LogEntry;
-import io.lockstep.node.apply.ReplicatedState;
-import io.lockstep.node.clock.Deadlines;
-import io.lockstep.node.clock.UpkeepClock;
+import io.lockstep.node.base.clock.Deadlines;
+import io.lockstep.node.base.clock.UpkeepClock;
 import io.lockstep.node.raft.RaftGroup;
 import io.lockstep.node.raft.RaftLeadership;
-import io.lockstep.node.read.ReadBarrier;
+import io.lockstep.node.serve.read.ReadBarrier;
+import io.lockstep.node.state.apply.LogEntry;
+import io.lockstep.node.state.apply.ReplicatedState;
 import io.lockstep.proto.archive.ArchivedEntry;
 import io.lockstep.proto.archive.LogPosition;
 import io.lockstep.proto.site.Timeline;

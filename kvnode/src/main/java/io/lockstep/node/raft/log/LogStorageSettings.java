@@ -2,7 +2,7 @@ package io.lockstep.node.raft.log;
 
 import com.alipay.sofa.jraft.storage.impl.RocksDBLogStorage;
 import com.alipay.sofa.jraft.util.StorageOptionsFactory;
-import io.lockstep.node.storage.RaftLogOptions;
+import io.lockstep.node.state.storage.RaftLogOptions;
 import org.rocksdb.BlockBasedTableConfig;
 import org.rocksdb.ColumnFamilyOptions;
 

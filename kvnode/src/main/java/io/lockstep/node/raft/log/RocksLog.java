@@ -7,7 +7,7 @@ import com.alipay.sofa.jraft.entity.codec.v2.LogEntryV2CodecFactory;
 import com.alipay.sofa.jraft.option.LogStorageOptions;
 import com.alipay.sofa.jraft.option.RaftOptions;
 import com.alipay.sofa.jraft.storage.impl.RocksDBLogStorage;
-import io.lockstep.node.storage.RaftLogTail;
+import io.lockstep.node.state.storage.RaftLogTail;
 import io.lockstep.proto.file.Posix;
 import java.io.IOException;
 import java.nio.file.Files;

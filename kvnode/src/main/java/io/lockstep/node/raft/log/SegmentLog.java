@@ -2,7 +2,7 @@ package io.lockstep.node.raft.log;
 
 import com.alipay.sofa.jraft.entity.EnumOutter.EntryType;
 import com.alipay.sofa.jraft.entity.LogEntry;
-import io.lockstep.node.loops.DaemonThreads;
+import io.lockstep.node.base.loops.DaemonThreads;
 import io.lockstep.proto.failure.Reason;
 import io.lockstep.proto.file.Posix;
 import java.io.IOException;

@@ -2,9 +2,9 @@ package io.lockstep.node.rpc.admin;
 
 import io.lockstep.api.DowngradeRequest;
 import io.lockstep.api.DowngradeResponse;
+import io.lockstep.node.base.version.ApiLevel;
 import io.lockstep.node.error.KvError;
 import io.lockstep.node.error.KvException;
-import io.lockstep.node.version.ApiLevel;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 

@@ -1,7 +1,7 @@
 package io.lockstep.node.rpc.auth;
 
 import io.grpc.Metadata;
-import io.lockstep.node.tls.CertificateNames;
+import io.lockstep.node.base.tls.CertificateNames;
 import java.security.cert.X509Certificate;
 import java.util.Optional;
 import javax.net.ssl.SSLPeerUnverifiedException;

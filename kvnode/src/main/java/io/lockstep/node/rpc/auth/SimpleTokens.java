@@ -2,9 +2,9 @@ package io.lockstep.node.rpc.auth;
 
 import com.google.protobuf.ByteString;
 import io.lockstep.api.auth.User;
-import io.lockstep.node.auth.Asker;
-import io.lockstep.node.auth.AuthEvent;
-import io.lockstep.node.auth.Permissions;
+import io.lockstep.node.state.auth.Asker;
+import io.lockstep.node.state.auth.AuthEvent;
+import io.lockstep.node.state.auth.Permissions;
 import java.nio.charset.StandardCharsets;
 import java.security.SecureRandom;
 import java.time.Duration;

@@ -1,8 +1,8 @@
 package io.lockstep.node.rpc.auth;
 
-import io.lockstep.node.auth.Asker;
-import io.lockstep.node.auth.AuthEvent;
-import io.lockstep.node.auth.Permissions;
+import io.lockstep.node.state.auth.Asker;
+import io.lockstep.node.state.auth.AuthEvent;
+import io.lockstep.node.state.auth.Permissions;
 import org.jspecify.annotations.Nullable;
 
 /** The tokens that clients present instead of their passwords. Any thread may call. */

@@ -1,6 +1,5 @@
 package io.lockstep.node.rpc.batch;
 
-import io.lockstep.node.apply.CommandKind;
 import io.lockstep.node.error.KvError;
 import io.lockstep.node.error.KvException;
 import io.lockstep.node.rpc.RpcCall;
@@ -8,7 +7,8 @@ import io.lockstep.node.rpc.Space;
 import io.lockstep.node.rpc.access.Authorization;
 import io.lockstep.node.rpc.kv.LargeDeletions;
 import io.lockstep.node.rpc.kv.WriteCommands;
-import io.lockstep.node.writer.Outcomes;
+import io.lockstep.node.state.apply.CommandKind;
+import io.lockstep.node.state.writer.Outcomes;
 import io.lockstep.proto.batch.Batches;
 import io.lockstep.proto.log.BatchedWrite;
 import io.lockstep.proto.log.Command;

@@ -1,10 +1,10 @@
 package io.lockstep.node.rpc.intake;
 
 import io.lockstep.api.AlarmType;
+import io.lockstep.node.base.version.ApiLevel;
 import io.lockstep.node.rpc.LiveMetrics;
 import io.lockstep.node.rpc.NodeServices;
 import io.lockstep.node.rpc.NodeStatus;
-import io.lockstep.node.version.ApiLevel;
 import io.prometheus.metrics.core.metrics.GaugeWithCallback;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import java.util.List;

@@ -1,8 +1,8 @@
 package io.lockstep.node.rpc.intake;
 
-import io.lockstep.node.mvcc.AnswerBudget;
 import io.lockstep.node.rpc.LongAnswers;
 import io.lockstep.node.rpc.RpcLimits;
+import io.lockstep.node.state.mvcc.AnswerBudget;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 

@@ -1,6 +1,6 @@
 package io.lockstep.node.rpc.intake;
 
-import io.lockstep.node.loops.DaemonThreads;
+import io.lockstep.node.base.loops.DaemonThreads;
 import io.lockstep.node.rpc.RpcLimits;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;

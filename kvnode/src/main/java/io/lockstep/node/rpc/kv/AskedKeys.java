@@ -3,7 +3,7 @@ package io.lockstep.node.rpc.kv;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
-import io.lockstep.node.share.Prefixes;
+import io.lockstep.node.state.share.Prefixes;
 import io.lockstep.proto.text.ShellWord;
 import java.util.Comparator;
 import java.util.LinkedHashSet;

@@ -1,15 +1,15 @@
 package io.lockstep.node.rpc.kv;
 
-import io.lockstep.node.apply.CommandKind;
-import io.lockstep.node.apply.CommandResult;
-import io.lockstep.node.apply.MemberRules;
-import io.lockstep.node.apply.ReplicatedState;
 import io.lockstep.node.error.SiteRefusal;
-import io.lockstep.node.mvcc.ReadView;
-import io.lockstep.node.propose.AppliedElsewhere;
-import io.lockstep.node.propose.Proposer;
 import io.lockstep.node.rpc.Writes;
+import io.lockstep.node.serve.propose.AppliedElsewhere;
+import io.lockstep.node.serve.propose.Proposer;
 import io.lockstep.node.site.role.LeadCheck;
+import io.lockstep.node.state.apply.CommandKind;
+import io.lockstep.node.state.apply.CommandResult;
+import io.lockstep.node.state.apply.MemberRules;
+import io.lockstep.node.state.apply.ReplicatedState;
+import io.lockstep.node.state.mvcc.ReadView;
 import io.lockstep.proto.log.Command;
 import io.lockstep.proto.log.MemberRecord;
 import io.lockstep.proto.site.SiteRecord;

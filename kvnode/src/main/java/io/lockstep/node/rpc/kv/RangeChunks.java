@@ -5,7 +5,7 @@ import io.lockstep.api.RangeResponse;
 import io.lockstep.api.ResponseHeader;
 import io.lockstep.node.error.KvError;
 import io.lockstep.node.error.KvException;
-import io.lockstep.node.mvcc.ReadView;
+import io.lockstep.node.state.mvcc.ReadView;
 import io.lockstep.proto.range.StreamedRanges;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;

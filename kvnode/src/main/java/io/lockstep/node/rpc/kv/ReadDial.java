@@ -2,8 +2,8 @@ package io.lockstep.node.rpc.kv;
 
 import io.lockstep.api.RangeRequest;
 import io.lockstep.api.TxnRequest;
-import io.lockstep.node.read.Staleness;
 import io.lockstep.node.rpc.CallDial;
+import io.lockstep.node.serve.read.Staleness;
 import java.util.OptionalLong;
 
 /**

@@ -1,10 +1,10 @@
 package io.lockstep.node.rpc.kv;
 
 import io.lockstep.api.ReadPath;
-import io.lockstep.node.read.Staleness;
 import io.lockstep.node.rpc.LiveMetrics;
 import io.lockstep.node.rpc.NodeServices;
 import io.lockstep.node.rpc.RpcCall;
+import io.lockstep.node.serve.read.Staleness;
 import io.prometheus.metrics.core.datapoints.CounterDataPoint;
 import io.prometheus.metrics.core.metrics.Counter;
 import java.util.EnumMap;

@@ -6,16 +6,16 @@ import io.lockstep.api.ReadPath;
 import io.lockstep.api.ResponseHeader;
 import io.lockstep.node.error.KvError;
 import io.lockstep.node.error.KvException;
-import io.lockstep.node.mvcc.AnswerFile;
-import io.lockstep.node.mvcc.LongAnswer;
-import io.lockstep.node.mvcc.ReadView;
-import io.lockstep.node.read.Staleness;
 import io.lockstep.node.rpc.CallPhases.Phase;
 import io.lockstep.node.rpc.LongAnswers;
 import io.lockstep.node.rpc.NodeServices;
 import io.lockstep.node.rpc.RpcCall;
 import io.lockstep.node.rpc.access.Authorization;
 import io.lockstep.node.rpc.intake.OpenCalls;
+import io.lockstep.node.serve.read.Staleness;
+import io.lockstep.node.state.mvcc.AnswerFile;
+import io.lockstep.node.state.mvcc.LongAnswer;
+import io.lockstep.node.state.mvcc.ReadView;
 import io.lockstep.proto.site.SiteRecord;
 import io.lockstep.proto.site.Timeline;
 import java.time.Duration;
@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
  * The read path of all services. A read takes three steps:
  *
  * <ol>
- *   <li>It waits: a linearizable read for a round of {@link io.lockstep.node.read.ReadGate}, a read with a minimum
+ *   <li>It waits: a linearizable read for a round of {@link io.lockstep.node.serve.read.ReadGate}, a read with a minimum
  *       revision for that revision. Other reads don't wait.
  *   <li>It takes the newest view. A read that is not linearizable first asks how stale this node may be, and compares
  *       that with the requested bound.

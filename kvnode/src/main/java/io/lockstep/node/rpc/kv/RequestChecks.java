@@ -11,9 +11,9 @@ import io.lockstep.api.RequestOp;
 import io.lockstep.api.TxnRequest;
 import io.lockstep.node.error.KvError;
 import io.lockstep.node.error.KvException;
-import io.lockstep.node.mvcc.ReadOnlyTxn;
 import io.lockstep.node.rpc.CallDial;
 import io.lockstep.node.rpc.RpcLimits;
+import io.lockstep.node.state.mvcc.ReadOnlyTxn;
 import io.lockstep.proto.range.StreamedRanges;
 
 /**

@@ -2,8 +2,8 @@ package io.lockstep.node.rpc.kv;
 
 import io.lockstep.node.error.KvError;
 import io.lockstep.node.error.KvException;
-import io.lockstep.node.mvcc.ReadView;
 import io.lockstep.node.rpc.RpcCall;
+import io.lockstep.node.state.mvcc.ReadView;
 import io.lockstep.proto.history.RevisionAtRequest;
 import io.lockstep.proto.history.RevisionAtResponse;
 import io.lockstep.proto.time.Times;

@@ -16,9 +16,9 @@ import io.lockstep.node.rpc.StreamCall;
 import io.lockstep.node.rpc.StreamListener;
 import io.lockstep.node.rpc.StreamRpc;
 import io.lockstep.node.rpc.access.Authorization;
-import io.lockstep.node.watch.WatchHub;
-import io.lockstep.node.watch.WatchOutlet;
-import io.lockstep.node.watch.WatchStream;
+import io.lockstep.node.serve.watch.WatchHub;
+import io.lockstep.node.serve.watch.WatchOutlet;
+import io.lockstep.node.serve.watch.WatchStream;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 

@@ -26,7 +26,7 @@ import io.lockstep.node.rpc.RpcCall;
 import io.lockstep.node.rpc.StreamRpc;
 import io.lockstep.node.rpc.UnaryRpc;
 import io.lockstep.node.rpc.kv.Headers;
-import io.lockstep.node.watch.WatchHub;
+import io.lockstep.node.serve.watch.WatchHub;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 

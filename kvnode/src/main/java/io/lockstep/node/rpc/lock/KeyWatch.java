@@ -2,9 +2,9 @@ package io.lockstep.node.rpc.lock;
 
 import io.lockstep.api.WatchCreateRequest;
 import io.lockstep.api.WatchResponse;
-import io.lockstep.node.watch.WatchHub;
-import io.lockstep.node.watch.WatchOutlet;
-import io.lockstep.node.watch.WatchStream;
+import io.lockstep.node.serve.watch.WatchHub;
+import io.lockstep.node.serve.watch.WatchOutlet;
+import io.lockstep.node.serve.watch.WatchStream;
 import java.util.concurrent.CompletableFuture;
 
 /** An internal watch that waits for its first event, or for its cancellation. */

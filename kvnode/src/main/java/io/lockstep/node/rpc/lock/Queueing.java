@@ -20,7 +20,7 @@ import io.lockstep.node.rpc.kv.AckedWrites;
 import io.lockstep.node.rpc.kv.LeaseService;
 import io.lockstep.node.rpc.kv.Reads;
 import io.lockstep.node.rpc.kv.RequestChecks;
-import io.lockstep.node.watch.WatchHub;
+import io.lockstep.node.serve.watch.WatchHub;
 import io.lockstep.proto.log.Command;
 import java.time.Duration;
 import java.util.Optional;

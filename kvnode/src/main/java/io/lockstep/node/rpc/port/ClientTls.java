@@ -1,7 +1,7 @@
 package io.lockstep.node.rpc.port;
 
-import io.lockstep.node.tls.PemFiles;
-import io.lockstep.node.tls.TlsRules;
+import io.lockstep.node.base.tls.PemFiles;
+import io.lockstep.node.base.tls.TlsRules;
 import java.nio.file.Path;
 import java.util.Optional;
 

@@ -1,6 +1,6 @@
 package io.lockstep.node.rpc.port;
 
-import io.lockstep.node.tls.HandshakeFailure;
+import io.lockstep.node.base.tls.HandshakeFailure;
 import io.netty.handler.ssl.NotSslRecordException;
 import java.nio.channels.ClosedChannelException;
 import java.util.concurrent.TimeUnit;

@@ -2,8 +2,8 @@ package io.lockstep.node.rpc.port;
 
 import io.grpc.Status;
 import io.lockstep.node.error.KvError;
-import io.lockstep.node.mvcc.LongAnswer;
 import io.lockstep.node.rpc.ErrorMapping;
+import io.lockstep.node.state.mvcc.LongAnswer;
 import io.netty.buffer.ByteBuf;
 import io.netty.util.concurrent.Future;
 import java.nio.ByteBuffer;

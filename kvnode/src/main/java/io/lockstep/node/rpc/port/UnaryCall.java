@@ -4,7 +4,6 @@ import com.google.protobuf.Message;
 import io.grpc.Metadata;
 import io.grpc.Status;
 import io.lockstep.node.error.KvError;
-import io.lockstep.node.mvcc.LongAnswer;
 import io.lockstep.node.rpc.ErrorMapping;
 import io.lockstep.node.rpc.RpcCall;
 import io.lockstep.node.rpc.RpcMetrics;
@@ -12,6 +11,7 @@ import io.lockstep.node.rpc.UnaryRpc;
 import io.lockstep.node.rpc.intake.Admission;
 import io.lockstep.node.rpc.intake.OpenCalls;
 import io.lockstep.node.rpc.intake.UnreadAnswers;
+import io.lockstep.node.state.mvcc.LongAnswer;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 

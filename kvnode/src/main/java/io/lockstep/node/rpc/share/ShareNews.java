@@ -7,7 +7,7 @@ import io.lockstep.node.rpc.ShareWaits;
 import io.lockstep.node.rpc.ShareWaits.Kind;
 import io.lockstep.node.rpc.kv.Reads;
 import io.lockstep.node.rpc.kv.SharedRanges;
-import io.lockstep.node.share.Prefixes;
+import io.lockstep.node.state.share.Prefixes;
 import io.lockstep.proto.share.NextConflictsRequest;
 import io.lockstep.proto.share.NextConflictsResponse;
 import io.lockstep.proto.share.Page;

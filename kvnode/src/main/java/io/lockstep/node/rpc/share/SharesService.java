@@ -7,7 +7,6 @@ import static io.lockstep.node.rpc.JsonPaths.NO_JSON;
 import static io.lockstep.node.rpc.JsonPaths.json;
 
 import io.lockstep.api.Ack;
-import io.lockstep.node.mvcc.ReadView;
 import io.lockstep.node.rpc.NodeServices;
 import io.lockstep.node.rpc.Rpc;
 import io.lockstep.node.rpc.RpcCall;
@@ -16,7 +15,8 @@ import io.lockstep.node.rpc.UnaryRpc;
 import io.lockstep.node.rpc.kv.AckedWrites;
 import io.lockstep.node.rpc.kv.Reads;
 import io.lockstep.node.rpc.kv.RequestChecks;
-import io.lockstep.node.share.Moves;
+import io.lockstep.node.state.mvcc.ReadView;
+import io.lockstep.node.state.share.Moves;
 import io.lockstep.proto.log.Command;
 import io.lockstep.proto.share.ChangeShareRequest;
 import io.lockstep.proto.share.ConflictsRequest;

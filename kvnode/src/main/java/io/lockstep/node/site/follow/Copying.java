@@ -1,6 +1,6 @@
 package io.lockstep.node.site.follow;
 
-import io.lockstep.node.loops.DaemonThreads;
+import io.lockstep.node.base.loops.DaemonThreads;
 import org.jspecify.annotations.Nullable;
 
 /** Runs a {@link Copy} on the thread {@code lockstep-site-copy}. */

@@ -1,10 +1,10 @@
 package io.lockstep.node.site.follow;
 
-import io.lockstep.node.apply.CommandResult;
-import io.lockstep.node.apply.SiteRecords;
 import io.lockstep.node.error.KvError;
 import io.lockstep.node.error.KvException;
 import io.lockstep.node.site.source.SourceClient;
+import io.lockstep.node.state.apply.CommandResult;
+import io.lockstep.node.state.apply.SiteRecords;
 import io.lockstep.proto.log.Command;
 import io.lockstep.proto.log.Place;
 import io.lockstep.proto.site.SiteRecord;

@@ -1,8 +1,8 @@
 package io.lockstep.node.site.follow;
 
 import io.lockstep.api.CompactionRequest;
-import io.lockstep.node.clock.UpkeepClock;
-import io.lockstep.node.loops.DaemonThreads;
+import io.lockstep.node.base.clock.UpkeepClock;
+import io.lockstep.node.base.loops.DaemonThreads;
 import io.lockstep.node.site.follow.RevisionFeed.End;
 import io.lockstep.node.site.source.FollowedSite;
 import io.lockstep.node.site.source.SourceClient;

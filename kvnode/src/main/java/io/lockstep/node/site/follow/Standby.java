@@ -2,9 +2,9 @@ package io.lockstep.node.site.follow;
 
 import com.google.protobuf.ByteString;
 import io.lockstep.api.mvcc.KeyValue;
-import io.lockstep.node.apply.CommandResult;
 import io.lockstep.node.site.source.Newest;
 import io.lockstep.node.site.source.SourceClient;
+import io.lockstep.node.state.apply.CommandResult;
 import io.lockstep.proto.log.Command;
 import io.lockstep.proto.site.SiteRecord;
 import java.util.List;
@@ -30,7 +30,7 @@ public interface Standby {
     /** Returns this site's record as of the newest view. */
     SiteRecord site();
 
-    /** Proposes a command: see {@link io.lockstep.node.propose.Proposer#propose}. */
+    /** Proposes a command: see {@link io.lockstep.node.serve.propose.Proposer#propose}. */
     CompletableFuture<CommandResult> propose(Command.Builder command, long deadlineNanos);
 
     /** Whether this site has a lease with this id but a different TTL. */

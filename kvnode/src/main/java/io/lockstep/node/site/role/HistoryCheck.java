@@ -1,6 +1,5 @@
 package io.lockstep.node.site.role;
 
-import io.lockstep.node.mvcc.ReadView;
 import io.lockstep.node.site.follow.FollowException;
 import io.lockstep.node.site.rules.SiteAnswer;
 import io.lockstep.node.site.rules.SiteState;
@@ -11,6 +10,7 @@ import io.lockstep.node.site.source.Introduction;
 import io.lockstep.node.site.source.Newest;
 import io.lockstep.node.site.source.SiteQuery;
 import io.lockstep.node.site.source.SourceClient;
+import io.lockstep.node.state.mvcc.ReadView;
 import io.lockstep.proto.timeline.Marks;
 import io.lockstep.proto.timeline.Timelines;
 import java.util.Objects;

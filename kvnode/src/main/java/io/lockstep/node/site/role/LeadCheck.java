@@ -1,6 +1,5 @@
 package io.lockstep.node.site.role;
 
-import io.lockstep.node.apply.SiteRecords;
 import io.lockstep.node.error.KvError;
 import io.lockstep.node.error.KvException;
 import io.lockstep.node.error.SiteRefusal;
@@ -8,6 +7,7 @@ import io.lockstep.node.site.rules.Advice;
 import io.lockstep.node.site.rules.Fence;
 import io.lockstep.node.site.rules.OtherSite;
 import io.lockstep.node.site.source.FollowedSite;
+import io.lockstep.node.state.apply.SiteRecords;
 import io.lockstep.proto.site.Site;
 import io.lockstep.proto.site.SiteRecord;
 import io.lockstep.proto.site.SiteRecord.Role;

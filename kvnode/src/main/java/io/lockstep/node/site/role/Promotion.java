@@ -1,6 +1,5 @@
 package io.lockstep.node.site.role;
 
-import io.lockstep.node.apply.SiteRecords;
 import io.lockstep.node.site.rules.Fence;
 import io.lockstep.node.site.rules.OtherSite;
 import io.lockstep.node.site.rules.PromotionRules;
@@ -8,6 +7,7 @@ import io.lockstep.node.site.rules.SiteAnswer;
 import io.lockstep.node.site.rules.SiteState;
 import io.lockstep.node.site.rules.SwitchRules;
 import io.lockstep.node.site.source.FollowedSite;
+import io.lockstep.node.state.apply.SiteRecords;
 import io.lockstep.proto.log.SetSite;
 import io.lockstep.proto.site.Site;
 import java.time.Duration;

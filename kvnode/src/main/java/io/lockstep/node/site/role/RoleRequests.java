@@ -1,10 +1,8 @@
 package io.lockstep.node.site.role;
 
 import io.grpc.Status;
-import io.lockstep.node.apply.FeatureLevel;
 import io.lockstep.node.error.KvError;
 import io.lockstep.node.error.KvException;
-import io.lockstep.node.mvcc.ReadView;
 import io.lockstep.node.site.rules.AdvisedCommands;
 import io.lockstep.node.site.rules.Fence;
 import io.lockstep.node.site.rules.FollowRules;
@@ -16,6 +14,8 @@ import io.lockstep.node.site.rules.SwitchRules;
 import io.lockstep.node.site.source.CallFailure;
 import io.lockstep.node.site.source.FollowedSite;
 import io.lockstep.node.site.source.SourceClient;
+import io.lockstep.node.state.apply.FeatureLevel;
+import io.lockstep.node.state.mvcc.ReadView;
 import io.lockstep.proto.log.SetSite;
 import io.lockstep.proto.site.FollowSiteRequest;
 import io.lockstep.proto.site.RegisterSiteRequest;

@@ -1,11 +1,11 @@
 package io.lockstep.node.site.role;
 
-import io.lockstep.node.apply.SiteRecords;
 import io.lockstep.node.error.KvError;
 import io.lockstep.node.error.KvException;
-import io.lockstep.node.mvcc.ReadView;
 import io.lockstep.node.site.follow.FollowException;
 import io.lockstep.node.site.source.SourceClient;
+import io.lockstep.node.state.apply.SiteRecords;
+import io.lockstep.node.state.mvcc.ReadView;
 import io.lockstep.proto.log.Command;
 import io.lockstep.proto.log.Inherit;
 import io.lockstep.proto.share.Share;

@@ -2,9 +2,9 @@ package io.lockstep.node.site.role;
 
 import com.google.protobuf.ByteString;
 import io.grpc.Status;
-import io.lockstep.node.mvcc.ReadView;
 import io.lockstep.node.site.follow.FollowException;
 import io.lockstep.node.site.source.SourceClient;
+import io.lockstep.node.state.mvcc.ReadView;
 import io.lockstep.proto.log.Command;
 import io.lockstep.proto.log.CopyUsers;
 import io.lockstep.proto.site.SiteRecord;

@@ -2,14 +2,14 @@ package io.lockstep.node.site.role;
 
 import io.lockstep.node.error.KvError;
 import io.lockstep.node.error.KvException;
-import io.lockstep.node.mvcc.ChangeChunk;
-import io.lockstep.node.mvcc.EveryChange;
-import io.lockstep.node.mvcc.KeyChange;
-import io.lockstep.node.mvcc.ReadView;
 import io.lockstep.node.site.rules.OtherSite;
 import io.lockstep.node.site.rules.SiteState;
 import io.lockstep.node.site.source.Newest;
 import io.lockstep.node.site.source.SourceClient;
+import io.lockstep.node.state.mvcc.ChangeChunk;
+import io.lockstep.node.state.mvcc.EveryChange;
+import io.lockstep.node.state.mvcc.KeyChange;
+import io.lockstep.node.state.mvcc.ReadView;
 import io.lockstep.proto.site.Site;
 import java.time.Duration;
 import java.util.LinkedHashSet;

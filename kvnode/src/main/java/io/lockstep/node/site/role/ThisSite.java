@@ -1,16 +1,16 @@
 package io.lockstep.node.site.role;
 
-import io.lockstep.node.apply.ClusterLevel;
-import io.lockstep.node.apply.CommandResult;
-import io.lockstep.node.apply.FeatureLevel;
-import io.lockstep.node.apply.MemberRules;
-import io.lockstep.node.clock.UpkeepClock;
+import io.lockstep.node.base.clock.UpkeepClock;
 import io.lockstep.node.error.KvError;
 import io.lockstep.node.error.KvException;
-import io.lockstep.node.mvcc.ReadView;
 import io.lockstep.node.site.rules.OtherSite;
 import io.lockstep.node.site.rules.SiteState;
 import io.lockstep.node.site.rules.SiteState.Software;
+import io.lockstep.node.state.apply.ClusterLevel;
+import io.lockstep.node.state.apply.CommandResult;
+import io.lockstep.node.state.apply.FeatureLevel;
+import io.lockstep.node.state.apply.MemberRules;
+import io.lockstep.node.state.mvcc.ReadView;
 import io.lockstep.proto.log.Command;
 import io.lockstep.proto.log.MemberRecord;
 import io.lockstep.proto.log.Place;

@@ -1,8 +1,8 @@
 package io.lockstep.node.site.rules;
 
-import io.lockstep.node.apply.SiteRecords;
 import io.lockstep.node.site.rules.SiteState.Software;
 import io.lockstep.node.site.rules.SourceRules.Step;
+import io.lockstep.node.state.apply.SiteRecords;
 import io.lockstep.proto.site.Site;
 import io.lockstep.proto.site.SiteRecord.Role;
 import io.lockstep.proto.site.Timeline;

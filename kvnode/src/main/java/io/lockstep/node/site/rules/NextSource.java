@@ -1,6 +1,6 @@
 package io.lockstep.node.site.rules;
 
-import io.lockstep.node.apply.SiteRecords;
+import io.lockstep.node.state.apply.SiteRecords;
 import io.lockstep.proto.log.FollowSource;
 import io.lockstep.proto.log.SetSite;
 import io.lockstep.proto.site.Site;

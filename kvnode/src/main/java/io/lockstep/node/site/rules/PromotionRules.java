@@ -1,7 +1,7 @@
 package io.lockstep.node.site.rules;
 
-import io.lockstep.node.apply.RestoredSite;
-import io.lockstep.node.apply.SiteRecords;
+import io.lockstep.node.state.apply.RestoredSite;
+import io.lockstep.node.state.apply.SiteRecords;
 import io.lockstep.proto.log.Lead;
 import io.lockstep.proto.log.SetSite;
 import io.lockstep.proto.site.Site;

@@ -1,7 +1,7 @@
 package io.lockstep.node.site.rules;
 
-import io.lockstep.node.apply.FeatureLevel;
-import io.lockstep.node.apply.SiteRecords;
+import io.lockstep.node.state.apply.FeatureLevel;
+import io.lockstep.node.state.apply.SiteRecords;
 import io.lockstep.proto.log.FollowTerms;
 import io.lockstep.proto.log.SetSite;
 import io.lockstep.proto.site.History;

@@ -1,8 +1,8 @@
 package io.lockstep.node.site.rules;
 
-import io.lockstep.node.apply.SiteRecords;
-import io.lockstep.node.apply.SiteRules;
 import io.lockstep.node.site.rules.SiteState.Software;
+import io.lockstep.node.state.apply.SiteRecords;
+import io.lockstep.node.state.apply.SiteRules;
 import io.lockstep.proto.log.FollowSource;
 import io.lockstep.proto.log.LearnSource;
 import io.lockstep.proto.log.SetSite;

@@ -1,6 +1,6 @@
 package io.lockstep.node.site.share;
 
-import io.lockstep.node.share.Moves;
+import io.lockstep.node.state.share.Moves;
 import io.lockstep.proto.share.Peer;
 import java.util.ArrayDeque;
 import java.util.Deque;

@@ -1,8 +1,8 @@
 package io.lockstep.node.site.share;
 
 import io.lockstep.node.error.KvException;
-import io.lockstep.node.share.PagePreview;
-import io.lockstep.node.share.PullRules;
+import io.lockstep.node.state.share.PagePreview;
+import io.lockstep.node.state.share.PullRules;
 import io.lockstep.proto.share.Page;
 import io.lockstep.proto.share.Peer;
 import io.lockstep.proto.share.PullRequest;

@@ -1,10 +1,10 @@
 package io.lockstep.node.site.share;
 
 import com.google.protobuf.ByteString;
+import io.lockstep.node.base.loops.DaemonThreads;
+import io.lockstep.node.base.loops.EventLoops;
 import io.lockstep.node.config.SiteAccess;
-import io.lockstep.node.loops.DaemonThreads;
-import io.lockstep.node.loops.EventLoops;
-import io.lockstep.node.read.StalenessBound;
+import io.lockstep.node.serve.read.StalenessBound;
 import io.lockstep.node.site.source.SourceClient;
 import io.lockstep.proto.share.Peer;
 import io.lockstep.proto.share.PeerLink;

@@ -2,7 +2,7 @@ package io.lockstep.node.site.share;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.TextFormat;
-import io.lockstep.node.logging.OneLine;
+import io.lockstep.node.base.OneLine;
 
 /** Writes a prefix for a log line or the label of a metric. Different prefixes get different texts. */
 public final class PrefixText {

@@ -1,7 +1,7 @@
 package io.lockstep.node.site.share;
 
-import io.lockstep.node.read.StalenessBound;
-import io.lockstep.node.share.Moves;
+import io.lockstep.node.serve.read.StalenessBound;
+import io.lockstep.node.state.share.Moves;
 import io.lockstep.proto.log.Command;
 import io.lockstep.proto.share.Page;
 import io.lockstep.proto.share.Peer;

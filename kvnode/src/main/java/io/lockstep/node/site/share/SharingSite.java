@@ -1,7 +1,7 @@
 package io.lockstep.node.site.share;
 
 import com.google.protobuf.ByteString;
-import io.lockstep.node.clock.UpkeepClock;
+import io.lockstep.node.base.clock.UpkeepClock;
 import io.lockstep.proto.log.Command;
 import io.lockstep.proto.share.PullRequest;
 import io.lockstep.proto.share.Share;

@@ -1,9 +1,9 @@
 package io.lockstep.node.site.share;
 
 import io.grpc.Status;
+import io.lockstep.node.base.OneLine;
 import io.lockstep.node.error.KvError;
 import io.lockstep.node.error.KvException;
-import io.lockstep.node.logging.OneLine;
 import io.lockstep.node.site.share.Trouble.Kind;
 import io.lockstep.node.site.source.CallFailure;
 import io.lockstep.node.site.source.SourceClient;

@@ -1,9 +1,9 @@
 package io.lockstep.node.site.source;
 
 import io.grpc.Status;
+import io.lockstep.node.base.tls.HandshakeFailure;
 import io.lockstep.node.error.KvError;
 import io.lockstep.node.error.KvException;
-import io.lockstep.node.tls.HandshakeFailure;
 import io.netty.handler.ssl.NotSslRecordException;
 import java.nio.channels.ClosedChannelException;
 

@@ -1,7 +1,7 @@
 package io.lockstep.node.site.source;
 
+import io.lockstep.node.base.loops.EventLoops;
 import io.lockstep.node.config.SiteAccess;
-import io.lockstep.node.loops.EventLoops;
 import io.lockstep.node.site.rules.Fence;
 import io.lockstep.node.site.rules.OtherSite;
 import io.lockstep.node.site.rules.SiteAnswer;

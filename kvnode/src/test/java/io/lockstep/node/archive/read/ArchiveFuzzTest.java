@@ -11,7 +11,7 @@ import io.lockstep.node.archive.Run;
 import io.lockstep.node.archive.plan.Moment;
 import io.lockstep.node.archive.store.DamagedObjectException;
 import io.lockstep.node.archive.store.Vault;
-import io.lockstep.node.backup.ReadListener;
+import io.lockstep.node.datadir.backup.ReadListener;
 import io.lockstep.proto.archive.ArchivedEntry;
 import io.lockstep.proto.archive.LogSegment;
 import io.lockstep.proto.log.Command;

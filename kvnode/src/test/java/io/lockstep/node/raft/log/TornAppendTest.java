@@ -9,7 +9,7 @@ import com.alipay.sofa.jraft.entity.LogId;
 import com.alipay.sofa.jraft.option.RaftOptions;
 import io.lockstep.node.raft.RaftMetrics;
 import io.lockstep.node.raft.RaftStartException;
-import io.lockstep.node.storage.RaftLogTail;
+import io.lockstep.node.state.storage.RaftLogTail;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;

@@ -1,6 +1,6 @@
 package io.lockstep.node.raft.transport;
 
-import io.lockstep.node.ports.SparePorts;
+import io.lockstep.node.boot.ports.SparePorts;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;

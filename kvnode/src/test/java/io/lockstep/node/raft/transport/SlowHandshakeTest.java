@@ -2,9 +2,9 @@ package io.lockstep.node.raft.transport;
 
 import static org.awaitility.Awaitility.await;
 
-import io.lockstep.node.loops.DaemonThreads;
-import io.lockstep.node.loops.TestLoops;
-import io.lockstep.node.ports.SparePorts;
+import io.lockstep.node.base.loops.DaemonThreads;
+import io.lockstep.node.base.loops.TestLoops;
+import io.lockstep.node.boot.ports.SparePorts;
 import io.lockstep.node.raft.PeerAddress;
 import io.lockstep.node.raft.PeerLinkGate;
 import io.lockstep.node.raft.PeerMember;

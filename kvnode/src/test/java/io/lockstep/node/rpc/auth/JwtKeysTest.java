@@ -3,10 +3,10 @@ package io.lockstep.node.rpc.auth;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.lockstep.node.auth.Asker;
-import io.lockstep.node.auth.KnownUsers;
-import io.lockstep.node.auth.Permissions;
-import io.lockstep.node.tls.TestCa;
+import io.lockstep.node.base.tls.TestCa;
+import io.lockstep.node.state.auth.Asker;
+import io.lockstep.node.state.auth.KnownUsers;
+import io.lockstep.node.state.auth.Permissions;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -3,10 +3,10 @@ package io.lockstep.node.rpc.auth;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
-import io.lockstep.node.auth.Asker;
-import io.lockstep.node.auth.AuthEvent;
-import io.lockstep.node.auth.KnownUsers;
-import io.lockstep.node.auth.Permissions;
+import io.lockstep.node.state.auth.Asker;
+import io.lockstep.node.state.auth.AuthEvent;
+import io.lockstep.node.state.auth.KnownUsers;
+import io.lockstep.node.state.auth.Permissions;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 

@@ -16,7 +16,7 @@ import io.lockstep.api.RequestOp;
 import io.lockstep.api.ResponseHeader;
 import io.lockstep.api.TxnRequest;
 import io.lockstep.node.error.KvError;
-import io.lockstep.node.read.Staleness;
+import io.lockstep.node.serve.read.Staleness;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;

@@ -3,7 +3,7 @@ package io.lockstep.node.rpc.port;
 import io.grpc.CallOptions;
 import io.grpc.ManagedChannel;
 import io.grpc.netty.NettyChannelBuilder;
-import io.lockstep.node.loops.EventLoops;
+import io.lockstep.node.base.loops.EventLoops;
 import io.lockstep.node.rpc.FakeNode;
 import io.lockstep.node.rpc.RpcLimits;
 import io.lockstep.node.rpc.ServiceTable;

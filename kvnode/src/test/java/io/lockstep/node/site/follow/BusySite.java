@@ -2,11 +2,11 @@ package io.lockstep.node.site.follow;
 
 import com.google.protobuf.ByteString;
 import io.lockstep.api.mvcc.KeyValue;
-import io.lockstep.node.apply.CommandResult;
 import io.lockstep.node.error.KvError;
 import io.lockstep.node.error.KvException;
 import io.lockstep.node.site.source.Newest;
 import io.lockstep.node.site.source.SourceClient;
+import io.lockstep.node.state.apply.CommandResult;
 import io.lockstep.proto.log.Command;
 import io.lockstep.proto.log.Place;
 import io.lockstep.proto.site.SiteRecord;

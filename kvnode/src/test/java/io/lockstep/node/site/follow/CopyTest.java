@@ -3,8 +3,8 @@ package io.lockstep.node.site.follow;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
+import io.lockstep.node.base.loops.EventLoops;
 import io.lockstep.node.config.SiteAccess;
-import io.lockstep.node.loops.EventLoops;
 import io.lockstep.node.site.source.SourceClient;
 import io.lockstep.proto.log.Place;
 import io.lockstep.proto.site.SiteRecord;

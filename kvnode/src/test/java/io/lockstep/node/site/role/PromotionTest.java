@@ -3,12 +3,12 @@ package io.lockstep.node.site.role;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.lockstep.node.apply.ClusterLevel;
-import io.lockstep.node.apply.CommandResult;
-import io.lockstep.node.clock.UpkeepClock;
+import io.lockstep.node.base.clock.UpkeepClock;
 import io.lockstep.node.config.SiteAccess;
 import io.lockstep.node.rpc.FakeNode;
 import io.lockstep.node.site.source.FollowedSite;
+import io.lockstep.node.state.apply.ClusterLevel;
+import io.lockstep.node.state.apply.CommandResult;
 import io.lockstep.proto.log.Command;
 import io.lockstep.proto.log.SetSite;
 import io.lockstep.proto.site.SiteRecord;

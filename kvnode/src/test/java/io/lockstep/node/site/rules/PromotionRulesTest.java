@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.within;
 
-import io.lockstep.node.apply.RestoredSite;
+import io.lockstep.node.state.apply.RestoredSite;
 import io.lockstep.proto.site.Site;
 import io.lockstep.proto.site.SiteFitness;
 import io.lockstep.proto.site.SiteRecord;

@@ -1,12 +1,12 @@
 package io.lockstep.node.site.rules;
 
 import com.google.protobuf.TextFormat;
-import io.lockstep.node.apply.FeatureLevel;
-import io.lockstep.node.apply.RestoredSite;
-import io.lockstep.node.apply.SiteRules;
 import io.lockstep.node.error.KvError;
 import io.lockstep.node.error.KvException;
 import io.lockstep.node.site.rules.SiteState.Software;
+import io.lockstep.node.state.apply.FeatureLevel;
+import io.lockstep.node.state.apply.RestoredSite;
+import io.lockstep.node.state.apply.SiteRules;
 import io.lockstep.proto.log.Command;
 import io.lockstep.proto.log.SetSite;
 import io.lockstep.proto.site.Site;

@@ -2,10 +2,10 @@ package io.lockstep.node.site.rules;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.lockstep.node.apply.SiteRecords;
 import io.lockstep.node.error.KvException;
 import io.lockstep.node.site.rules.SimulatedStore.Change;
 import io.lockstep.node.site.rules.SiteState.Software;
+import io.lockstep.node.state.apply.SiteRecords;
 import io.lockstep.proto.site.Site;
 import io.lockstep.proto.site.SiteRecord;
 import io.lockstep.proto.timeline.Timelines;

@@ -5,7 +5,7 @@ import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
 import com.google.protobuf.UnknownFieldSet;
 import com.google.protobuf.WireFormat;
-import io.lockstep.node.mvcc.LongAnswer;
+import io.lockstep.node.state.mvcc.LongAnswer;
 import java.io.IOException;
 import java.nio.channels.Channels;
 import java.util.ArrayDeque;

@@ -1,10 +1,10 @@
 package io.lockstep.node.rpc.http.page;
 
 import com.google.gson.JsonObject;
+import io.lockstep.node.base.version.ApiLevel;
 import io.lockstep.node.rpc.NodeServices;
 import io.lockstep.node.rpc.RpcCall;
 import io.lockstep.node.rpc.access.Authorization;
-import io.lockstep.node.version.ApiLevel;
 import io.netty.handler.codec.http.HttpMethod;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import java.util.HashMap;

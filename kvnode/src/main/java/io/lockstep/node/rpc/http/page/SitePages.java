@@ -1,10 +1,10 @@
 package io.lockstep.node.rpc.http.page;
 
 import io.lockstep.node.error.SiteRefusal;
-import io.lockstep.node.mvcc.ReadView;
 import io.lockstep.node.rpc.ErrorMapping;
 import io.lockstep.node.rpc.NodeServices;
 import io.lockstep.node.rpc.RpcCall;
+import io.lockstep.node.state.mvcc.ReadView;
 import io.lockstep.proto.site.SiteRecord;
 import io.lockstep.proto.site.SiteRecord.Role;
 import io.lockstep.proto.site.SourceLink;

@@ -2,10 +2,10 @@ package io.lockstep.node.rpc.http.page;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.lockstep.node.apply.FeatureLevel;
 import io.lockstep.node.error.KvError;
 import io.lockstep.node.rpc.FakeNode;
 import io.lockstep.node.rpc.port.TestPort;
+import io.lockstep.node.state.apply.FeatureLevel;
 import java.net.http.HttpResponse;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;

@@ -1,9 +1,0 @@
-/**
- * Writes a checkpoint as a backup, and reads it back. A backup is a manifest followed by the files, each with its
- * checksum. The package also reads etcd's snapshot files and data directories
- * ({@link io.lockstep.node.backup.EtcdStore}). One thread at a time uses a backup.
- */
-@NullMarked
-package io.lockstep.node.backup;
-
-import org.jspecify.annotations.NullMarked;

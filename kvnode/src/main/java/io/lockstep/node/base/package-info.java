@@ -1,0 +1,8 @@
+/**
+ * Small parts that depend on no other package of the server: clocks, the names in a data directory, event loops, TLS
+ * and the version. Any package may call them. This is not an API.
+ */
+@NullMarked
+package io.lockstep.node.base;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,53 @@
+package io.lockstep.node.base.tls;
+
+import io.lockstep.proto.pem.Certificates;
+import io.lockstep.proto.pem.CertifiedKey;
+import io.netty.handler.codec.http2.Http2SecurityUtil;
+import io.netty.handler.ssl.ApplicationProtocolConfig;
+import io.netty.handler.ssl.ApplicationProtocolNames;
+import io.netty.handler.ssl.SslContext;
+import io.netty.handler.ssl.SslContextBuilder;
+import io.netty.handler.ssl.SslProvider;
+import io.netty.handler.ssl.SupportedCipherSuiteFilter;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.security.cert.X509Certificate;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/** Sets up TLS for a connection from this node to a server outside its cluster. */
+public final class OutgoingTls {
+    private OutgoingTls() {}
+
+    /**
+     * Builds a context from the files as they are now. After they have changed, the caller needs a new context.
+     *
+     * @param authorities the CAs that signed the server's certificate; if empty, the JDK's CAs are used
+     * @param certificate the certificate to present to the server; give both it and its key, or neither
+     * @throws IOException with a one-line message that says what is wrong with the files
+     */
+    public static SslContext context(Optional<Path> authorities, Optional<Path> certificate, Optional<Path> key)
+            throws IOException {
+        SslContextBuilder builder = SslContextBuilder.forClient()
+                .sslProvider(SslProvider.JDK)
+                .protocols("TLSv1.3", "TLSv1.2")
+                .ciphers(Http2SecurityUtil.CIPHERS, SupportedCipherSuiteFilter.INSTANCE)
+                .applicationProtocolConfig(new ApplicationProtocolConfig(
+                        ApplicationProtocolConfig.Protocol.ALPN,
+                        ApplicationProtocolConfig.SelectorFailureBehavior.NO_ADVERTISE,
+                        ApplicationProtocolConfig.SelectedListenerFailureBehavior.ACCEPT,
+                        ApplicationProtocolNames.HTTP_2));
+        if (certificate.isPresent() && key.isPresent()) {
+            CertifiedKey own = CertifiedKey.read(certificate.get(), key.get());
+            builder.keyManager(own.key(), own.chain().toArray(X509Certificate[]::new));
+        }
+        if (authorities.isPresent()) {
+            builder.trustManager(Certificates.read(authorities.get()).toArray(X509Certificate[]::new));
+        }
+        return KeyMaterial.build(
+                builder,
+                Stream.of(certificate, key, authorities)
+                        .flatMap(Optional::stream)
+                        .toList());
+    }
+}

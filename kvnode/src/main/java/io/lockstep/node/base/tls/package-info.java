@@ -1,0 +1,9 @@
+/**
+ * The certificates and keys of a port: read from their files, checked, and read again when the files change. New
+ * connections use the new certificates, and open connections continue. The client port and the peer port call this
+ * package on their event loops.
+ */
+@NullMarked
+package io.lockstep.node.base.tls;
+
+import org.jspecify.annotations.NullMarked;

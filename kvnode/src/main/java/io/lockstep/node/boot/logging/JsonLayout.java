@@ -1,0 +1,33 @@
+package io.lockstep.node.boot.logging;
+
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.classic.spi.IThrowableProxy;
+import ch.qos.logback.classic.spi.ThrowableProxyUtil;
+import ch.qos.logback.core.LayoutBase;
+import com.google.gson.JsonObject;
+import io.lockstep.node.base.OneLine;
+import java.time.format.DateTimeFormatter;
+import java.time.format.DateTimeFormatterBuilder;
+import java.util.Locale;
+
+/** Writes each event as a JSON object on a line, with the field names of etcd's log. A stack trace is one field. */
+final class JsonLayout extends LayoutBase<ILoggingEvent> {
+    private static final DateTimeFormatter UTC_MILLIS =
+            new DateTimeFormatterBuilder().appendInstant(3).toFormatter(Locale.ROOT);
+
+    @Override
+    public String doLayout(ILoggingEvent event) {
+        JsonObject line = new JsonObject();
+        line.addProperty("level", event.getLevel().toString().toLowerCase(Locale.ROOT));
+        line.addProperty("ts", UTC_MILLIS.format(event.getInstant()));
+        String logger = event.getLoggerName();
+        line.addProperty("logger", logger.substring(logger.lastIndexOf('.') + 1));
+        line.addProperty("msg", String.valueOf(event.getFormattedMessage()));
+        IThrowableProxy thrown = event.getThrowableProxy();
+        if (thrown != null) {
+            line.addProperty("stacktrace", ThrowableProxyUtil.asString(thrown));
+        }
+        // JSON leaves some terminal control characters unescaped. Escaping them does not change the JSON value.
+        return OneLine.of(line.toString()) + "\n";
+    }
+}

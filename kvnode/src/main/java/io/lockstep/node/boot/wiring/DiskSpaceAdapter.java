@@ -1,0 +1,111 @@
+package io.lockstep.node.boot.wiring;
+
+import io.lockstep.api.DeleteRangeRequest;
+import io.lockstep.node.config.Upkeep;
+import io.lockstep.node.rpc.LiveMetrics;
+import io.lockstep.node.rpc.Space;
+import io.lockstep.node.serve.upkeep.SpaceGuard;
+import io.lockstep.node.state.apply.ReplicatedState;
+import io.lockstep.node.state.mvcc.KeyRange;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.FileStore;
+import java.nio.file.Files;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+
+/** Connects the check of the quota and of free disk space ({@link SpaceGuard}) with the state, the disk and the alarm. */
+final class DiskSpaceAdapter implements Space {
+    /**
+     * @param measuring runs the periodic measurements
+     * @param longTasks runs tasks that may take minutes, such as a rewrite of the state's files
+     */
+    record Threads(Executor measuring, Executor longTasks) {}
+
+    private final ReplicatedState state;
+    private final AlarmProposer alarms;
+    private final FileStore disk;
+    private final long minFreeBytes;
+    private final StateSpace stateSpace;
+    private final SpaceGuard space;
+
+    DiskSpaceAdapter(Upkeep settings, NodeStorage storage, AlarmProposer alarms, Threads threads) throws IOException {
+        this.state = storage.state;
+        this.alarms = alarms;
+        this.disk = Files.getFileStore(storage.directory);
+        this.minFreeBytes = settings.minFreeBytes(disk.getTotalSpace());
+        this.stateSpace = new StateSpace(settings, storage, threads.longTasks());
+        this.space = new SpaceGuard(
+                new SpaceGuard.Limits(settings.quotaBytes(), minFreeBytes),
+                new SpaceGuard.Gauges(() -> stateSpace.measure(freeBytes() - minFreeBytes), this::freeBytes),
+                alarms::isNoSpaceRaised,
+                alarms::raiseNoSpace,
+                threads.measuring());
+        measureNow();
+    }
+
+    void register(LiveMetrics metrics) {
+        metrics.gauge("lockstep_disk_free_bytes", "Free space on the disk of the data directory.", space::freeBytes);
+        metrics.gauge(
+                "lockstep_disk_min_free_bytes",
+                "All members refuse writes while this member's disk has less free space than this; 0 means no limit.",
+                () -> minFreeBytes);
+    }
+
+    /** The free disk space below which the node refuses writes. */
+    long minFreeBytes() {
+        return minFreeBytes;
+    }
+
+    /** Measures the state and the disk on the calling thread. */
+    void measureNow() {
+        space.look();
+    }
+
+    void onTick(long nowNanos) {
+        space.onTick(nowNanos);
+    }
+
+    private long freeBytes() {
+        try {
+            return disk.getUsableSpace();
+        } catch (IOException e) {
+            throw new UncheckedIOException("the free space on " + disk + " can't be determined", e);
+        }
+    }
+
+    @Override
+    public boolean hasRoomFor(long costBytes) {
+        return space.hasRoomFor(costBytes);
+    }
+
+    @Override
+    public long diskBytes(DeleteRangeRequest range) {
+        return state.diskBytes(KeyRange.of(range.getKey(), range.getRangeEnd()));
+    }
+
+    @Override
+    public boolean isDiskFreeFor(long bytes) {
+        return space.isDiskFreeFor(bytes);
+    }
+
+    @Override
+    public CompletableFuture<Void> raiseAlarm(long deadlineNanos) {
+        return space.raiseAlarm(deadlineNanos);
+    }
+
+    @Override
+    public long quotaBytes() {
+        return space.quotaBytes();
+    }
+
+    @Override
+    public String warning() {
+        String warning = stateSpace.warning();
+        if (!alarms.isNoSpaceRaised()) {
+            return warning;
+        }
+        return (warning.isEmpty() ? "has raised the alarm NOSPACE" : warning)
+                + "; once there is space, \"kv alarm disarm\" allows writes again";
+    }
+}

@@ -1,0 +1,15 @@
+package io.lockstep.node.boot.wiring;
+
+import io.lockstep.node.base.clock.UpkeepClock;
+import io.lockstep.node.raft.FatalListener;
+import java.util.function.Consumer;
+
+/**
+ * What a node gets from the process, the application or the test that runs it.
+ *
+ * @param fatal is notified once if the node can't continue
+ * @param logLevel changes the level of the process's log
+ * @param cut the simulated faults of the node's links, in effect from its first message
+ */
+public record NodeHost(
+        FatalListener fatal, Consumer<String> logLevel, PeerCut cut, UpkeepClock clock, CatchUpAtStart catchUp) {}

@@ -1,0 +1,59 @@
+package io.lockstep.node.datadir.backup;
+
+import com.google.protobuf.ByteString;
+import io.lockstep.node.base.version.Version;
+import io.lockstep.node.state.apply.ReplicatedState;
+import io.lockstep.proto.backup.BackupFile;
+import io.lockstep.proto.backup.BackupManifest;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+
+/** Describes a checkpoint of the state, and writes it as a backup. */
+public final class CheckpointBackup {
+    /** The warning for a backup whose member could not confirm with a majority that it was up to date. */
+    public static final String UNCONFIRMED =
+            "may lack acknowledged writes, since its member could not reach a majority: to back up everything in a member's log, stop it and run \"kv snapshot save FILE --data-dir DIR\"";
+
+    private CheckpointBackup() {}
+
+    /** Returns the manifest of a checkpoint, without the ids of cluster and member. */
+    public static BackupManifest.Builder manifest(ReplicatedState.Frozen frozen, Path checkpoint) throws IOException {
+        return BackupManifest.newBuilder()
+                .setStateFormat(frozen.format())
+                .setRevision(frozen.revision())
+                .setCompactRevision(frozen.compactRevision())
+                .setAppliedIndex(frozen.appliedIndex())
+                .setTerm(frozen.term())
+                .setKeys(frozen.keys())
+                .setProductVersion(Version.TEXT)
+                .addAllFiles(filesOf(checkpoint));
+    }
+
+    /** Writes a checkpoint as a complete backup. */
+    public static void write(Path checkpoint, BackupManifest manifest, OutputStream out) throws IOException {
+        try (BackupSource source = new BackupSource(checkpoint, manifest)) {
+            for (ByteString piece = source.next(); piece != null; piece = source.next()) {
+                piece.writeTo(out);
+            }
+        }
+    }
+
+    /** Lists the files of a checkpoint for its manifest. */
+    public static List<BackupFile> filesOf(Path checkpoint) throws IOException {
+        List<BackupFile> found = new ArrayList<>();
+        try (Stream<Path> files = Files.list(checkpoint)) {
+            for (Path file : files.sorted().toList()) {
+                found.add(BackupFile.newBuilder()
+                        .setName(file.getFileName().toString())
+                        .setSizeBytes(Files.size(file))
+                        .build());
+            }
+        }
+        return found;
+    }
+}

@@ -1,0 +1,9 @@
+/**
+ * Writes a checkpoint as a backup, and reads it back. A backup is a manifest followed by the files, each with its
+ * checksum. The package also reads etcd's snapshot files and data directories
+ * ({@link io.lockstep.node.datadir.backup.EtcdStore}). One thread at a time uses a backup.
+ */
+@NullMarked
+package io.lockstep.node.datadir.backup;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,107 @@
+package io.lockstep.node.datadir.directory;
+
+import io.lockstep.node.base.layout.DataEntry;
+import io.lockstep.node.config.ConfigException;
+import io.lockstep.proto.file.DurableFiles;
+import io.lockstep.proto.file.Posix;
+import java.io.Closeable;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.stream.Stream;
+
+/**
+ * A data directory while a restore fills it. The file {@code RESTORING} is written first and deleted last, so that a
+ * node refuses to start on the remains of an interrupted restore, and the next restore knows that it may delete them.
+ */
+public final class UnfinishedRestore implements Closeable {
+    private final Path directory;
+    private final boolean isNew;
+    private final DataDirectory lock;
+    private boolean isFinished;
+
+    private UnfinishedRestore(Path directory) {
+        this.directory = directory;
+        this.isNew = !Files.exists(directory);
+        this.lock = DataDirectory.open(directory);
+    }
+
+    /** @throws ConfigException unless the directory is absent, empty, or left by an interrupted restore */
+    public static UnfinishedRestore begin(Path directory) throws IOException {
+        requireEmpty(directory);
+        UnfinishedRestore restore = new UnfinishedRestore(directory);
+        try {
+            Files.write(DataEntry.RESTORING.in(directory), new byte[0]);
+            Posix.sync(directory);
+            restore.deleteWritten();
+            return restore;
+        } catch (IOException e) {
+            restore.close();
+            throw e;
+        }
+    }
+
+    /** @throws ConfigException if a restore into the directory has begun and not ended */
+    public static void refuse(Path directory) {
+        if (DataEntry.RECOVERING.isIn(directory)) {
+            throw new ConfigException("--data-dir: the recovery of \"" + directory
+                    + "\" was interrupted or still runs: wait for it, or run the same \"kv recover\" again");
+        }
+        if (DataEntry.RESTORING.isIn(directory)) {
+            throw new ConfigException("--data-dir: the restore into \"" + directory
+                    + "\" was interrupted or still runs: wait for it, or run the same \"kv snapshot restore\" again");
+        }
+    }
+
+    private static void requireEmpty(Path directory) throws IOException {
+        if (!Files.exists(directory)) {
+            return;
+        }
+        boolean wasInterrupted = DataEntry.RESTORING.isIn(directory);
+        try (Stream<Path> entries = Files.list(directory)) {
+            for (Path entry : entries.toList()) {
+                if (DataEntry.named(entry)
+                        .filter(known -> known == DataEntry.LOST_AND_FOUND || (wasInterrupted && isOfRestore(known)))
+                        .isEmpty()) {
+                    throw new ConfigException("--data-dir: \"" + directory + "\" is not empty, it has "
+                            + entry.getFileName() + ": name a new directory, or move that one away");
+                }
+            }
+        }
+    }
+
+    private static boolean isOfRestore(DataEntry entry) {
+        return entry == DataEntry.RESTORING || entry == DataEntry.LOCK || entry.has(DataEntry.Trait.WRITTEN_BY_RESTORE);
+    }
+
+    private void deleteWritten() throws IOException {
+        for (DataEntry entry : DataEntry.with(DataEntry.Trait.WRITTEN_BY_RESTORE)) {
+            DurableFiles.delete(entry.in(directory));
+            DurableFiles.delete(entry.unfinishedIn(directory));
+        }
+    }
+
+    public void finish() throws IOException {
+        DataDirectory.keepOwner(directory);
+        isFinished = true;
+    }
+
+    /**
+     * Deletes what the restore wrote, unless the restore has finished. A directory that existed before the restore is
+     * kept, since it may be a link or a mount point.
+     */
+    @Override
+    public void close() throws IOException {
+        try (lock) {
+            if (!isFinished) {
+                deleteWritten();
+            }
+            Files.deleteIfExists(DataEntry.LOCK.in(directory));
+            Files.deleteIfExists(DataEntry.RESTORING.in(directory));
+            Posix.sync(directory);
+            if (isNew && !isFinished) {
+                Files.delete(directory);
+            }
+        }
+    }
+}

@@ -1,0 +1,192 @@
+package io.lockstep.node.datadir.identity;
+
+import io.lockstep.node.base.layout.DataEntry;
+import io.lockstep.node.base.layout.Holdings;
+import io.lockstep.node.config.ConfigException;
+import io.lockstep.node.config.HostPort;
+import io.lockstep.node.config.NodeConfig;
+import io.lockstep.node.raft.GroupMembers;
+import io.lockstep.node.raft.Identity;
+import io.lockstep.node.raft.Joining;
+import io.lockstep.node.raft.PeerAddress;
+import io.lockstep.node.raft.PeerMember;
+import io.lockstep.node.raft.PeerTls;
+import io.lockstep.node.raft.RaftStartException;
+import io.lockstep.node.raft.log.StartChecks;
+import io.lockstep.node.state.apply.StoredState;
+import io.lockstep.proto.log.MemberRecord;
+import io.lockstep.proto.peer.JoinReply;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The cluster and the member that this node belongs to. They come from the data directory; the settings are used only
+ * while it is empty (see {@link FirstIdentity}).
+ *
+ * @param address the peer address at which the cluster knows this member
+ * @param firstMembers the member list with which an empty state is initialised
+ */
+public record NodeIdentity(long clusterId, long memberId, PeerAddress address, List<MemberRecord> firstMembers) {
+    private static final Logger LOG = LoggerFactory.getLogger(NodeIdentity.class);
+
+    public NodeIdentity {
+        firstMembers = List.copyOf(firstMembers);
+    }
+
+    /**
+     * Determines this node's identity. May block to ask the members of a running cluster.
+     *
+     * @param tls for the connections to those members; empty if the peer port has no TLS
+     * @param isLost whether the node knows that its cluster runs without it, so that it must not bootstrap one
+     */
+    public static NodeIdentity of(NodeConfig config, Optional<PeerTls> tls, boolean isLost)
+            throws IOException, RaftStartException {
+        Path directory = config.dataDirectory();
+        PeerReach.warning(config).ifPresent(LOG::warn);
+        ClusterOfOne alone = new ClusterOfOne(config);
+        alone.resume();
+        Optional<StoredState> state = StoredState.in(DataEntry.STATE.in(directory));
+        if (!Identity.hasTakenPart(directory)
+                && !new Holdings(directory).isRestored()
+                && state.map(StoredState::isEmpty).orElse(true)) {
+            return FirstIdentity.of(config, tls, isLost);
+        }
+        Optional<NodeIdentity> forced = alone.forceIfAsked(tls);
+        if (forced.isPresent()) {
+            return forced.get();
+        }
+        if (state.isEmpty()) {
+            return withoutState(config);
+        }
+        NodeIdentity stored = stored(config, state.get());
+        NodeIdentity identity = alone.moveIfAsked(stored).orElseGet(() -> stored.comparedWith(config));
+        boolean isAlone = identity.firstMembers.size() == 1
+                && identity.firstMembers.get(0).getMemberId() == identity.memberId;
+        if (isAlone && config.initialCluster().size() > 1) {
+            LOG.warn(
+                    "--initial-cluster is ignored: according to its data directory, this member is a cluster of one."
+                            + " Others join it after \"kv member add\". If this node should join another cluster"
+                            + " instead, stop it, move {} away, and start it with --initial-cluster-state existing",
+                    directory);
+        }
+        return identity;
+    }
+
+    private static NodeIdentity stored(NodeConfig config, StoredState state) throws IOException, RaftStartException {
+        Optional<Identity.Owner> owner = Identity.owner(config.dataDirectory());
+        if (owner.isEmpty()) {
+            return of(state.clusterId(), RestoreMark.member(config, state.members()), state.members());
+        }
+        // A member that has just joined may not be in its own state's member list yet.
+        List<MemberRecord> welcomed = Joining.welcome(config.dataDirectory())
+                .map(welcome -> of(welcome).firstMembers())
+                .orElse(List.of());
+        long memberId = owner.get().memberId();
+        PeerAddress address = Stream.concat(state.members().stream(), welcomed.stream())
+                .filter(member -> member.getMemberId() == memberId)
+                .findFirst()
+                .map(NodeIdentity::address)
+                // A removed member is not in the member list, so it gets a placeholder address. Its peers will tell it
+                // that it was removed.
+                .orElseGet(
+                        () -> new PeerAddress("removed.invalid", 1, owner.get().incarnation()));
+        return new NodeIdentity(owner.get().clusterId(), memberId, address, state.members());
+    }
+
+    /**
+     * Returns the identity of a node whose state is empty or lost. The log can rebuild a lost state, but only from the
+     * member list with which that state began.
+     */
+    private static NodeIdentity withoutState(NodeConfig config) throws IOException, RaftStartException {
+        Path directory = config.dataDirectory();
+        Optional<Identity.Owner> owner = Identity.owner(directory);
+        return Joining.welcome(directory)
+                .map(NodeIdentity::of)
+                .or(() -> Optional.of(config)
+                        .filter(settings -> settings.initialCluster().containsKey(FirstIdentity.founderName(settings)))
+                        .map(FirstIdentity::founder))
+                .filter(first -> owner.equals(Optional.of(first.owner())))
+                .filter(first -> !new Holdings(directory).isRestored())
+                .orElseThrow(() -> RaftStartException.forGood("the data directory " + directory + " has lost "
+                        + DataEntry.STATE.in(directory) + ": put it back. " + StartChecks.RESTORE));
+    }
+
+    static NodeIdentity of(long clusterId, MemberRecord self, List<MemberRecord> members) {
+        return new NodeIdentity(clusterId, self.getMemberId(), address(self), members);
+    }
+
+    static NodeIdentity of(JoinReply welcome) {
+        List<MemberRecord> members = welcome.getMembersList().stream()
+                .map(member -> MemberRecord.newBuilder()
+                        .setMemberId(member.getMemberId())
+                        .addPeerUrls(member.getPeerUrl())
+                        .setIncarnation(member.getIncarnation())
+                        .setLearner(member.getLearner())
+                        .build())
+                .toList();
+        MemberRecord self = members.stream()
+                .filter(member -> member.getMemberId() == welcome.getMemberId())
+                .findAny()
+                .orElseThrow();
+        return of(welcome.getClusterId(), self, members);
+    }
+
+    Identity.Owner owner() {
+        return new Identity.Owner(clusterId, memberId, address.incarnation());
+    }
+
+    /**
+     * Logs a warning if the settings contradict the data directory.
+     *
+     * @throws ConfigException if the settings belong to another member of this cluster
+     */
+    private NodeIdentity comparedWith(NodeConfig config) {
+        HostPort advertised = config.advertisePeerUrl();
+        if (firstMembers.stream().noneMatch(member -> member.getMemberId() == memberId)) {
+            return this;
+        }
+        if (firstMembers.stream().anyMatch(member -> member.getMemberId() != memberId && isAt(member, advertised))) {
+            throw new ConfigException(
+                    "--initial-advertise-peer-urls: \"" + advertised + "\" is another member's address;"
+                            + " the data directory " + config.dataDirectory() + " is that of the member at "
+                            + address.hostPort()
+                            + ": correct the address or --data-dir");
+        }
+        if (!advertised.isAnyAddress() && !advertised.authority().equals(address.hostPort())) {
+            LOG.warn(
+                    "--initial-advertise-peer-urls {} is ignored: the cluster knows this member at {}. If the others"
+                            + " can't reach it there, add a member under the new address (docs/operate/members.md)",
+                    advertised,
+                    address.hostPort());
+        }
+        return this;
+    }
+
+    /** Whether the member has this peer address, with either scheme. */
+    static boolean isAt(MemberRecord member, HostPort url) {
+        return address(member).hostPort().equals(url.authority());
+    }
+
+    public static PeerAddress address(HostPort url, int incarnation) {
+        return new PeerAddress(url.host(), url.port(), incarnation);
+    }
+
+    /** The peer address of a member. Its URL was validated before it entered the member list. */
+    public static PeerAddress address(MemberRecord member) {
+        return address(HostPort.parse("peer-urls", member.getPeerUrls(0)), member.getIncarnation());
+    }
+
+    public static GroupMembers group(List<MemberRecord> list, Set<Long> gone) {
+        return new GroupMembers(
+                list.stream()
+                        .map(member -> new PeerMember(member.getMemberId(), address(member)))
+                        .toList(),
+                gone);
+    }
+}

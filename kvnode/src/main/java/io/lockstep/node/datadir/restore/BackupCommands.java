@@ -1,0 +1,282 @@
+package io.lockstep.node.datadir.restore;
+
+import io.lockstep.node.base.OneLine;
+import io.lockstep.node.config.ConfigException;
+import io.lockstep.node.config.Founding;
+import io.lockstep.node.config.HostPort;
+import io.lockstep.node.config.SettingFlags;
+import io.lockstep.node.config.SettingSources;
+import io.lockstep.node.config.Settings;
+import io.lockstep.node.datadir.backup.ReadListener;
+import io.lockstep.node.state.storage.StorageException;
+import io.lockstep.proto.backup.BackupManifest;
+import io.lockstep.proto.failure.Reason;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.ParentCommand;
+
+/** {@code kv snapshot status|restore}: the commands for backups that need no server. Names and output are etcdctl's. */
+@Command(
+        name = "snapshot",
+        mixinStandardHelpOptions = true,
+        description = "Inspects a backup, or restores a new cluster from it.",
+        subcommands = {BackupCommands.Status.class, BackupCommands.Restored.class})
+public class BackupCommands {
+    private static final int FAILED = 1;
+    private static final int USAGE = 2;
+    private static final String SOURCES = "A backup, a snapshot file of etcd, or the data directory of a stopped etcd.";
+
+    private ReadListener display = ReadListener.NONE;
+
+    /** Returns the exit code. An error is one line on standard error. */
+    public static int run(String... arguments) {
+        return run(ReadListener.NONE, arguments);
+    }
+
+    /** Like {@link #run(String...)}, and reports the progress to {@code display}. */
+    public static int run(ReadListener display, String... arguments) {
+        BackupCommands command = new BackupCommands();
+        command.display = display;
+        CommandLine line = new CommandLine(command).setCommandName("kv snapshot");
+        line.setParameterExceptionHandler((e, args) -> {
+            System.err.println("kv snapshot: " + OneLine.of(String.valueOf(e.getMessage())));
+            return USAGE;
+        });
+        line.setExecutionExceptionHandler((e, failed, parsed) -> {
+            System.err.println("kv snapshot: " + OneLine.of(Reason.of(e)));
+            return e instanceof ConfigException ? USAGE : FAILED;
+        });
+        if (arguments.length > 0 && arguments[0].equals("restore")) {
+            try {
+                line.setDefaultValueProvider(SettingSources.of(List.of(arguments), System.getenv(), Settings.names()));
+            } catch (ConfigException e) {
+                System.err.println("kv snapshot: " + OneLine.of(String.valueOf(e.getMessage())));
+                return USAGE;
+            }
+        }
+        CommandLine.ITypeConverter<Boolean> onOrOff = SettingFlags::truth;
+        return line.registerConverter(Boolean.class, onOrOff)
+                .registerConverter(boolean.class, onOrOff)
+                .execute(arguments);
+    }
+
+    private ReadListener listener() {
+        return new ReadListener() {
+            @Override
+            public void progress(String step, long doneBytes, long totalBytes) {
+                display.progress(step, doneBytes, totalBytes);
+            }
+
+            @Override
+            public void warning(String line) {
+                System.err.println("kv snapshot: " + OneLine.of(line));
+            }
+        };
+    }
+
+    @Command(
+            name = "status",
+            mixinStandardHelpOptions = true,
+            description =
+                    "Verifies a backup, or etcd's snapshot file or data directory, and prints its hash, revision, key count and size.")
+    static final class Status implements Callable<Integer> {
+        private static final List<String> HEADINGS = List.of("HASH", "REVISION", "TOTAL KEYS", "TOTAL SIZE");
+
+        @ParentCommand
+        private @Nullable BackupCommands parent;
+
+        @Parameters(index = "0", paramLabel = "FILE", description = SOURCES)
+        private @Nullable Path file;
+
+        @Option(
+                names = {"-w", "--write-out"},
+                paramLabel = "simple|json|table|fields",
+                defaultValue = "simple")
+        private String format = "simple";
+
+        @Override
+        public Integer call() throws IOException {
+            BackupSummary backup = BackupSummary.of(
+                    Objects.requireNonNull(file), Objects.requireNonNull(parent).listener());
+            int hash = backup.hash();
+            List<String> cells = List.of(
+                    Integer.toHexString(hash),
+                    Long.toString(backup.revision()),
+                    Long.toString(backup.keys()),
+                    size(backup.sizeBytes()));
+            System.out.println(
+                    switch (format) {
+                        case "simple" -> String.join(", ", cells);
+                        case "json" ->
+                            "{\"hash\":" + Integer.toUnsignedLong(hash) + ",\"revision\":" + backup.revision()
+                                    + ",\"totalKey\":" + backup.keys() + ",\"totalSize\":" + backup.sizeBytes()
+                                    + "}";
+                        case "fields" ->
+                            "\"Hash\" : " + Integer.toUnsignedLong(hash) + "\n\"Revision\" : " + backup.revision()
+                                    + "\n\"Keys\" : " + backup.keys() + "\n\"Size\" : " + backup.sizeBytes();
+                        case "table" -> table(cells);
+                        default ->
+                            throw new ConfigException("-w: \"" + format + "\" is none of simple, json, table, fields");
+                    });
+            return 0;
+        }
+
+        private static String table(List<String> cells) {
+            StringBuilder rule = new StringBuilder("+");
+            StringBuilder head = new StringBuilder("|");
+            StringBuilder row = new StringBuilder("|");
+            for (int i = 0; i < cells.size(); i++) {
+                String heading = HEADINGS.get(i);
+                int width = Math.max(heading.length(), cells.get(i).length());
+                int left = (width - heading.length()) / 2;
+                rule.append("-".repeat(width + 2)).append('+');
+                head.append(' ')
+                        .append(" ".repeat(left))
+                        .append(heading)
+                        .append(" ".repeat(width - heading.length() - left))
+                        .append(" |");
+                row.append(' ')
+                        .append(" ".repeat(width - cells.get(i).length()))
+                        .append(cells.get(i))
+                        .append(" |");
+            }
+            return String.join("\n", rule, head, rule, row, rule);
+        }
+
+        /** Formats a size in powers of 1000, with one decimal place for values below ten. */
+        private static String size(long bytes) {
+            String[] units = {"B", "kB", "MB", "GB", "TB", "PB", "EB"};
+            double value = bytes;
+            int unit = 0;
+            while (value >= 1000 && unit < units.length - 1) {
+                value /= 1000;
+                unit++;
+            }
+            return String.format(Locale.ROOT, value < 9.95 && unit > 0 ? "%.1f %s" : "%.0f %s", value, units[unit]);
+        }
+    }
+
+    @Command(
+            name = "restore",
+            mixinStandardHelpOptions = true,
+            sortOptions = false,
+            description = "Restores a backup as one member of a new cluster, into a data directory that is absent"
+                    + " or empty. Restore each member from the same file and with the same options, then start"
+                    + " them. Reads the same variables and settings file as a node.")
+    static final class Restored implements Callable<Integer> {
+        /**
+         * More than a year at 30,000 writes a second. All members must skip the same number, so it can't depend on a
+         * clock.
+         */
+        private static final long STANDARD_BUMP = 1_000_000_000_000L;
+
+        @ParentCommand
+        private @Nullable BackupCommands parent;
+
+        @Parameters(index = "0", paramLabel = "FILE", description = SOURCES)
+        private @Nullable Path file;
+
+        @Mixin
+        private final SettingFlags flags = new SettingFlags(List.of(
+                Settings.NAME,
+                Settings.DATA_DIR,
+                Settings.INITIAL_CLUSTER,
+                Settings.INITIAL_ADVERTISE_PEER_URLS,
+                Settings.LISTEN_PEER_URLS,
+                Settings.INITIAL_CLUSTER_TOKEN,
+                Settings.QUOTA_BACKEND_BYTES,
+                Settings.CONFIG_FILE));
+
+        @Option(
+                names = "--bump-revision",
+                paramLabel = "N",
+                description = "How many revisions --mark-compacted skips. Default: a million million.")
+        private @Nullable Long bump;
+
+        @Option(
+                names = "--mark-compacted",
+                description =
+                        "Skip the revisions that clients may have seen since the backup, and mark them as compacted, so that"
+                                + " clients list their keys again.")
+        private boolean markCompacted;
+
+        @Option(
+                names = "--skip-hash-check",
+                description = "Accept a file whose SHA-256 does not match, or a database of etcd without its log.")
+        private boolean skipDigest;
+
+        @Option(
+                names = "--follow",
+                paramLabel = "HOST:PORT",
+                split = ",",
+                description =
+                        "Start as a standby of the cluster at these client addresses, from the backup's revision on. The"
+                                + " backup must be of that cluster, or of another one that follows it.")
+        private List<String> source = List.of();
+
+        @Override
+        public Integer call() throws IOException {
+            String name = flags.value(Settings.NAME);
+            Map<String, HostPort> members =
+                    flags.given(Settings.INITIAL_CLUSTER).orElseGet(() -> Map.of(name, ownAddress()));
+            flags.given(Settings.INITIAL_ADVERTISE_PEER_URLS).ifPresent(url -> Founding.check(name, url, members));
+            Path target = flags.given(Settings.DATA_DIR).orElseGet(() -> Settings.standardDataDirectory(name));
+            Restoration restore = new Restoration(
+                    name,
+                    target,
+                    members,
+                    flags.value(Settings.INITIAL_CLUSTER_TOKEN),
+                    skipped(),
+                    markCompacted,
+                    skipDigest,
+                    source.stream().map(Restored::clientAddress).toList());
+            try {
+                BackupManifest manifest = restore.from(
+                        Objects.requireNonNull(file),
+                        Objects.requireNonNull(parent).listener(),
+                        flags.value(Settings.QUOTA_BACKEND_BYTES));
+                System.out.println(
+                        "restored revision " + (manifest.getRevision() + restore.skipped(manifest)) + " with "
+                                + manifest.getKeys() + " keys for member " + name + " in " + target
+                                + (source.isEmpty() ? "" : ", to follow " + String.join(",", source)));
+                return 0;
+            } catch (UncheckedIOException | StorageException e) {
+                throw new IOException("the backup can't be restored into " + target, e);
+            }
+        }
+
+        private long skipped() {
+            if (bump != null) {
+                return bump;
+            }
+            if (markCompacted && !source.isEmpty()) {
+                throw new ConfigException("--follow and --mark-compacted exclude each other: a standby must keep the"
+                        + " same revisions as the cluster that it follows");
+            }
+            return markCompacted ? STANDARD_BUMP : 0;
+        }
+
+        private static HostPort clientAddress(String endpoint) {
+            return HostPort.parse("follow", endpoint.contains("://") ? endpoint : "http://" + endpoint);
+        }
+
+        /** The peer address for a single-member cluster: the advertised one, or else the one to listen on. */
+        private HostPort ownAddress() {
+            return flags.given(Settings.INITIAL_ADVERTISE_PEER_URLS)
+                    .or(() -> flags.given(Settings.LISTEN_PEER_URLS).filter(url -> !url.isAnyAddress()))
+                    .orElseGet(Settings.LISTEN_PEER_URLS::standard);
+        }
+    }
+}

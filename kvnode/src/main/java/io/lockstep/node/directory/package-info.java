@@ -1,8 +1,0 @@
-/**
- * The data directory as a whole: its lock, its permissions, and reading it while no node runs. The thread that starts a
- * node or a restore calls it.
- */
-@NullMarked
-package io.lockstep.node.directory;
-
-import org.jspecify.annotations.NullMarked;

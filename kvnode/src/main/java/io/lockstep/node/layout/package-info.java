@@ -1,8 +1,0 @@
-/**
- * The names in a data directory, and what their presence says about a member. It has no state, so any thread may call
- * it, and every package may import it.
- */
-@NullMarked
-package io.lockstep.node.layout;
-
-import org.jspecify.annotations.NullMarked;

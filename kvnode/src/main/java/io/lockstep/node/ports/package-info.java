@@ -1,8 +1,0 @@
-/**
- * Turns the settings into the addresses and certificates of both ports, and checks them before anything listens. The
- * thread that starts the node calls it.
- */
-@NullMarked
-package io.lockstep.node.ports;
-
-import org.jspecify.annotations.NullMarked;

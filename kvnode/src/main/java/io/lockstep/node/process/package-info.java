@@ -1,8 +1,0 @@
-/**
- * {@code kv node}: what a node needs as a process of its own, and must not do inside an application. It runs on the
- * main thread.
- */
-@NullMarked
-package io.lockstep.node.process;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,9 +1,0 @@
-/**
- * Disaster recovery, for {@code kv recover}: makes a new cluster from the surviving data of an old one.
- * {@link io.lockstep.node.recover.Choice} decides, and {@link io.lockstep.node.recover.RecoveryRun} does the work. No
- * node runs meanwhile, and all work is done on the caller's thread.
- */
-@NullMarked
-package io.lockstep.node.recover;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,8 +1,0 @@
-/**
- * Inspects, builds and restores backups without a running node, for {@code kv snapshot}. All work is done on the
- * caller's thread.
- */
-@NullMarked
-package io.lockstep.node.restore;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,9 @@
+/**
+ * Renews and expires leases. {@link io.lockstep.node.serve.expiry.LeaseClock} knows when each lease was last renewed,
+ * {@link io.lockstep.node.serve.expiry.Expiry} expires leases on the leader, and {@link io.lockstep.node.serve.expiry.Renewals}
+ * packs keep-alives into commands. Any thread may call.
+ */
+@NullMarked
+package io.lockstep.node.serve.expiry;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,195 @@
+package io.lockstep.node.serve.propose;
+
+import io.lockstep.node.error.KvError;
+import io.lockstep.node.error.KvException;
+import io.lockstep.node.serve.propose.Replication.Leadership;
+import io.lockstep.node.state.apply.CommandResult;
+import java.nio.ByteBuffer;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicReference;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A command of this node that waits for its result.
+ *
+ * <p>A leader may be lost while a command is in flight. The command must then be neither forgotten nor executed twice.
+ * So it is handed to a leader in an {@link Attempt}, which is bound to that leader's term and ends in one of three
+ * ways:
+ *
+ * <ul>
+ *   <li>The result arrives: this node has applied the command.
+ *   <li>The leader answers that it did not append the command.
+ *   <li>This node applies an entry of a later term. The terms of a log never decrease (Raft §5.3), so the command is
+ *       not in the log and will never be.
+ * </ul>
+ *
+ * <p>In the last two cases, the command returns to the queue. Several threads may see an attempt end. Each tries a
+ * compare-and-set on {@link #state}, and only the winner acts. So a command is resent only if it certainly was not
+ * executed, and is reported as failed only if it certainly never will be.
+ */
+final class PendingCall extends Proposal {
+    final long counter;
+    final Caller caller;
+    final CompletableFuture<CommandResult> result = new CompletableFuture<>();
+
+    /** The command, encoded as one element of {@code CommandBatch.commands}: tag, length, bytes. */
+    private final byte[] encoded;
+
+    /** Updated by compare-and-set from the sender, the peer event loops, the apply thread and the clock thread. */
+    private final AtomicReference<State> state = new AtomicReference<>(Phase.QUEUED);
+
+    /**
+     * The caller that waits for the command.
+     *
+     * @param executor notifies the caller, because the threads that learn the outcome must not run callers' code
+     * @param accepted completes once the leader has the command; null unless the write is {@code ack=accepted}. From
+     *     then on the command is never resent, because it could overwrite the caller's later write to the same key
+     */
+    record Caller(
+            Executor executor,
+            long arrivedNanos,
+            long deadlineNanos,
+            @Nullable CompletableFuture<Void> accepted) {}
+
+    PendingCall(long counter, byte[] encoded, int featureLevel, Caller caller) {
+        super(encoded.length, featureLevel, caller.arrivedNanos, caller.deadlineNanos);
+        this.counter = counter;
+        this.encoded = encoded;
+        this.caller = caller;
+    }
+
+    @Override
+    void writeTo(ByteBuffer entry) {
+        entry.put(encoded);
+    }
+
+    private State state() {
+        return Objects.requireNonNull(state.get());
+    }
+
+    /** A command that was accepted in this leader's queue is sent in the same term or not at all. */
+    @Override
+    boolean begin(Attempt attempt, Leadership leader) {
+        if (result.isDone()) {
+            return false;
+        }
+        if (state() instanceof Accepted accepted) {
+            return accepted.inQueue
+                    && (accepted.attempt.term == attempt.term
+                            ? state.compareAndSet(accepted, new Accepted(attempt, false))
+                            : returnToQueue(accepted.attempt));
+        }
+        return state.compareAndSet(Phase.QUEUED, attempt);
+    }
+
+    /** An accepted command is never requeued: it is lost, and its call fails. Any thread may call. */
+    @Override
+    boolean returnToQueue(Attempt attempt) {
+        if (state.compareAndSet(attempt, Phase.QUEUED)) {
+            return true;
+        }
+        if (state() instanceof Accepted accepted
+                && accepted.attempt == attempt
+                && state.compareAndSet(accepted, Phase.ABANDONED)) {
+            result.completeExceptionally(new KvException.Failed(KvError.LEADER_CHANGED));
+        }
+        return false;
+    }
+
+    @Override
+    boolean isAnsweredWhenAccepted() {
+        return caller.accepted != null;
+    }
+
+    @Override
+    void acceptInQueue(long term) {
+        accept(Phase.QUEUED, new Accepted(new Attempt(term), true));
+    }
+
+    @Override
+    void accept(Attempt attempt) {
+        accept(attempt, new Accepted(attempt, false));
+    }
+
+    private void accept(State from, Accepted to) {
+        CompletableFuture<Void> accepted = caller.accepted;
+        if (accepted != null && state.compareAndSet(from, to)) {
+            caller.executor.execute(() -> accepted.complete(null));
+        }
+    }
+
+    @Override
+    boolean refuse(KvError why) {
+        if (state.compareAndSet(Phase.QUEUED, Phase.REFUSED)) {
+            caller.executor.execute(() -> result.completeExceptionally(new KvException.Failed(why)));
+        }
+        return !isAccepted();
+    }
+
+    @Override
+    boolean leavesWithoutLeader() {
+        return result.isDone();
+    }
+
+    boolean isQueued() {
+        return state() == Phase.QUEUED;
+    }
+
+    /** Whether the caller has been notified that the leader has the command. */
+    boolean isAccepted() {
+        return state() instanceof Accepted;
+    }
+
+    /** The attempt whose outcome is not known yet; null if there is none. */
+    @Nullable
+    Attempt attempt() {
+        State now = state();
+        return now instanceof Accepted accepted ? accepted.attempt : now instanceof Attempt attempt ? attempt : null;
+    }
+
+    /** Gives up on the current attempt, whose result this node may have missed. Returns false if there is none. */
+    boolean abandon() {
+        State now = state();
+        return (now instanceof Attempt || now instanceof Accepted) && state.compareAndSet(now, Phase.ABANDONED);
+    }
+
+    /** Ends the call without a result: as failed if the command is in the queue, else as unknown. */
+    void end(KvError ifQueued, KvError ifSent) {
+        boolean unsent = state.compareAndSet(Phase.QUEUED, Phase.REFUSED) || state() == Phase.REFUSED;
+        result.completeExceptionally(unsent ? new KvException.Failed(ifQueued) : new KvException.Unknown(ifSent));
+    }
+
+    private sealed interface State {}
+
+    private enum Phase implements State {
+        QUEUED,
+        /** The command left the queue unsent, so it will never be executed. */
+        REFUSED,
+        /** This node gave up on the command after it was sent or accepted. */
+        ABANDONED
+    }
+
+    /**
+     * The caller was notified that the leader has the command.
+     *
+     * @param inQueue whether this node is that leader and still has the command in its queue
+     */
+    private record Accepted(Attempt attempt, boolean inQueue) implements State {}
+
+    /** One attempt to hand commands to the leader of a given term. Attempts are compared by identity. */
+    static final class Attempt implements State {
+        final long term;
+
+        /**
+         * Whether the connection broke before the leader answered: the command may be committed, or may never have
+         * arrived. Set by the thread that notices the break, read by the clock thread.
+         */
+        volatile boolean cutOff;
+
+        Attempt(long term) {
+            this.term = term;
+        }
+    }
+}

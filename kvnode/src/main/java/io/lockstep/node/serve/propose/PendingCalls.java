@@ -1,0 +1,98 @@
+package io.lockstep.node.serve.propose;
+
+import io.lockstep.node.error.KvError;
+import io.lockstep.node.error.LeaderPatience;
+import io.lockstep.node.serve.propose.PendingCall.Attempt;
+import java.util.Collection;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The calls of this node whose commands have no result yet. A call whose caller has given up stays for a while if its
+ * command is in flight: the cluster still has that work to do, so the call still counts towards the limits.
+ *
+ * <p>Callers add calls, and the apply thread removes those that have a result. The node's clock ends calls whose time
+ * is up, and removes them.
+ */
+final class PendingCalls {
+    /** How long past its deadline an accepted write is still tracked, so that its outcome can be counted. */
+    private static final long ACCEPTED_PATIENCE_NANOS = TimeUnit.MINUTES.toNanos(5);
+
+    /** How long past its deadline a command in flight still counts towards the limits once its call has ended. */
+    private static final long LEFT_PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(10);
+
+    private final ProposerLimits.Admission limits;
+    private final ConcurrentHashMap<Long, PendingCall> calls = new ConcurrentHashMap<>();
+    /** The total size of the pending commands. Updated by each thread that adds or removes a call. */
+    private final AtomicLong bytes = new AtomicLong();
+
+    /**
+     * The number of calls whose connection to the leader broke. Their commands may never have arrived, so they do not
+     * count towards the {@link PendingLimit}. Otherwise a link that breaks under load would block this node until those
+     * calls end. Written by the clock thread, read by callers.
+     */
+    private volatile int cutOff;
+
+    /** Used only by the clock thread. */
+    private final LeaderPatience leaderPatience;
+
+    PendingCalls(ProposerLimits limits, long nowNanos) {
+        this.limits = limits.admission();
+        this.leaderPatience = new LeaderPatience(limits.electionTimeout(), nowNanos);
+    }
+
+    int size() {
+        return calls.size();
+    }
+
+    Collection<PendingCall> all() {
+        return calls.values();
+    }
+
+    boolean isFull(int limit) {
+        long open = calls.mappingCount();
+        return open - cutOff >= limit || open >= limits.maxCalls();
+    }
+
+    /** Adds the call, or returns false if the pending commands would exceed their byte limit. */
+    boolean add(PendingCall call) {
+        if (bytes.addAndGet(call.bytes) > limits.maxBytes()) {
+            bytes.addAndGet(-call.bytes);
+            return false;
+        }
+        calls.put(call.counter, call);
+        return true;
+    }
+
+    @Nullable
+    PendingCall remove(long counter) {
+        PendingCall call = calls.remove(counter);
+        if (call != null) {
+            bytes.addAndGet(-call.bytes);
+        }
+        return call;
+    }
+
+    /** Ends overdue calls and removes those that need no more tracking. Runs on the clock thread. */
+    void onTick(boolean leaderKnown, long nowNanos) {
+        leaderPatience.observe(leaderKnown, nowNanos);
+        int nowCutOff = 0;
+        for (PendingCall call : calls.values()) {
+            Attempt attempt = call.attempt();
+            nowCutOff += attempt != null && attempt.cutOff ? 1 : 0;
+            long lateNanos = nowNanos - call.deadlineNanos;
+            if (call.result.isDone()) {
+                if (attempt == null || lateNanos > LEFT_PATIENCE_NANOS) {
+                    remove(call.counter);
+                }
+            } else if (call.isQueued() && leaderPatience.isOver(call.arrivedNanos, call.deadlineNanos, nowNanos)) {
+                call.end(KvError.NO_LEADER, KvError.TIMEOUT_LEADER_FAILED);
+            } else if (lateNanos >= (call.isAccepted() ? ACCEPTED_PATIENCE_NANOS : 0)) {
+                call.end(KvError.TIMEOUT, KvError.TIMEOUT);
+            }
+        }
+        cutOff = nowCutOff;
+    }
+}

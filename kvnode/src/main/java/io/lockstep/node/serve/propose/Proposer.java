@@ -1,0 +1,326 @@
+package io.lockstep.node.serve.propose;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.InvalidProtocolBufferException;
+import io.lockstep.node.error.KvError;
+import io.lockstep.node.error.KvException;
+import io.lockstep.node.serve.propose.PendingCall.Attempt;
+import io.lockstep.node.serve.propose.PendingCall.Caller;
+import io.lockstep.node.state.apply.CommandResult;
+import io.lockstep.proto.forward.ForwardRequest;
+import io.lockstep.proto.log.Command;
+import io.lockstep.proto.log.CommandBatch;
+import io.lockstep.proto.log.Origin;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The start of the write path: admits a command if the limits allow, gives it an origin, and passes it to the
+ * {@link Sender}. The call waits, without blocking a thread, until this node has applied the command and its effect is
+ * visible.
+ *
+ * <p>Any thread may call. Results arrive on the apply thread, which hands them to the callers' executors, in one task
+ * per executor.
+ */
+public final class Proposer implements AutoCloseable {
+    private final Origin origin;
+    private final ProposerLimits limits;
+    private final Replication replication;
+    private final Levels levels;
+    private final Supplier<Executor> callerExecutor;
+    private final Sender sender;
+    private final PendingCalls calls;
+
+    private final PendingLimit limit;
+    private final AtomicLong counters = new AtomicLong();
+    /** The counters, indexed by the ordinal of {@link Total}. */
+    private final LongAdder[] totals = new LongAdder[Total.values().length];
+
+    /** Written by the apply thread, read by the node's clock. */
+    private volatile PendingLimit.Results results = PendingLimit.Results.NONE;
+
+    /** Used only by the apply thread. */
+    private long appliedTerm;
+
+    /** Written by {@link #close}, read by callers. */
+    private volatile boolean closed;
+
+    /** The kinds of writes that are counted from the start of the node. */
+    public enum Total {
+        ADMITTED,
+        /** Writes that were refused with {@code TOO_MANY_REQUESTS} instead of being admitted. */
+        REFUSED,
+        /** Writes that were admitted but ended without a result. */
+        FAILED,
+        /** Writes that were acknowledged as accepted but certainly not executed. */
+        ACCEPTED_LOST,
+        /** Writes that were acknowledged as accepted but rejected when they were applied. */
+        ACCEPTED_REJECTED,
+        /** Writes that were acknowledged as accepted, and whose outcome this node never learned. */
+        ACCEPTED_UNKNOWN
+    }
+
+    /** @param callerExecutor called on the proposing thread; returns the executor on which to notify that caller */
+    public Proposer(
+            long memberId,
+            long bootId,
+            ProposerLimits limits,
+            Replication replication,
+            Levels levels,
+            Supplier<Executor> callerExecutor) {
+        this.origin =
+                Origin.newBuilder().setMemberId(memberId).setBootId(bootId).build();
+        this.limits = limits;
+        this.replication = replication;
+        this.levels = levels;
+        this.callerExecutor = callerExecutor;
+        this.sender = new Sender(limits.sending(), replication, levels);
+        this.calls = new PendingCalls(limits, System.nanoTime());
+        this.limit = new PendingLimit(limits.admission().maxCalls(), System.nanoTime());
+        Arrays.setAll(totals, total -> new LongAdder());
+    }
+
+    /** See {@link Replication#wallMillis}. */
+    public long wallMillis() {
+        return replication.wallMillis();
+    }
+
+    /**
+     * Starts sending commands, including those that were queued before this call.
+     *
+     * @param senderThread a single thread, which sends all commands; no task here blocks it
+     */
+    public void start(ScheduledExecutorService senderThread) {
+        sender.start(senderThread);
+    }
+
+    /**
+     * Whether all members can execute commands of this level now, so that one may be proposed. Until then, propose the
+     * older form of the command, if there is one.
+     */
+    public boolean allKnow(int featureLevel) {
+        return levels.cluster().allows(featureLevel);
+    }
+
+    /**
+     * Proposes a command and waits, without a thread, until it is applied on this node.
+     *
+     * @param command the command, whose origin this method sets
+     * @param deadlineNanos on the clock of {@link System#nanoTime}
+     * @return the result, rejections included; fails with {@link KvException.Failed} if the command certainly did not
+     *     happen, with {@link KvException.Unknown} if that can't be known
+     */
+    public CompletableFuture<CommandResult> propose(Command.Builder command, long deadlineNanos) {
+        return submit(command, deadlineNanos, null);
+    }
+
+    /**
+     * Proposes a command and completes as soon as the leader has it. The command may still be lost or rejected, which
+     * shows only in the metrics.
+     *
+     * @return fails as {@link #propose} does, if it fails before the leader has the command
+     */
+    public CompletableFuture<Void> proposeAccepted(Command.Builder command, long deadlineNanos) {
+        CompletableFuture<Void> accepted = new CompletableFuture<>();
+        var unused = submit(command, deadlineNanos, accepted).whenComplete((result, failure) -> {
+            if (failure == null) {
+                accepted.complete(null);
+                if (result.rejection() != null) {
+                    add(Total.ACCEPTED_REJECTED);
+                }
+            } else if (!accepted.completeExceptionally(failure)) {
+                add(failure instanceof KvException.Failed ? Total.ACCEPTED_LOST : Total.ACCEPTED_UNKNOWN);
+            }
+        });
+        return accepted;
+    }
+
+    private CompletableFuture<CommandResult> submit(
+            Command.Builder command, long deadlineNanos, @Nullable CompletableFuture<Void> accepted) {
+        int featureLevel = levels.neededBy(command);
+        if (!allKnow(featureLevel)) {
+            return CompletableFuture.failedFuture(new KvException.Failed(
+                    KvError.NOT_ALL_UPDATED, levels.cluster().missing(featureLevel)));
+        }
+        if (isFull()) {
+            return refuse();
+        }
+        long counter = counters.incrementAndGet();
+        // Encode a batch of one command: concatenating these gives a valid larger batch.
+        byte[] encoded = CommandBatch.newBuilder()
+                .addCommands(command.setOrigin(origin.toBuilder().setCounter(counter)))
+                .build()
+                .toByteArray();
+        Caller caller = new Caller(callerExecutor.get(), System.nanoTime(), deadlineNanos, accepted);
+        PendingCall call = new PendingCall(counter, encoded, featureLevel, caller);
+        if (!calls.add(call)) {
+            return refuse();
+        }
+        add(Total.ADMITTED);
+        var unused = call.result.whenComplete((result, failure) -> {
+            if (failure != null) {
+                add(Total.FAILED);
+                if (call.attempt() == null) {
+                    calls.remove(counter);
+                }
+            }
+        });
+        sender.add(call);
+        if (closed) {
+            call.end(KvError.STOPPED, KvError.STOPPED);
+        }
+        return call.result;
+    }
+
+    /** Ignores the adaptive limit while no leader is known, because waiting for a leader is no sign of overload. */
+    private boolean isFull() {
+        return calls.isFull(isLeaderKnown() ? limit.limit() : limits.admission().maxCalls())
+                || replication.applyLag() > limits.admission().maxApplyLagEntries();
+    }
+
+    private boolean isLeaderKnown() {
+        return replication.leadership().leaderId() != 0;
+    }
+
+    private CompletableFuture<CommandResult> refuse() {
+        add(Total.REFUSED);
+        return CompletableFuture.failedFuture(new KvException.Failed(KvError.TOO_MANY_REQUESTS));
+    }
+
+    /** Handles commands from a follower that believes this node is the leader. Any thread may call. */
+    public CompletableFuture<ByteString> onForwarded(ByteString payload) {
+        try {
+            ForwardRequest request = ForwardRequest.parseFrom(payload);
+            return closed
+                    ? CompletableFuture.completedFuture(
+                            ForwardedCommands.encode(new KvException.Failed(KvError.STOPPED)))
+                    : sender.localLeader.onForwarded(request);
+        } catch (InvalidProtocolBufferException e) {
+            return CompletableFuture.failedFuture(e);
+        }
+    }
+
+    /**
+     * Delivers the results of a batch, then resends the commands that can no longer be committed in their older term.
+     * Resending is safe only in this order, and only if no batch is skipped. The apply thread calls this once the batch
+     * is visible.
+     *
+     * @param term the term of the batch's last entry
+     */
+    public void onApplied(List<CommandResult> applied, long term) {
+        Map<Executor, List<Runnable>> answers = new HashMap<>();
+        long nowNanos = System.nanoTime();
+        int count = 0;
+        long waitedNanos = 0;
+        for (CommandResult result : applied) {
+            PendingCall call = calls.remove(result.counter());
+            if (call == null) {
+                result.delivered().run();
+            } else {
+                count++;
+                waitedNanos += nowNanos - call.arrivedNanos;
+                answers.computeIfAbsent(call.caller.executor(), executor -> new ArrayList<>())
+                        .add(() -> answer(call, result));
+            }
+        }
+        if (count > 0) {
+            results = results.plus(count, waitedNanos);
+            answers.forEach((executor, group) -> executor.execute(() -> group.forEach(Runnable::run)));
+        }
+        if (term > appliedTerm) {
+            appliedTerm = term;
+            sendAgainWhatIsOlderThan(term);
+        }
+    }
+
+    private void sendAgainWhatIsOlderThan(long term) {
+        for (PendingCall call : calls.all()) {
+            Attempt attempt = call.attempt();
+            if (attempt != null && attempt.term < term) {
+                if (call.result.isDone()) {
+                    calls.remove(call.counter);
+                } else if (call.returnToQueue(attempt)) {
+                    sender.add(call);
+                }
+            }
+        }
+    }
+
+    private static void answer(PendingCall call, CommandResult result) {
+        try {
+            call.result.complete(result);
+        } finally {
+            result.delivered().run();
+        }
+    }
+
+    /**
+     * Ends all calls in flight as unknown, because a snapshot has replaced the state: it may include their commands,
+     * but it carries no results. Runs on the apply thread.
+     */
+    public void onStateReplaced() {
+        for (PendingCall call : calls.all()) {
+            // Abandon the call right away, so that a command that the snapshot may include is never resent.
+            if (call.abandon()) {
+                call.caller
+                        .executor()
+                        .execute(() ->
+                                call.result.completeExceptionally(new KvException.Unknown(KvError.LEADER_CHANGED)));
+            }
+        }
+    }
+
+    /** Wakes the sender after a leader was found or lost. Any thread may call. */
+    public void onLeadershipChanged() {
+        sender.wake();
+    }
+
+    /**
+     * Appends an empty entry after a Raft configuration change. Configuration entries do not advance the applied index,
+     * so reads would otherwise wait until the next write. Any thread may call.
+     */
+    public void onMembersChanged() {
+        sender.submit(SendQueue::announceAgain);
+    }
+
+    /** Adjusts the pending limit and ends overdue calls. The clock thread calls this on every tick. */
+    public void onTick(long nowNanos) {
+        limit.onTick(results, total(Total.REFUSED), nowNanos);
+        calls.onTick(isLeaderKnown(), nowNanos);
+    }
+
+    /** The number of calls whose commands have no result yet. */
+    public int pendingCalls() {
+        return calls.size();
+    }
+
+    /** The current limit on the number of pending calls. */
+    public int pendingLimit() {
+        return limit.limit();
+    }
+
+    public long total(Total total) {
+        return totals[total.ordinal()].sum();
+    }
+
+    private void add(Total total) {
+        totals[total.ordinal()].increment();
+    }
+
+    /** Ends every open call: as failed if its command is in the queue, as unknown if it was sent. */
+    @Override
+    public void close() {
+        closed = true;
+        calls.all().forEach(call -> call.end(KvError.STOPPED, KvError.STOPPED));
+    }
+}

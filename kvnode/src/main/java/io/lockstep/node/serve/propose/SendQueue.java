@@ -1,0 +1,243 @@
+package io.lockstep.node.serve.propose;
+
+import io.lockstep.node.error.KvError;
+import io.lockstep.node.error.KvException;
+import io.lockstep.node.serve.propose.Batch.InFlight;
+import io.lockstep.node.serve.propose.PendingCall.Attempt;
+import io.lockstep.node.serve.propose.Replication.Leadership;
+import io.lockstep.node.state.apply.ClusterLevel;
+import java.util.ArrayDeque;
+import java.util.Iterator;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The queue in front of the log. It decides when commands are sent, packs them into entries, and refuses those that
+ * have waited too long.
+ *
+ * <p>One entry per command would cost one fsync per command. So under load, the commands that accumulate while the
+ * {@link SendWindow} is closed share the next entry. Without load a command is sent at once.
+ *
+ * <p>Pure: no threads, no clock, no I/O. The {@link Sender} calls it with the time and reports what happened to each
+ * batch.
+ */
+final class SendQueue {
+    /** How long sending pauses after a batch is refused, and how often the sender rechecks a non-empty queue. */
+    static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
+
+    /** The value of {@link #missingBytes} when no number of new commands would allow sending. */
+    static final long NEVER = Long.MAX_VALUE;
+
+    /**
+     * An {@code ack=accepted} write is acknowledged after at most this time in the leader's queue, even if it is not in
+     * the log yet. It is safer in the log, where it survives a transfer of leadership.
+     */
+    static final long ACCEPTED_AFTER_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
+
+    /**
+     * Only commands within this many bytes of the head of the queue are acknowledged while still queued. Callers
+     * further back keep waiting, which provides backpressure.
+     */
+    static final long MAX_ACCEPTED_BYTES = 256 << 10;
+
+    private final ProposerLimits.Sending limits;
+    private final ArrayDeque<Proposal> queue = new ArrayDeque<>();
+    private long queuedBytes;
+    private long missingBytes;
+
+    /** The send window of {@link #term}. Each term gets a new one, because older entries may never be answered. */
+    private SendWindow window;
+
+    private long term;
+    private long announcedTerm;
+    private long pauseUntilNanos;
+
+    /** When the leader last became available. Time queued before that does not count towards {@code maxQueueWait}. */
+    private long servedSinceNanos;
+
+    SendQueue(ProposerLimits.Sending limits, long nowNanos) {
+        this.limits = limits;
+        this.window = new SendWindow(limits.maxEntriesInFlight(), nowNanos);
+        this.pauseUntilNanos = nowNanos;
+        this.servedSinceNanos = nowNanos;
+    }
+
+    void add(Proposal proposal) {
+        queue.add(proposal);
+        queuedBytes += proposal.bytes;
+    }
+
+    /**
+     * Returns the batches to send to this leader now. If there are none, {@link #missingBytes} says what to wait for.
+     *
+     * @param level the feature level that all members support
+     */
+    List<Batch> next(Leadership leader, ClusterLevel level, long nowNanos) {
+        boolean mustAnnounce = leader.self() && leader.term() != announcedTerm;
+        if (queue.isEmpty() && !mustAnnounce) {
+            return waitFor(0);
+        }
+        if (leader.leaderId() == 0) {
+            servedSinceNanos = nowNanos;
+            queue.removeIf(Proposal::leavesWithoutLeader);
+            queuedBytes = queue.stream().mapToLong(proposal -> proposal.bytes).sum();
+            return waitFor(NEVER);
+        }
+        if (pauseUntilNanos - nowNanos > 0) {
+            return waitFor(NEVER);
+        }
+        if (leader.term() != term) {
+            term = leader.term();
+            servedSinceNanos = nowNanos;
+            window = new SendWindow(limits.maxEntriesInFlight(), nowNanos);
+        }
+        if (mustAnnounce) {
+            announcedTerm = term;
+            return List.of(new Batch(new Attempt(term), nowNanos));
+        }
+        long opensFrom = window.opensFrom();
+        if (queuedBytes < opensFrom && (opensFrom == SendWindow.CLOSED || !hasWaitedForCompany(nowNanos))) {
+            refuseOverdue(nowNanos);
+            if (leader.self()) {
+                acceptHead(nowNanos);
+            }
+            return waitFor(opensFrom - queuedBytes);
+        }
+        List<Batch> batches = collect(leader, level, nowNanos);
+        batches.forEach(batch -> window.sent(batch.inFlight().bytes()));
+        return batches.isEmpty() ? waitFor(0) : batches;
+    }
+
+    private List<Batch> waitFor(long bytes) {
+        missingBytes = bytes;
+        return List.of();
+    }
+
+    /**
+     * How many more bytes must be queued before a batch can be sent, unless one in flight finishes first; 0 if the
+     * queue is empty.
+     */
+    long missingBytes() {
+        return missingBytes;
+    }
+
+    /** Removes as many commands from the queue as fit into one entry. */
+    private List<Batch> collect(Leadership leader, ClusterLevel level, long nowNanos) {
+        Attempt attempt = new Attempt(term);
+        Batch batch = new Batch(attempt, nowNanos);
+        // A remote leader answers each request once, for all of its commands. So commands that are acknowledged as soon
+        // as they are accepted get a request of their own.
+        Batch accepted = leader.self() ? batch : new Batch(attempt, nowNanos);
+        int maxBytes = Math.min(limits.maxBatchBytes(), window.entryBytes());
+        int bytes = 0;
+        for (Proposal head = queue.peek();
+                head != null && (bytes == 0 || bytes + head.bytes <= maxBytes);
+                head = queue.peek()) {
+            queue.remove();
+            queuedBytes -= head.bytes;
+            if (!level.allows(head.featureLevel)) {
+                // A member was downgraded after this command was proposed.
+                head.refuse(KvError.NOT_ALL_UPDATED);
+                continue;
+            }
+            KvError overdue = overdue(head, nowNanos);
+            if ((overdue == null || !head.refuse(overdue)) && head.begin(attempt, leader)) {
+                (head.isAnsweredWhenAccepted() ? accepted : batch).add(head);
+                bytes += head.bytes;
+            }
+        }
+        return Stream.of(batch, accepted)
+                .distinct()
+                .filter(part -> !part.isEmpty())
+                .toList();
+    }
+
+    /**
+     * Whether the oldest command has lingered long enough for others to share its entry. Without this limit, a few
+     * commands behind a slow entry would wait until they are refused.
+     */
+    private boolean hasWaitedForCompany(long nowNanos) {
+        Proposal oldest = queue.peek();
+        return oldest != null
+                && nowNanos - oldest.arrivedNanos > limits.maxQueueWait().toNanos() / 10;
+    }
+
+    private void acceptHead(long nowNanos) {
+        long bytes = 0;
+        for (Proposal waiting : queue) {
+            bytes += waiting.bytes;
+            if (bytes > MAX_ACCEPTED_BYTES || nowNanos - waiting.arrivedNanos < ACCEPTED_AFTER_NANOS) {
+                return;
+            }
+            if (waiting.isAnsweredWhenAccepted()) {
+                waiting.acceptInQueue(term);
+            }
+        }
+    }
+
+    /** Refuses the proposals that have waited too long, oldest first. Called while nothing can be sent. */
+    private void refuseOverdue(long nowNanos) {
+        for (Iterator<Proposal> oldest = queue.iterator(); oldest.hasNext(); ) {
+            Proposal proposal = oldest.next();
+            KvError overdue = overdue(proposal, nowNanos);
+            if (overdue == null) {
+                return;
+            }
+            if (proposal.refuse(overdue)) {
+                oldest.remove();
+                queuedBytes -= proposal.bytes;
+            }
+        }
+    }
+
+    /** The error with which to refuse a proposal that has waited too long; null if it may keep waiting. */
+    private @Nullable KvError overdue(Proposal proposal, long nowNanos) {
+        long maxNanos = limits.maxQueueWait().toNanos();
+        if (nowNanos - proposal.arrivedNanos > maxNanos && nowNanos - servedSinceNanos > maxNanos) {
+            return KvError.TOO_MANY_REQUESTS;
+        }
+        return nowNanos - proposal.deadlineNanos >= 0 ? KvError.TIMEOUT : null;
+    }
+
+    /** Records that the entry is committed, which frees its space in the window. */
+    void committed(InFlight entry, long nowNanos) {
+        if (!entry.announcesTerm() && entry.term() == term) {
+            window.round(nowNanos - entry.sentNanos());
+            window.done(entry.bytes(), nowNanos);
+        }
+    }
+
+    /** Stops counting the entry as in flight, although it is not known to be committed. */
+    void leftOpen(InFlight entry, long nowNanos) {
+        if (entry.announcesTerm()) {
+            // Reads are waiting for this announcement, and a duplicate does no harm.
+            announceAgain();
+            pauseUntilNanos = nowNanos + PAUSE_NANOS;
+        } else if (entry.term() == term) {
+            window.done(entry.bytes(), nowNanos);
+        }
+    }
+
+    /** If the leader certainly did not append the batch, its commands are sent again. */
+    void failed(Batch batch, KvException failure, long nowNanos) {
+        leftOpen(batch.inFlight(), nowNanos);
+        if (!(failure instanceof KvException.Failed)) {
+            return;
+        }
+        pauseUntilNanos = nowNanos + PAUSE_NANOS;
+        if (failure.error() != KvError.TOO_MANY_REQUESTS) {
+            // The leader is unavailable, not overloaded, so the wait so far must not count as overload.
+            servedSinceNanos = nowNanos;
+        }
+        batch.proposals().stream()
+                .filter(proposal -> proposal.returnToQueue(batch.attempt))
+                .forEach(this::add);
+    }
+
+    /** Makes this leader append another empty entry, so that the applied index advances even without writes. */
+    void announceAgain() {
+        announcedTerm = 0;
+    }
+}

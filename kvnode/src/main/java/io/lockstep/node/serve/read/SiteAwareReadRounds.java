@@ -1,0 +1,199 @@
+package io.lockstep.node.serve.read;
+
+import io.lockstep.node.error.KvError;
+import io.lockstep.node.error.KvException;
+import io.lockstep.node.error.LeaderPatience;
+import io.lockstep.node.error.SiteRefusal;
+import io.lockstep.proto.site.SiteRecord;
+import io.lockstep.proto.site.SiteRecord.Role;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Extends {@link ReadRounds} so that reads are also linearizable at a standby, and while the leading site changes. At a
+ * leading site, the rounds work exactly as in the base class.
+ *
+ * <p>A <em>standby</em> gets its writes from the source site, which acknowledges them. So its rounds also ask the
+ * source for its newest revision, and reads of keys wait until this node has both the index and the revision. Reads of
+ * cluster-local state, such as the members, need only the index. The next round does not wait for the source, which may
+ * be far away or down.
+ *
+ * <p>The site record decides whether a round asks the source, but this node's copy of it may lag. An example: this site
+ * yields to another one, which then acknowledges a write. A read arrives here while the yield is committed but not
+ * applied. Its round does not ask the other site, although the write is missing here. But the round's index includes
+ * the yield, so the node sees the new record before it releases the read. {@link #siteChanged} then moves all reads of
+ * keys to the next round, which asks the new leading site. So a read is always answered under the same record as its
+ * round began with.
+ */
+final class SiteAwareReadRounds extends ReadRounds {
+    private final ReadLimits limits;
+
+    /** The parts of rounds that the source has not answered, oldest first, with the times of their questions. */
+    private final Map<Round, Long> atSource = new LinkedHashMap<>();
+    /** Decides how long reads wait for the source, which counts as lost from the first unanswered question. */
+    private LeaderPatience sourceWait;
+
+    private Role role = Role.LEADS;
+    /** The error for reads of keys while this site is superseded; otherwise null. */
+    private KvException.@Nullable Failed refusal;
+
+    private long proofBegunNanos;
+
+    SiteAwareReadRounds(ReadLimits limits, long nowNanos) {
+        super(limits, nowNanos);
+        this.limits = limits;
+        sourceWait = reachableSource(limits, nowNanos);
+        proofBegunNanos = nowNanos;
+    }
+
+    private static LeaderPatience reachableSource(ReadLimits limits, long nowNanos) {
+        LeaderPatience wait = new LeaderPatience(limits.electionTimeout(), nowNanos);
+        wait.observe(true, nowNanos);
+        return wait;
+    }
+
+    /**
+     * Handles a new site record, before any read is released against the state that holds it. All reads of keys join
+     * the next round, even those whose position is known, because they may have asked the wrong site.
+     */
+    void siteChanged(SiteRecord site, long nowNanos) {
+        role = site.getRole();
+        sourceWait = reachableSource(limits, nowNanos);
+        abandon(nowNanos);
+        atSource.keySet().forEach(super::requeue);
+        atSource.clear();
+        requeueAnswered(round -> round instanceof Round.OfKeys);
+        refusal = role == Role.SUPERSEDED ? SiteRefusal.of(site) : null;
+        failUnanswered(this::siteRefusal);
+    }
+
+    @Override
+    @Nullable
+    KvException reasonToRefuse(WaitingRead read) {
+        KvException reason = super.reasonToRefuse(read);
+        return reason != null ? reason : siteRefusal(read);
+    }
+
+    private @Nullable KvException siteRefusal(WaitingRead read) {
+        return read.isOfKeys() ? refusal : null;
+    }
+
+    @Override
+    Round.Asking newRound(List<WaitingRead> reads, StalenessBound.Mark mark, long nowNanos) {
+        Round.Asking round =
+                role == Role.LEADS ? super.newRound(reads, mark, nowNanos) : newStandbyRound(reads, mark, nowNanos);
+        if (role != Role.FOLLOWS || round.ofSource() != null) {
+            proofBegunNanos = nowNanos;
+        }
+        return round;
+    }
+
+    private Round.OfCluster newStandbyRound(List<WaitingRead> reads, StalenessBound.Mark mark, long nowNanos) {
+        List<WaitingRead> ofKeys = new ArrayList<>();
+        List<WaitingRead> ofCluster = new ArrayList<>();
+        reads.forEach(read -> (read.isOfKeys() ? ofKeys : ofCluster).add(read));
+        if (role != Role.FOLLOWS || (ofKeys.isEmpty() && !isProbing())) {
+            return new Round.OfCluster(ofCluster, mark, null);
+        }
+        Round.OfKeys ofSource = new Round.OfKeys(ofKeys, mark);
+        atSource.put(ofSource, nowNanos);
+        return new Round.OfCluster(ofCluster, mark, ofSource);
+    }
+
+    /** @param round a round returned by {@link #begin}, or the part of it that also asked the source */
+    @Override
+    void answered(Round round, Position needed, long nowNanos) {
+        if (round == inFlight()) {
+            super.answered(round, needed, nowNanos);
+        } else if (atSource.remove(round) != null) {
+            sourceWait.observe(true, nowNanos);
+            awaitPosition(round, needed);
+        }
+    }
+
+    @Override
+    void failed(Round round, long nowNanos) {
+        super.failed(round, nowNanos);
+        if (atSource.remove(round) != null) {
+            sourceWait.observe(false, nowNanos);
+            pause(nowNanos);
+            requeue(round);
+        }
+    }
+
+    /** Also abandons the part of the round that asked the source. */
+    @Override
+    void requeue(Round round) {
+        super.requeue(round);
+        Round ofSource = round instanceof Round.Asking asking ? asking.ofSource() : null;
+        if (ofSource != null) {
+            atSource.remove(ofSource);
+            super.requeue(ofSource);
+        }
+    }
+
+    @Override
+    void abandonOverdueRounds(long nowNanos) {
+        super.abandonOverdueRounds(nowNanos);
+        long lateNanos = nowNanos - limits.sourcePatience().toNanos();
+        List<Round> late = atSource.entrySet().stream()
+                .filter(asked -> asked.getValue() - lateNanos < 0 && !lacksIndex(asked.getKey()))
+                .map(Map.Entry::getKey)
+                .toList();
+        late.forEach(round -> failed(round, nowNanos));
+    }
+
+    @Override
+    void failOverdueReads(long nowNanos) {
+        // These come first. A read with a minimum revision also waits among the answered rounds, where it would get a
+        // plain timeout that does not name the source.
+        for (Round round : atSource.keySet()) {
+            if (lacksIndex(round)) {
+                fail(round.reads, read -> reasonToFailUnanswered(read, nowNanos));
+            } else {
+                fail(round.reads, read -> reasonToFailAtSource(read, nowNanos));
+            }
+        }
+        super.failOverdueReads(nowNanos);
+    }
+
+    private @Nullable KvException reasonToFailAtSource(WaitingRead read, long nowNanos) {
+        return isSourceLost(read, nowNanos) || read.isOverdue(nowNanos)
+                ? new KvException.Failed(KvError.SOURCE_UNREACHABLE)
+                : null;
+    }
+
+    @Override
+    @Nullable
+    KvError unavailableError(WaitingRead read, long nowNanos) {
+        KvError error = super.unavailableError(read, nowNanos);
+        return error == null && isSourceLost(read, nowNanos) ? KvError.SOURCE_UNREACHABLE : error;
+    }
+
+    /** Whether the read needs the source, and has waited as long as it may for an unreachable one. */
+    private boolean isSourceLost(WaitingRead read, long nowNanos) {
+        return role == Role.FOLLOWS
+                && read.isOfKeys()
+                && sourceWait.isOver(read.arrivedNanos, read.deadlineNanos, nowNanos);
+    }
+
+    /** Whether the round that {@code ofSource} is part of is still waiting for the commit index. */
+    private boolean lacksIndex(Round ofSource) {
+        Round.Asking inFlight = inFlight();
+        return inFlight != null && inFlight.ofSource() == ofSource;
+    }
+
+    @Override
+    void stop() {
+        super.stop();
+        atSource.keySet().forEach(round -> fail(round.reads, read -> new KvException.Failed(KvError.STOPPED)));
+    }
+
+    /** The start time of the latest round that can refresh the staleness bound. */
+    long proofBegunNanos() {
+        return proofBegunNanos;
+    }
+}

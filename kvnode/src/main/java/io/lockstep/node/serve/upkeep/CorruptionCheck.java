@@ -1,0 +1,269 @@
+package io.lockstep.node.serve.upkeep;
+
+import io.lockstep.node.base.clock.UpkeepClock;
+import io.lockstep.node.error.KvException;
+import io.lockstep.node.state.mvcc.ReadView;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Compares the states of all members, since the same log must give the same hash. The leader compares periodically, and
+ * soon after a member has started. A starting member keeps notifying the leader until the leader has asked for its
+ * hash. All members hash the same range of revisions; a member that has compacted meanwhile is asked again later. A
+ * member that differs from a majority gets the alarm CORRUPT. From then on no command changes keys, and that member
+ * serves no reads.
+ *
+ * <p>Hashing reads the whole state, so it runs on its own thread, one hash at a time, with pauses for other work.
+ */
+public final class CorruptionCheck {
+    private static final Logger LOG = LoggerFactory.getLogger(CorruptionCheck.class);
+    /**
+     * The timeout for a member's hash. It allows the member to wait for an earlier hash, and then to hash tens of gigabytes.
+     */
+    private static final Duration ANSWER_TIMEOUT = Duration.ofMinutes(15);
+
+    /**
+     * How long after a member's start the states are compared. Members often start together, and one comparison then
+     * covers them all.
+     */
+    private static final long START_NANOS = TimeUnit.SECONDS.toNanos(3);
+
+    /**
+     * The extra delay before a starting member notifies the leader. If the leader has just started too, it compares all
+     * states without a notification.
+     */
+    private static final long TELL_NANOS = TimeUnit.SECONDS.toNanos(2);
+
+    private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(10);
+    private static final int MAX_TRIES = 5;
+
+    /** The revisions to hash. Only hashes with the same compact revision cover the same history. */
+    public record Question(long revision, long compactRevision) {}
+
+    /** What the check needs from the node. Any thread may call these methods, and they must not block. */
+    public interface Cluster {
+        boolean hasLeader();
+
+        boolean leads();
+
+        long self();
+
+        List<Long> others();
+
+        ReadView view();
+
+        /** Completes once the view contains everything that was acknowledged before the call. */
+        CompletableFuture<?> caughtUp();
+
+        /** Asks another member for its hash. The result is empty if that member can't hash these revisions. */
+        CompletableFuture<Optional<Integer>> ask(long member, Question question, Duration timeout);
+
+        /**
+         * Waits until this member has caught up, then makes the leader call {@link CorruptionCheck#onStarted}. May fail
+         * silently.
+         */
+        void tellLeader();
+
+        /** Raises the alarm CORRUPT for a member. */
+        CompletableFuture<?> accuse(long member);
+    }
+
+    private enum Outcome {
+        COMPARED,
+        /** Not all members could be compared: one had compacted to another revision, or its answer was lost. */
+        INCOMPLETE
+    }
+
+    /**
+     * @param away whether the member was unreachable. Its state is compared later, when it restarts and notifies the
+     *     leader
+     */
+    private record Answer(Optional<Integer> hash, boolean away) {
+        static CompletableFuture<Answer> of(CompletableFuture<Optional<Integer>> hash) {
+            return hash.thenApply(known -> new Answer(known, false))
+                    .exceptionally(failure ->
+                            new Answer(Optional.empty(), KvException.causeOf(failure) instanceof KvException.Failed));
+        }
+    }
+
+    private final Cluster cluster;
+    private final long intervalNanos;
+    private final Executor thread;
+    private final UpkeepClock clock;
+
+    /** The time of the next comparison or notification. Guarded by this, like the next three fields. */
+    private long nextNanos;
+
+    /** Whether an extra comparison is needed, in addition to the periodic ones. */
+    private boolean wanted = true;
+
+    private boolean underWay;
+    private int tries;
+
+    /**
+     * @param interval the time between periodic comparisons; zero means to compare only after a member has started
+     */
+    public CorruptionCheck(Cluster cluster, Duration interval, Executor thread, UpkeepClock clock) {
+        this.cluster = cluster;
+        this.intervalNanos = interval.toNanos();
+        this.thread = thread;
+        this.clock = clock;
+        this.nextNanos = clock.nanoTime() + START_NANOS;
+    }
+
+    /** Starts a comparison if one is due. The node's clock calls this every few milliseconds. */
+    public void onTick(long nowNanos) {
+        if (isDue(nowNanos)) {
+            var unused = check().whenComplete(this::ended);
+        }
+    }
+
+    private synchronized boolean isDue(long nowNanos) {
+        if (wanted && !cluster.hasLeader()) {
+            nextNanos = nowNanos + START_NANOS;
+        }
+        if (underWay || nowNanos - nextNanos < 0) {
+            return false;
+        }
+        if (cluster.leads()) {
+            underWay = wanted || intervalNanos > 0;
+            wanted = false;
+            return underWay;
+        }
+        if (wanted && nowNanos - nextNanos >= TELL_NANOS) {
+            nextNanos = nowNanos + RETRY_NANOS;
+            cluster.tellLeader();
+        }
+        return false;
+    }
+
+    /** Schedules a comparison, because another member has started and has notified this one as its leader. */
+    public synchronized void onStarted() {
+        if (!wanted) {
+            wanted = true;
+            tries = 0;
+            nextNanos = clock.nanoTime() + START_NANOS;
+        }
+    }
+
+    private synchronized void ended(@Nullable Outcome outcome, @Nullable Throwable failure) {
+        underWay = false;
+        boolean again = outcome != Outcome.COMPARED;
+        if (again && ++tries >= MAX_TRIES) {
+            LOG.warn("the members' states could not all be compared", failure);
+            again = false;
+        }
+        if (again) {
+            wanted = true;
+            nextNanos = clock.nanoTime() + RETRY_NANOS;
+        } else {
+            tries = 0;
+            nextNanos = clock.nanoTime() + (wanted ? START_NANOS : intervalNanos);
+        }
+    }
+
+    private CompletableFuture<Outcome> check() {
+        List<Long> others = cluster.others();
+        if (others.isEmpty()) {
+            return CompletableFuture.completedFuture(Outcome.COMPARED);
+        }
+        return cluster.caughtUp().thenCompose(ready -> {
+            ReadView view = cluster.view();
+            Question question = new Question(view.revision(), view.compactRevision());
+            view.close();
+            SortedMap<Long, CompletableFuture<Answer>> answers = new TreeMap<>();
+            answers.put(cluster.self(), Answer.of(answer(question)));
+            for (long other : others) {
+                answers.put(other, Answer.of(cluster.ask(other, question, ANSWER_TIMEOUT)));
+            }
+            return CompletableFuture.allOf(answers.values().toArray(new CompletableFuture<?>[0]))
+                    .thenCompose(all -> judge(question, answers));
+        });
+    }
+
+    private CompletableFuture<Outcome> judge(Question question, SortedMap<Long, CompletableFuture<Answer>> answers) {
+        SortedMap<Long, Integer> hashes = new TreeMap<>();
+        Outcome outcome = Outcome.COMPARED;
+        for (var member : answers.entrySet()) {
+            Answer answer = member.getValue().join();
+            answer.hash().ifPresent(hash -> hashes.put(member.getKey(), hash));
+            if (answer.hash().isEmpty() && !answer.away()) {
+                outcome = Outcome.INCOMPLETE;
+            }
+        }
+        List<Long> corrupt = HashVote.corrupt(hashes, answers.size());
+        if (corrupt.isEmpty()) {
+            LOG.info(
+                    "{} of {} members have the same state at revision {}",
+                    hashes.size(),
+                    answers.size(),
+                    question.revision());
+            return CompletableFuture.completedFuture(outcome);
+        }
+        LOG.error(
+                "the state of members {} differs from the others' at revision {} (compact revision {}); hashes by member: {}",
+                corrupt,
+                question.revision(),
+                question.compactRevision(),
+                hashes);
+        List<CompletableFuture<?>> alarms = new ArrayList<>();
+        corrupt.forEach(member -> alarms.add(cluster.accuse(member)));
+        return CompletableFuture.allOf(alarms.toArray(new CompletableFuture<?>[0]))
+                .thenApply(raised -> Outcome.COMPARED);
+    }
+
+    /** Computes this member's hash, which is empty if it can't hash these revisions. Any thread may call this. */
+    public CompletableFuture<Optional<Integer>> answer(Question question) {
+        asked();
+        try {
+            return CompletableFuture.supplyAsync(() -> hash(question), thread).thenApply(this::answered);
+        } catch (RejectedExecutionException busyOrClosing) {
+            return CompletableFuture.completedFuture(Optional.empty());
+        }
+    }
+
+    /** Postpones this member's next notification or comparison, because the leader has just asked for its hash. */
+    private synchronized void asked() {
+        if (!cluster.leads()) {
+            nextNanos = clock.nanoTime() + ANSWER_TIMEOUT.toNanos();
+        }
+    }
+
+    private synchronized Optional<Integer> answered(Optional<Integer> hash) {
+        if (!cluster.leads() && (hash.isPresent() || ++tries >= MAX_TRIES)) {
+            wanted = false;
+            tries = 0;
+            nextNanos = clock.nanoTime() + intervalNanos;
+        }
+        return hash;
+    }
+
+    private Optional<Integer> hash(Question question) {
+        ReadView view = cluster.view();
+        try {
+            if (view.compactRevision() != question.compactRevision() || view.revision() < question.revision()) {
+                return Optional.empty();
+            }
+            return Optional.of(view.hashKv(question.revision(), new Breaks()).hash());
+        } catch (KvException tooLate) {
+            LOG.info("revision {} can't be hashed for the comparison: {}", question.revision(), tooLate.getMessage());
+            return Optional.empty();
+        } catch (RuntimeException unreadable) {
+            LOG.error("the state can't be read for the comparison with other members", unreadable);
+            return Optional.empty();
+        } finally {
+            view.close();
+        }
+    }
+}

@@ -1,0 +1,75 @@
+package io.lockstep.node.serve.upkeep;
+
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Keeps the warning of {@link SpaceUse} up to date for Status. It is logged at each further tenth of the space, and once
+ * a day. Measuring the history reads the disk, so that has its own thread, and waits until something has changed.
+ */
+public final class SpaceWarning {
+    private static final Logger LOG = LoggerFactory.getLogger(SpaceWarning.class);
+    private static final long REPEAT_NANOS = TimeUnit.DAYS.toNanos(1);
+
+    /** A deletion turns data into history without changing any size, so a measurement also gets old. */
+    private static final long MEASURE_NANOS = TimeUnit.MINUTES.toNanos(1);
+
+    private final LongSupplier historyBytes;
+    private final Executor thread;
+
+    /** Written under the lock, and read by the threads that answer Status. */
+    private volatile String text = "";
+
+    /** Guarded by this, like the following fields: the caller of {@link #update} and {@link #thread} share them. */
+    private CompletableFuture<?> measuring = CompletableFuture.completedFuture(null);
+
+    private @Nullable SpaceUse measured;
+    private long measuredNanos;
+    private long loggedTenths;
+    private long loggedNanos;
+
+    public SpaceWarning(LongSupplier historyBytes, Executor thread) {
+        this.historyBytes = historyBytes;
+        this.thread = thread;
+    }
+
+    public String text() {
+        return text;
+    }
+
+    /** Does not block. */
+    public synchronized void update(SpaceUse use, SpaceUse.Compaction compaction, long nowNanos) {
+        loggedTenths = Math.min(loggedTenths, use.percent() / 10 + 1); // freed space is warned of again as it fills
+        if (use.percent() < SpaceUse.EARLY_PERCENT) {
+            text = "";
+            measured = null;
+        } else if (measuring.isDone() && isOutdated(use, nowNanos)) {
+            measured = use;
+            measuredNanos = nowNanos;
+            measuring = CompletableFuture.runAsync(
+                    () -> publish(use.warning(historyBytes.getAsLong(), compaction), use.percent() / 10, nowNanos),
+                    thread);
+        }
+    }
+
+    private boolean isOutdated(SpaceUse use, long nowNanos) {
+        return measured == null
+                || measured.percent() != use.percent()
+                || measured.sizes().removedBytes() != use.sizes().removedBytes()
+                || nowNanos - measuredNanos >= (measured.revision() == use.revision() ? REPEAT_NANOS : MEASURE_NANOS);
+    }
+
+    private synchronized void publish(String warning, long tenths, long nowNanos) {
+        text = warning;
+        if (!warning.isEmpty() && (tenths > loggedTenths || nowNanos - loggedNanos >= REPEAT_NANOS)) {
+            loggedTenths = tenths;
+            loggedNanos = nowNanos;
+            LOG.warn("this member {}", warning);
+        }
+    }
+}

@@ -1,0 +1,227 @@
+package io.lockstep.node.serve.watch;
+
+import io.lockstep.node.base.loops.DaemonThreads;
+import io.lockstep.node.state.apply.AppliedChanges;
+import io.lockstep.node.state.mvcc.KeyChange;
+import io.lockstep.node.state.mvcc.ReadView;
+import java.util.List;
+import java.util.Queue;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.Executors;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Runs {@link WatchCore} on its threads. The apply thread queues each batch and never waits. If the queue is full, the
+ * batch is dropped and the watchers read it from disk. Clients' requests are bounded by the number that each stream may
+ * have in flight.
+ */
+public final class WatchHub implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(WatchHub.class);
+    private static final long TICK_MILLIS = 100;
+    private static final long RETRY_MILLIS = 200;
+
+    private final WatchLimits limits;
+    private final Supplier<ReadView> views;
+    private WatchCore core;
+    private final ScheduledExecutorService thread = daemon("lockstep-watch");
+    private final ScheduledExecutorService reads = daemon("lockstep-watch-reads");
+    private final Set<WatchStream> streams = ConcurrentHashMap.newKeySet();
+
+    private final Queue<AppliedChanges> batches = new ConcurrentLinkedQueue<>();
+    /** The size of the queued batches. The apply thread adds to it, and the watch thread subtracts. */
+    private final AtomicLong queuedBytes = new AtomicLong();
+    /** Whether a task that drains the queue is waiting. The apply thread sets it, and the watch thread clears it. */
+    private final AtomicBoolean draining = new AtomicBoolean();
+    /** Whether changes have bypassed the queue. The apply thread sets it, and the watch thread clears it. */
+    private final AtomicBoolean lost = new AtomicBoolean();
+    /**
+     * Whether there may be watchers. The watch thread sets it before it reads the newest revision for the first
+     * watcher; the apply thread reads it.
+     */
+    private volatile boolean watched;
+    /** Written by the watch thread, and read by the threads that serve metrics. */
+    private volatile WatchStats stats = WatchStats.NONE;
+
+    /**
+     * @param views acquires the newest view; it is not called during construction
+     */
+    public WatchHub(WatchLimits limits, Supplier<ReadView> views) {
+        this.limits = limits;
+        this.views = views;
+        this.core = newCore();
+        thread.scheduleWithFixedDelay(
+                () -> run(now -> now.tick(System.nanoTime())), TICK_MILLIS, TICK_MILLIS, TimeUnit.MILLISECONDS);
+    }
+
+    private WatchCore newCore() {
+        return new WatchCore(
+                limits, this::revision, bound -> ThreadLocalRandom.current().nextLong(bound));
+    }
+
+    private static ScheduledExecutorService daemon(String name) {
+        return Executors.newSingleThreadScheduledExecutor(task -> DaemonThreads.newThread(task, name));
+    }
+
+    private long revision() {
+        try (ReadView view = views.get()) {
+            return view.revision();
+        }
+    }
+
+    /** Queues a batch for the watchers. The apply thread calls this after the batch has become visible. */
+    public void onChanges(AppliedChanges changes) {
+        if (!watched || changes.to() == changes.after()) {
+            return;
+        }
+        long bytes = sizeBytes(changes);
+        if (changes.areOnDisk() || queuedBytes.get() + bytes > limits.maxQueuedBytes()) {
+            lost.set(true);
+        } else {
+            changes.changes().forEach(KeyChange::readPrevious);
+            queuedBytes.addAndGet(bytes);
+            batches.add(changes);
+        }
+        startDraining();
+    }
+
+    /** Makes all watchers resume from history. The apply thread calls this after it has installed a snapshot. */
+    public void onStateReplaced() {
+        lost.set(true);
+        startDraining();
+    }
+
+    private void startDraining() {
+        if (draining.compareAndSet(false, true)) {
+            submit(this::drain);
+        }
+    }
+
+    private static long sizeBytes(AppliedChanges changes) {
+        long bytes = 0;
+        for (KeyChange change : changes.changes()) {
+            bytes += change.sizeBytes();
+        }
+        return bytes;
+    }
+
+    private void drain(WatchCore to) {
+        draining.set(false);
+        if (lost.getAndSet(false)) {
+            // Drop the queued batches too. The watchers read them from disk, together with the batches that did not fit
+            // into the queue.
+            for (AppliedChanges waiting = batches.poll(); waiting != null; waiting = batches.poll()) {
+                queuedBytes.addAndGet(-sizeBytes(waiting));
+            }
+            to.lost();
+            return;
+        }
+        for (AppliedChanges next = batches.poll(); next != null; next = batches.poll()) {
+            queuedBytes.addAndGet(-sizeBytes(next));
+            to.changes(next);
+        }
+    }
+
+    /** Opens a stream of watches. Any thread may call this. */
+    public WatchStream open(WatchOutlet outlet) {
+        WatchStream stream = new WatchStream(this, outlet);
+        streams.add(stream);
+        return stream;
+    }
+
+    /**
+     * Runs a task on the watch thread, in call order. The future completes when it has run, or if the hub is closed.
+     */
+    CompletableFuture<?> submit(Consumer<WatchCore> task) {
+        CompletableFuture<Void> done = new CompletableFuture<>();
+        try {
+            thread.execute(() -> {
+                try {
+                    run(task);
+                } finally {
+                    done.complete(null);
+                }
+            });
+        } catch (RejectedExecutionException closed) {
+            done.complete(null);
+        }
+        return done;
+    }
+
+    private void run(Consumer<WatchCore> task) {
+        try {
+            watched = true;
+            task.accept(core);
+            startReading();
+            watched = core.watchers() > 0;
+            stats = new WatchStats(
+                    streams.size(), core.watchers(), core.unsynced(), core.slowCount(), core.eventCount());
+        } catch (RuntimeException | Error e) {
+            stop(e);
+        }
+    }
+
+    /** Fails all streams after a bug, because their watchers may have missed events. The clients then watch again. */
+    private void stop(Throwable bug) {
+        LOG.error("the watch thread failed, so all watches are cancelled", bug);
+        core = newCore();
+        List<WatchStream> all = List.copyOf(streams);
+        streams.clear();
+        all.forEach(stream -> stream.fail(bug));
+    }
+
+    private void startReading() {
+        CatchUp next = core.nextCatchUp();
+        if (next != null) {
+            reads.execute(() -> read(next));
+        }
+    }
+
+    private void read(CatchUp asked) {
+        ReadView view = views.get();
+        try {
+            CatchUp.Found found = asked.read(view, limits.history());
+            submit(to -> to.caughtUp(found));
+        } catch (RuntimeException e) {
+            LOG.warn("history can't be read for watchers that are behind; will try again", e);
+            CatchUp.Found nothing = asked.nothing(view.compactRevision());
+            reads.schedule(() -> submit(to -> to.caughtUp(nothing)), RETRY_MILLIS, TimeUnit.MILLISECONDS);
+        } finally {
+            view.close();
+        }
+    }
+
+    void forget(WatchStream stream) {
+        streams.remove(stream);
+    }
+
+    public WatchStats stats() {
+        return stats;
+    }
+
+    /**
+     * Stops both threads. Must be called before the state closes. The streams are ended by the code that opened them.
+     */
+    @Override
+    public void close() {
+        thread.shutdownNow();
+        reads.shutdownNow();
+        try {
+            thread.awaitTermination(1, TimeUnit.SECONDS);
+            reads.awaitTermination(1, TimeUnit.SECONDS);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+}

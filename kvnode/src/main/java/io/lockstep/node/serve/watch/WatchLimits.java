@@ -1,0 +1,39 @@
+package io.lockstep.node.serve.watch;
+
+import io.lockstep.node.state.mvcc.ChangeChunk;
+import java.time.Duration;
+
+/**
+ * The limits of the watch subsystem.
+ *
+ * @param maxQueuedBytes the size of the changes that may wait for the watch thread; beyond it they are dropped, and all
+ *     watchers resume from disk
+ * @param history how much history is read at once
+ * @param maxRecentChanges how many new changes are buffered for watchers that are reading history
+ * @param maxRecentBytes the size limit of that buffer
+ * @param messageBytes the size after which a response ends at the next revision boundary
+ * @param fragmentBytes the size at which a response is split within a revision, if its watcher accepts fragments
+ * @param progressInterval the idle time before a progress notification; up to a tenth is added at random
+ */
+public record WatchLimits(
+        long maxQueuedBytes,
+        ChangeChunk.Limit history,
+        int maxRecentChanges,
+        long maxRecentBytes,
+        int messageBytes,
+        int fragmentBytes,
+        Duration progressInterval) {
+    /** Large enough for little overhead, and small enough to buffer for thousands of clients that are not reading. */
+    private static final int MESSAGE_BYTES = 64 << 10;
+
+    public static WatchLimits of(int maxMessageBytes, Duration progressInterval) {
+        return new WatchLimits(
+                32L << 20,
+                new ChangeChunk.Limit(10_000, 1 << 20, 64L << 20),
+                4096,
+                4L << 20,
+                Math.min(MESSAGE_BYTES, maxMessageBytes),
+                maxMessageBytes,
+                progressInterval);
+    }
+}

@@ -1,0 +1,104 @@
+package io.lockstep.node.serve.watch;
+
+import io.lockstep.api.WatchCreateRequest;
+import io.lockstep.api.WatchResponse;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
+
+/**
+ * One client stream with its watches. The public methods queue a task for the watch thread and return at once. Their
+ * futures complete when that thread has handled the request and sent any response. All other methods belong to the
+ * watch thread.
+ */
+public final class WatchStream {
+    private final WatchHub hub;
+    private final WatchOutlet outlet;
+    /** Whether a ready signal is queued. The event loop sets it, and the watch thread clears it. */
+    private final AtomicBoolean readySignalled = new AtomicBoolean();
+
+    final Map<Long, Watcher> watchers = new HashMap<>();
+    /** The watchers that wait until the sink is ready again. */
+    final Set<Watcher> blocked = new LinkedHashSet<>();
+
+    private long nextId;
+    boolean over;
+
+    WatchStream(WatchHub hub, WatchOutlet outlet) {
+        this.hub = hub;
+        this.outlet = outlet;
+    }
+
+    public CompletableFuture<?> create(WatchCreateRequest request) {
+        return hub.submit(core -> core.create(this, request));
+    }
+
+    /** Answers a create request with a cancellation that gives the reason. */
+    public CompletableFuture<?> refuse(String reason) {
+        return hub.submit(core -> core.refuse(this, reason));
+    }
+
+    public CompletableFuture<?> cancel(long watchId) {
+        return hub.submit(core -> core.cancel(this, watchId));
+    }
+
+    /** Requests a progress notification for the whole stream. None is sent if one of its watchers is behind. */
+    public CompletableFuture<?> progress() {
+        return hub.submit(core -> core.progress(this));
+    }
+
+    /** Signals that the sink accepts events again. */
+    public void onReady() {
+        if (readySignalled.compareAndSet(false, true)) {
+            hub.submit(core -> {
+                readySignalled.set(false);
+                core.ready(this);
+            });
+        }
+    }
+
+    /** Removes the stream and its watchers, after the client has gone. */
+    public void close() {
+        hub.submit(core -> {
+            core.close(this);
+            hub.forget(this);
+        });
+    }
+
+    boolean isReady() {
+        return outlet.isReady();
+    }
+
+    void send(WatchResponse.Builder answer, long revision) {
+        try {
+            outlet.send(answer, revision);
+        } catch (RuntimeException | OutOfMemoryError e) {
+            // Fail only this stream. The other streams must continue, even if this one ran out of memory because its
+            // client reads no responses.
+            outlet.fail(e);
+        }
+    }
+
+    /** Ends the stream after a bug in the core, and drops its watchers. */
+    void fail(Throwable failure) {
+        over = true;
+        watchers.values().forEach(watcher -> watcher.state = Watcher.State.GONE);
+        watchers.clear();
+        blocked.clear();
+        outlet.fail(failure);
+    }
+
+    /** Returns the id that the client asked for or, if it asked for 0, the next unused id. */
+    long idFor(long asked) {
+        if (asked != 0) {
+            return asked;
+        }
+        while (watchers.containsKey(nextId)) {
+            nextId++;
+        }
+        return nextId++;
+    }
+}

@@ -1,0 +1,212 @@
+package io.lockstep.node.state.apply;
+
+import io.lockstep.node.state.auth.AuthEvent;
+import io.lockstep.node.state.mvcc.KeyChange;
+import io.lockstep.node.state.mvcc.Revisions;
+import io.lockstep.proto.log.Command;
+import io.lockstep.proto.log.CommandBatch;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * Applies the log to the state. Start reading here: every write takes effect in this class, on every member alike.
+ *
+ * <p>One thread, the apply thread, does the following, in this order:
+ *
+ * <ol>
+ *   <li>{@link #apply}: a committed entry of the log comes in. It holds a batch of commands.
+ *   <li>Each command is executed ({@link CommandKind} has one row for each kind). It sees the changes of the commands before it, which are
+ *       still in memory. A rejected command changes nothing.
+ *   <li>When there are enough changes for one write, or the log has nothing more for now ({@link #endOfBatch}), they are written to the
+ *       database together with the index of the last entry (invariant I3).
+ *   <li>A new view shows the changes to readers.
+ *   <li>Only then are the results and the changes reported to the {@link ApplyListener}, which answers callers and notifies watchers (I6).
+ * </ol>
+ *
+ * <p>The database has no write-ahead log of its own. After a crash it is as old as its last flush, and says which entry it ends with. A start
+ * then applies the log again, and {@link #apply} skips the entries that the database already has (I4).
+ */
+@ApplyThread
+final class Applier {
+    private final StateSetup setup;
+    private final LiveState state;
+    private final PublishedViews views;
+    private final Housekeeping housekeeping;
+
+    /**
+     * The results of the batch's commands that this node has proposed since it started. No other command has a caller
+     * waiting on this node.
+     */
+    private final List<CommandResult> results = new ArrayList<>();
+
+    private int commandsInBatch;
+    /** Whether the last command needs the batch to itself. */
+    private boolean batchIsClosed;
+    /** How far the log was executed, including what is not published yet. */
+    private AppliedPosition reached;
+
+    /** The revisions of the newest view. */
+    private Revisions published;
+
+    private ClusterFingerprint publishedCluster;
+
+    private long batchBeganNanos;
+    private boolean hasUnpublished;
+    private boolean failed;
+
+    Applier(StateSetup setup, LiveState state, PublishedViews views, Housekeeping housekeeping) {
+        this.setup = setup;
+        this.state = state;
+        this.views = views;
+        this.housekeeping = housekeeping;
+        this.reached = state.position();
+        this.published = state.revisions();
+        this.publishedCluster = cluster();
+    }
+
+    private ClusterFingerprint cluster() {
+        return ClusterFingerprint.of(state.level(), views.newest());
+    }
+
+    /**
+     * Executes one entry of the log. Publishes in between if the batch gets full.
+     *
+     * @throws ApplyException this member can't continue: to skip the entry would be to diverge from the other members
+     */
+    void apply(long index, long term, ByteBuffer entry) {
+        requireSound();
+        if (index <= reached.index()) {
+            return;
+        }
+        if (!hasUnpublished) {
+            batchBeganNanos = setup.nanoTime().getAsLong();
+        }
+        try {
+            CommandBatch batch = LogEntry.decode(entry);
+            state.raiseLevel(batch.getFeatureLevel());
+            state.beginEntry(batch.getTimeMillis());
+            if (state.database().waitsForDisk()) {
+                setup.readAhead().read(state.database(), NeededKeys.of(batch.getCommandsList()));
+            }
+            execute(batch.getCommandsList(), index, term);
+        } catch (RuntimeException e) {
+            failed = true;
+            String reason = e instanceof ApplyException ? ": " + e.getMessage() : " cannot be executed: " + e;
+            throw new ApplyException("log entry " + index + " of term " + term + reason, e);
+        }
+    }
+
+    private void execute(List<Command> commands, long index, long term) {
+        for (int next = reached.commandsOf(index); next < commands.size(); next++) {
+            Command command = commands.get(next);
+            if (isBatchFull() || CommandExecutor.needsBatchToItself(command)) {
+                reached = reached.within(index, next);
+                publish();
+            }
+            execute(command, term);
+        }
+        reached = AppliedPosition.after(index, term);
+        hasUnpublished = true;
+        if (isBatchFull()) {
+            publish();
+        }
+    }
+
+    private void execute(Command command, long term) {
+        boolean own = command.getOrigin().getMemberId() == setup.config().memberId()
+                && command.getOrigin().getBootId() == setup.config().bootId();
+        long begunNanos = own ? setup.nanoTime().getAsLong() : 0;
+        CommandExecutor.Outcome outcome = state.execute(command, term, own);
+        commandsInBatch += Math.max(1, command.getBatch().getWritesCount());
+        hasUnpublished = true;
+        batchIsClosed |= CommandExecutor.needsBatchToItself(command);
+        if (own) {
+            results.add(new CommandResult(
+                    command.getOrigin().getCounter(),
+                    state.revisions().current(),
+                    term,
+                    outcome.response(),
+                    outcome.rejection(),
+                    outcome.detail(),
+                    setup.nanoTime().getAsLong() - begunNanos,
+                    outcome.delivered()));
+        }
+    }
+
+    private boolean isBatchFull() {
+        return batchIsClosed || commandsInBatch >= setup.limits().batch().commands() || state.isBatchFull();
+    }
+
+    /**
+     * Publishes the executed commands and reports their results. Called when the log has no more entries for now.
+     *
+     * @throws ApplyException this member can't continue
+     */
+    void endOfBatch() {
+        requireSound();
+        try {
+            publish();
+        } catch (RuntimeException e) {
+            failed = true;
+            throw new ApplyException("the batch up to log entry " + reached.index() + " cannot be written: " + e, e);
+        }
+    }
+
+    private void publish() {
+        if (!hasUnpublished) {
+            return;
+        }
+        long bytes = state.batchBytes();
+        int commands = commandsInBatch;
+        Revisions before = published;
+        long beginNanos = setup.nanoTime().getAsLong();
+        List<KeyChange> changes = views.writeAndPublish(reached);
+        long writeNanos = setup.nanoTime().getAsLong() - beginNanos;
+        published = state.revisions();
+        hasUnpublished = false;
+        batchIsClosed = false;
+        commandsInBatch = 0;
+        report(new AppliedChanges(before.current(), published.current(), changes), writeNanos);
+        ClusterFingerprint cluster = cluster();
+        boolean changesCluster = !cluster.equals(publishedCluster);
+        housekeeping.written(new FlushRule.Batch(bytes, commands, beginNanos - batchBeganNanos, changesCluster));
+        publishedCluster = cluster;
+        batchBeganNanos = beginNanos + writeNanos;
+        if (published.compact() > before.compact()) {
+            housekeeping.compactTo(state, published.compact());
+        }
+    }
+
+    /**
+     * Notifies the listener. The order matters: the result of a log-in needs the token from its auth event, and so does
+     * a call that has waited for this view.
+     */
+    private void report(AppliedChanges changes, long writeNanos) {
+        ApplyListener listener = setup.listener();
+        listener.onWritten(writeNanos);
+        List<AuthEvent> authEvents = state.takeAuthEvents();
+        if (!authEvents.isEmpty()) {
+            listener.onAuthEvents(authEvents);
+        }
+        listener.onViewPublished(views.newest());
+        listener.onChanges(changes);
+        List<CommandResult> delivered = List.copyOf(results);
+        results.clear();
+        listener.onResults(delivered);
+    }
+
+    /** Releases the memory of undelivered results, when the state is closed or replaced by a snapshot. */
+    void dropResults() {
+        results.forEach(result -> result.delivered().run());
+        results.clear();
+    }
+
+    /** @throws ApplyException an earlier entry could not be executed */
+    void requireSound() {
+        if (failed) {
+            throw new ApplyException(
+                    "this state accepts no more entries, because an earlier one could not be executed");
+        }
+    }
+}

@@ -1,0 +1,296 @@
+package io.lockstep.node.state.apply;
+
+import com.google.common.hash.Hashing;
+import com.google.protobuf.Message;
+import io.lockstep.node.error.KvError;
+import io.lockstep.node.error.KvException;
+import io.lockstep.node.state.auth.AuthTable;
+import io.lockstep.node.state.auth.LeaseKeys;
+import io.lockstep.node.state.lease.LeaseLimits;
+import io.lockstep.node.state.lease.LeaseTable;
+import io.lockstep.node.state.mvcc.MvccWriter;
+import io.lockstep.node.state.mvcc.Stamp;
+import io.lockstep.node.state.mvcc.TxnReads;
+import io.lockstep.node.state.share.ShareTable;
+import io.lockstep.node.state.storage.ApplyBatch;
+import io.lockstep.node.state.writer.WriterTable;
+import io.lockstep.proto.log.Command;
+import io.lockstep.proto.log.Origin;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Executes one command atomically: a rejected command changes nothing. The command's row in {@link CommandKind} calls
+ * back into this class to do the work.
+ */
+@ApplyThread
+final class CommandExecutor {
+    /** The outcome of a command; see {@link CommandResult}. The response may be incomplete if no answer was wanted. */
+    record Outcome(@Nullable Message response, @Nullable KvError rejection, String detail, Runnable delivered) {}
+
+    private final StateSetup setup;
+    private final MvccWriter writer;
+    private final KeyCommands keys;
+    private final LeaseCommands leases;
+    private final MemberCommands members;
+    private final Alarms alarms;
+    private final AuthTable auth;
+    private final SiteCommands sites;
+    private final ShareCommands shares;
+    private final LeaseKeys leaseKeys;
+    private final WriterTable writers;
+    private final ApplyBatch batch;
+
+    /** The term of the log entry that holds the current command. */
+    private long term;
+    /** The time in that entry; 0 if it has none. */
+    private long entryMillis;
+    /** Whether this node answers the current command. If not, the response omits previous values and range results. */
+    private boolean answered;
+
+    /** The reads of the current command's transactions. A batch may have many. */
+    private final List<TxnReads> reads = new ArrayList<>();
+
+    private long changedBytes;
+    private int level;
+
+    CommandExecutor(StateSetup setup, ApplyBatch batch, MvccWriter writer) {
+        LeaseTable leaseTable =
+                new LeaseTable(batch, LeaseLimits.of(setup.limits().batch().commandChangeBytes()));
+        this.setup = setup;
+        this.writer = writer;
+        this.keys = new KeyCommands(writer, leaseTable);
+        this.leases = new LeaseCommands(leaseTable, writer, setup.listener().leases());
+        this.members = new MemberCommands(batch);
+        this.alarms = new Alarms(batch);
+        this.auth = new AuthTable(batch);
+        this.sites = new SiteCommands(
+                batch,
+                new SourceChanges(
+                        writer, new SourceLeases(batch, setup.listener().leases())),
+                setup.config().clusterId());
+        this.shares = new ShareCommands(batch, writer);
+        this.leaseKeys = leaseTable.reader()::nextKey;
+        this.writers = new WriterTable(batch, setup.limits().writers());
+        this.batch = batch;
+        useLevel(StateMeta.levelInUse(batch));
+    }
+
+    /** Whether the command must be the only one in its write to the database. */
+    static boolean needsBatchToItself(Command command) {
+        return command.hasDeletionBounds()
+                || BatchExecution.mayDeleteMuch(command)
+                || SiteCommands.skipsRevisions(command)
+                || ShareCommands.mayDropRows(command);
+    }
+
+    /** Returns the feature level in use. */
+    int level() {
+        return level;
+    }
+
+    void useLevel(int inUse) {
+        level = inUse;
+        shares.table().useLevel(inUse);
+        if (inUse >= FeatureLevel.WRITTEN_ONCE) {
+            writer.storeLargeValuesApart();
+        }
+    }
+
+    void beginEntry(long millis) {
+        entryMillis = millis;
+    }
+
+    /**
+     * @param entryTerm the term of the log entry that holds the command
+     * @param wantsAnswer whether this node answers the command, and so needs the complete response
+     */
+    Outcome execute(Command command, long entryTerm, boolean wantsAnswer) {
+        term = entryTerm;
+        answered = wantsAnswer;
+        writer.stamp(level >= FeatureLevel.STAMPS ? stampOf(command) : Stamp.UNKNOWN);
+        if (level >= FeatureLevel.MARKS && sites.needsMark(term)) {
+            beginMark(command.getOrigin());
+        }
+        try {
+            Message response = atomically(command);
+            KvError unanswered = whyUnanswered(command);
+            return new Outcome(unanswered == null ? response : null, unanswered, "", takeReads());
+        } catch (KvException.Rejected e) {
+            String detail = e.error().detailIn(String.valueOf(e.getMessage()));
+            return new Outcome(null, e.error(), detail, takeReads());
+        }
+    }
+
+    /** A standby keeps its source's stamps (invariant A6). */
+    private Stamp stampOf(Command command) {
+        if (command.getFollow().getEventsCount() > 0) {
+            return Stamp.of(command.getFollow().getEvents(0));
+        }
+        return entryMillis == 0 ? Stamp.UNKNOWN : new Stamp(entryMillis, Author.of(command));
+    }
+
+    /**
+     * Derives the term id from the term's first command, whose origin has the proposer's random boot id. A separate
+     * command for the term id would not do, because a write could overtake it.
+     */
+    private void beginMark(Origin first) {
+        long mark = 1
+                | Hashing.sha256()
+                        .newHasher()
+                        .putLong(first.getMemberId())
+                        .putLong(first.getBootId())
+                        .putLong(first.getCounter())
+                        .putLong(term)
+                        .hash()
+                        .asLong();
+        sites.beginMark(mark, term);
+        shares.table().beginTerm(mark);
+        batch.keepCommand();
+        shares.table().keepCommand();
+    }
+
+    /**
+     * Executes a command, or one write of a batch.
+     *
+     * @throws KvException.Rejected after undoing its changes
+     */
+    Message atomically(Command command) {
+        try {
+            alarms.requireAllowed(command);
+            sites.requireAllowed(command);
+            CommandAccess.check(command, auth.permissions(), leaseKeys);
+            Message response = CommandKind.of(command).execute(this, command);
+            changedBytes = batch.commandBytes();
+            leases.keepCommand();
+            writer.keepCommand();
+            shares.table().keepCommand();
+            return response;
+        } catch (KvException.Rejected e) {
+            leases.dropCommand();
+            writer.dropCommand();
+            shares.table().dropCommand();
+            throw e;
+        }
+    }
+
+    /**
+     * Returns an error if the command that was just executed has read more than its response can hold. The error is
+     * ANSWER_LOST only if the command has changed something; otherwise the caller can be sure that nothing happened.
+     */
+    @Nullable
+    KvError whyUnanswered(Command command) {
+        KvError shortage = command.hasTxn() ? reads.get(reads.size() - 1).shortage() : null;
+        return shortage != null && changedBytes > 0 ? KvError.ANSWER_LOST : shortage;
+    }
+
+    /** How much the command that was just executed has changed. All members count the same. */
+    long changedBytes() {
+        return changedBytes;
+    }
+
+    long revision() {
+        return writer.revisions().current();
+    }
+
+    /** Returns the task that releases the memory of the command's reads. */
+    private Runnable takeReads() {
+        if (reads.isEmpty()) {
+            return () -> {};
+        }
+        List<TxnReads> taken = List.copyOf(reads);
+        reads.clear();
+        return () -> taken.forEach(TxnReads::close);
+    }
+
+    Message batch(Command command) {
+        return new BatchExecution(this, command, setup.limits().writers().batchChangeBytes()).execute(writers);
+    }
+
+    Message add(Command command) {
+        if (command.hasTtlLease() && keys.creates(command.getAdd())) {
+            return leases.withLease(command.getTtlLease(), id -> keys.add(command.getAdd(), id));
+        }
+        return keys.add(command.getAdd(), 0);
+    }
+
+    Message put(Command command) {
+        if (!command.hasTtlLease()) {
+            return keys.put(command.getPut(), answered).build();
+        }
+        return leases.withLease(
+                command.getTtlLease(),
+                id -> keys.put(command.getPut().toBuilder().setLease(id).build(), answered)
+                        .setLease(id)
+                        .build());
+    }
+
+    Message deleteRange(Command command) {
+        if (command.hasDeletionBounds()) {
+            shares.requireNoSharedKeys(command.getDeleteRange());
+            return keys.deleteLarge(command.getDeleteRange(), command.getDeletionBounds())
+                    .build();
+        }
+        return keys.deleteRange(command.getDeleteRange(), answered).build();
+    }
+
+    Message txn(Command command) {
+        TxnReads own = new TxnReads(writer, setup.nanoTime());
+        reads.add(own);
+        return new TxnExecution(writer, keys, own, answered).execute(command.getTxn());
+    }
+
+    void recordWrites(Command command) {
+        shares.recordWrites(command);
+    }
+
+    Message setSite(Command command) {
+        shares.beforeRoleChange(command.getSetSite(), sites.record());
+        return sites.set(command.getSetSite());
+    }
+
+    Message changeShare(Command command) {
+        Message response = shares.change(command, sites.record());
+        if (command.getChangeShare().hasJoin()) {
+            sites.endMark();
+        }
+        return response;
+    }
+
+    WriterTable writers() {
+        return writers;
+    }
+
+    ShareTable shares() {
+        return shares.table();
+    }
+
+    KeyCommands keys() {
+        return keys;
+    }
+
+    LeaseCommands leases() {
+        return leases;
+    }
+
+    MemberCommands members() {
+        return members;
+    }
+
+    Alarms alarms() {
+        return alarms;
+    }
+
+    AuthTable auth() {
+        return auth;
+    }
+
+    SiteCommands sites() {
+        return sites;
+    }
+
+    long term() {
+        return term;
+    }
+}

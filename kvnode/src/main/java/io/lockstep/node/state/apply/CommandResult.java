@@ -1,0 +1,61 @@
+package io.lockstep.node.state.apply;
+
+import com.google.protobuf.Message;
+import io.lockstep.node.error.KvError;
+import io.lockstep.node.error.KvException;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The outcome of a command that this node has proposed since it started. Exactly one of response and rejection is set.
+ *
+ * @param counter the counter in the command's origin, which identifies the call that waits for the result
+ * @param revision the store's revision right after this command, not after its batch
+ * @param term the term of the log entry that held the command
+ * @param response the API's response without its top header (nested headers carry the revision only)
+ * @param rejection why every member rejected the command; or why this member can't build the response of a
+ *     transaction, which is ANSWER_LOST if that has changed something
+ * @param detail what exactly was wrong; empty if there is nothing to add to the rejection's text
+ * @param applyNanos how long this member took to execute the command
+ * @param delivered must be run once, after the response is delivered or dropped: until then its memory counts as used
+ */
+public record CommandResult(
+        long counter,
+        long revision,
+        long term,
+        @Nullable Message response,
+        @Nullable KvError rejection,
+        String detail,
+        long applyNanos,
+        Runnable delivered) {
+    public CommandResult(
+            long counter,
+            long revision,
+            long term,
+            @Nullable Message response,
+            @Nullable KvError rejection,
+            Runnable delivered) {
+        this(counter, revision, term, response, rejection, "", 0, delivered);
+    }
+
+    /** Returns the rejection as an exception for the caller, or null if there is no rejection. */
+    public @Nullable KvException refusal() {
+        if (rejection == null) {
+            return null;
+        }
+        boolean mayRetryWork = rejection == KvError.SITE_FOLLOWS
+                || rejection == KvError.SITE_SUPERSEDED
+                || rejection == KvError.TOO_MANY_REQUESTS;
+        if (detail.isEmpty()) {
+            return mayRetryWork ? new KvException.Failed(rejection) : new KvException.Rejected(rejection);
+        }
+        return mayRetryWork ? new KvException.Failed(rejection, detail) : new KvException.Rejected(rejection, detail);
+    }
+
+    /** @throws KvException the command was rejected */
+    public void requireAccepted() {
+        KvException refusal = refusal();
+        if (refusal != null) {
+            throw refusal;
+        }
+    }
+}

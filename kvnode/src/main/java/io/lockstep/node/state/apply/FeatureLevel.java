@@ -1,0 +1,40 @@
+package io.lockstep.node.state.apply;
+
+import io.lockstep.proto.log.CommandOrBuilder;
+
+/**
+ * Which release a member needs to execute a command.
+ *
+ * <p>During an upgrade, members of two releases execute the same log and must come to the same state. So a command that an older release
+ * would execute differently, or not at all, needs a higher level. It goes into the log only once every member has published that it knows
+ * that level: see {@link ClusterLevel}. {@link CommandKind} says which level each command needs.
+ */
+public final class FeatureLevel {
+    /** The level of the first release. Level 0 in a batch means the same. */
+    public static final int FIRST = 1;
+
+    /** The level from which a site keeps a list of its timelines. */
+    public static final int TIMELINES = 3;
+
+    /** The level from which a store records a random id for each term, and a standby inherits shared prefixes. */
+    public static final int MARKS = 4;
+
+    /** The level from which the log is kept in segments, and the state keeps large values apart from their keys. */
+    public static final int WRITTEN_ONCE = 4;
+
+    /** The level from which history says who made each change and when, and the log can be archived. */
+    public static final int STAMPS = 4;
+
+    /**
+     * The highest level that this software can execute. It is raised once per release, with the first command that
+     * needs it.
+     */
+    public static final int SUPPORTED = 4;
+
+    private FeatureLevel() {}
+
+    /** The lowest level at which members execute the command as this software does. */
+    public static int neededBy(CommandOrBuilder command) {
+        return CommandKind.of(command).featureLevel(command);
+    }
+}

@@ -1,0 +1,160 @@
+package io.lockstep.node.state.apply;
+
+import com.google.protobuf.ByteString;
+import io.lockstep.api.CompactionRequest;
+import io.lockstep.api.CompactionResponse;
+import io.lockstep.api.DeleteRangeRequest;
+import io.lockstep.api.DeleteRangeResponse;
+import io.lockstep.api.PutRequest;
+import io.lockstep.api.PutResponse;
+import io.lockstep.node.error.KvError;
+import io.lockstep.node.error.KvException;
+import io.lockstep.node.state.lease.LeaseTable;
+import io.lockstep.node.state.mvcc.KeyRange;
+import io.lockstep.node.state.mvcc.LargeDeletion;
+import io.lockstep.node.state.mvcc.MvccWriter;
+import io.lockstep.node.state.mvcc.StoredKeyValue;
+import io.lockstep.proto.batch.Sums;
+import io.lockstep.proto.log.DeletionBounds;
+import io.lockstep.proto.write.AddRequest;
+import io.lockstep.proto.write.AddResponse;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** Executes puts, deletions (both also within transactions), additions and compactions. The responses have no header. */
+@ApplyThread
+final class KeyCommands {
+    private final MvccWriter writer;
+    private final LeaseTable leases;
+
+    KeyCommands(MvccWriter writer, LeaseTable leases) {
+        this.writer = writer;
+        this.leases = leases;
+    }
+
+    /** Executes a put outside a transaction. As in etcd, the lease is checked before the old value. */
+    PutResponse.Builder put(PutRequest put, boolean answer) {
+        requireKey(put.getKey());
+        requireLease(put.getLease());
+        StoredKeyValue old = writer.newest(put.getKey());
+        requireOldIfKept(put, old);
+        return write(put, old, answer);
+    }
+
+    /**
+     * Checks a put before any step of its transaction runs. In this case etcd checks the old value before the lease.
+     */
+    void check(PutRequest put) {
+        requireKey(put.getKey());
+        if (put.getIgnoreValue() || put.getIgnoreLease()) {
+            requireOldIfKept(put, writer.newest(put.getKey()));
+        }
+        requireLease(put.getLease());
+    }
+
+    /** Executes a put of a transaction, after {@link #check}. */
+    PutResponse.Builder checkedPut(PutRequest put, boolean answer) {
+        StoredKeyValue old = writer.newest(put.getKey());
+        // Only a malformed transaction, which deletes the key first, can fail here after the check.
+        requireOldIfKept(put, old);
+        return write(put, old, answer);
+    }
+
+    private PutResponse.Builder write(PutRequest put, @Nullable StoredKeyValue old, boolean answer) {
+        ByteString value = put.getIgnoreValue() && old != null ? old.value() : put.getValue();
+        long lease = put.getIgnoreLease() && old != null ? old.lease() : put.getLease();
+        int storedBytes = writer.put(put.getKey(), value, lease, old);
+        leases.moved(put.getKey(), load(old), new LeaseTable.Load(lease, storedBytes));
+        PutResponse.Builder response = PutResponse.newBuilder();
+        if (answer && put.getPrevKv() && old != null) {
+            response.setPrevKv(old.message());
+        }
+        return response;
+    }
+
+    /** Whether the addition would create its key. */
+    boolean creates(AddRequest add) {
+        requireKey(add.getKey());
+        return writer.newest(add.getKey()) == null && Sums.add(0, add).getAdded();
+    }
+
+    /**
+     * Adds to the key's number. The change is an ordinary put that keeps the key's lease.
+     *
+     * @param lease the lease of a new key, or 0
+     */
+    AddResponse add(AddRequest add, long lease) {
+        requireKey(add.getKey());
+        StoredKeyValue old = writer.newest(add.getKey());
+        AddResponse sum;
+        try {
+            sum = Sums.add(old == null ? 0 : Sums.number(old.value()), add);
+        } catch (ArithmeticException impossible) {
+            throw new KvException.Rejected(KvError.CANNOT_ADD, "its value " + impossible.getMessage());
+        }
+        if (sum.getAdded()) {
+            ByteString text = ByteString.copyFromUtf8(Long.toString(sum.getValue()));
+            write(
+                    PutRequest.newBuilder()
+                            .setKey(add.getKey())
+                            .setValue(text)
+                            .setLease(old == null ? lease : old.lease())
+                            .build(),
+                    old,
+                    false);
+        }
+        return sum;
+    }
+
+    static LeaseTable.Load load(@Nullable StoredKeyValue stored) {
+        return stored == null ? LeaseTable.Load.NONE : new LeaseTable.Load(stored.lease(), stored.sizeBytes());
+    }
+
+    private static void requireKey(ByteString key) {
+        if (key.isEmpty()) {
+            throw new KvException.Rejected(KvError.KEY_NOT_PROVIDED);
+        }
+    }
+
+    private static void requireOldIfKept(PutRequest put, @Nullable StoredKeyValue old) {
+        if ((put.getIgnoreValue() || put.getIgnoreLease()) && old == null) {
+            throw new KvException.Rejected(KvError.KEY_NOT_FOUND);
+        }
+    }
+
+    private void requireLease(long lease) {
+        if (lease != 0 && !leases.has(lease)) {
+            throw new KvException.Rejected(KvError.LEASE_NOT_FOUND);
+        }
+    }
+
+    /** Deletes a range that may not fit in memory, and so never returns {@code prev_kv}. Needs a batch to itself. */
+    DeleteRangeResponse.Builder deleteLarge(DeleteRangeRequest delete, DeletionBounds bounds) {
+        LeaseTable.RangeDetachment leased = leases.newRangeDetachment(bounds.getMaxLeases());
+        long deleted = writer.deleteLarge(
+                KeyRange.of(delete.getKey(), delete.getRangeEnd()),
+                new LargeDeletion.Bounds(bounds.getMaxKeys(), bounds.getMaxBytes()),
+                old -> leased.add(old.key(), load(old)));
+        leased.finish();
+        return DeleteRangeResponse.newBuilder().setDeleted(deleted);
+    }
+
+    DeleteRangeResponse.Builder deleteRange(DeleteRangeRequest delete, boolean answer) {
+        List<StoredKeyValue> deleted = writer.delete(KeyRange.of(delete.getKey(), delete.getRangeEnd()));
+        for (StoredKeyValue old : deleted) {
+            if (old.lease() != 0) {
+                leases.detach(ByteString.copyFrom(old.key()), load(old));
+            }
+        }
+        DeleteRangeResponse.Builder response = DeleteRangeResponse.newBuilder().setDeleted(deleted.size());
+        if (answer && delete.getPrevKv()) {
+            deleted.forEach(old -> response.addPrevKvs(old.message()));
+        }
+        return response;
+    }
+
+    CompactionResponse compact(CompactionRequest request) {
+        writer.compact(request.getRevision());
+        return CompactionResponse.getDefaultInstance();
+    }
+}

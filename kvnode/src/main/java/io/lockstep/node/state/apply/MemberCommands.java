@@ -1,0 +1,218 @@
+package io.lockstep.node.state.apply;
+
+import io.lockstep.node.error.KvError;
+import io.lockstep.node.error.KvException;
+import io.lockstep.node.state.storage.ApplyBatch;
+import io.lockstep.proto.log.AddMember;
+import io.lockstep.proto.log.AdvanceMember;
+import io.lockstep.proto.log.ClaimMember;
+import io.lockstep.proto.log.MemberList;
+import io.lockstep.proto.log.MemberRecord;
+import io.lockstep.proto.log.PromoteMember;
+import io.lockstep.proto.log.PublishMember;
+import io.lockstep.proto.log.RemoveMember;
+import io.lockstep.proto.log.UpdateMember;
+import java.util.List;
+
+/**
+ * Changes the member list. The list says which members the cluster should have. The leader then changes the Raft configuration accordingly,
+ * step by step, and reports each step with a command as well ({@link #advance}).
+ */
+@ApplyThread
+final class MemberCommands {
+    private final ApplyBatch batch;
+
+    MemberCommands(ApplyBatch batch) {
+        this.batch = batch;
+    }
+
+    MemberRecord publish(PublishMember published) {
+        MemberRecord known = StateMeta.member(batch, published.getMemberId());
+        if (known == null) {
+            throw new KvException.Rejected(KvError.MEMBER_NOT_FOUND);
+        }
+        MemberRecord updated = known.toBuilder()
+                .setName(published.getName())
+                .clearClientUrls()
+                .addAllClientUrls(published.getClientUrlsList())
+                .setMaxFeatureLevel(published.getMaxFeatureLevel())
+                .setProductVersion(published.getProductVersion())
+                .build();
+        StateMeta.putMember(batch, updated);
+        noteLevelKnown();
+        return updated;
+    }
+
+    /** @throws KvException.Rejected NOT_ENOUGH_STARTED, MEMBER_CHANGE_UNFINISHED, MEMBER_EXISTS, PEER_URL_EXISTS, TOO_MANY_LEARNERS */
+    MemberList add(AddMember add) {
+        requireAddable(StateMeta.members(batch), add);
+        int incarnation = StateMeta.countAdded(batch) + 1;
+        StateMeta.putCountAdded(batch, incarnation);
+        return store(MemberRecord.newBuilder()
+                .setMemberId(add.getMemberId())
+                .addAllPeerUrls(add.getPeerUrlsList())
+                .setLearner(add.getLearner())
+                .setIncarnation(incarnation)
+                .setStage(add.getLearner() ? MemberRecord.Stage.SETTLED : MemberRecord.Stage.JOINING));
+    }
+
+    private void requireAddable(List<MemberRecord> members, AddMember add) {
+        if (!add.getLearner()) {
+            MemberRules.requireEnoughStartedWithOneMore(members);
+            MemberRules.requireNoneUnfinished(members);
+        }
+        if (StateMeta.member(batch, add.getMemberId()) != null || StateMeta.isGone(batch, add.getMemberId())) {
+            throw new KvException.Rejected(KvError.MEMBER_EXISTS);
+        }
+        requireFree(members, add.getPeerUrlsList(), add.getMemberId());
+        long learners = members.stream().filter(MemberRecord::getLearner).count();
+        if (add.getLearner() && learners >= add.getMaxLearners()) {
+            throw new KvException.Rejected(KvError.TOO_MANY_LEARNERS);
+        }
+    }
+
+    /**
+     * Rejects addresses that another member has, even one that is leaving: peers could not tell the two members apart.
+     * URLs that differ only in their scheme count as equal, since they name the same port.
+     */
+    private static void requireFree(List<MemberRecord> members, List<String> urls, long except) {
+        List<String> wanted = urls.stream().map(MemberRules::withoutScheme).toList();
+        for (MemberRecord member : members) {
+            if (member.getMemberId() != except
+                    && member.getPeerUrlsList().stream()
+                            .map(MemberRules::withoutScheme)
+                            .anyMatch(wanted::contains)) {
+                throw new KvException.Rejected(KvError.PEER_URL_EXISTS);
+            }
+        }
+    }
+
+    /** @throws KvException.Rejected NOT_ENOUGH_STARTED, MEMBER_NOT_FOUND, MEMBER_CHANGE_UNFINISHED */
+    MemberList remove(RemoveMember remove) {
+        MemberRules.requireEnoughStartedWithout(StateMeta.members(batch), remove.getMemberId());
+        MemberRecord member = present(remove.getMemberId());
+        if (!member.getLearner() && member.getStage() == MemberRecord.Stage.SETTLED) {
+            MemberRules.requireNoneUnfinished(remove.getDead() ? staying() : StateMeta.members(batch));
+        }
+        return store(member.toBuilder().setStage(MemberRecord.Stage.LEAVING));
+    }
+
+    private List<MemberRecord> staying() {
+        return MemberRules.staying(StateMeta.members(batch)).toList();
+    }
+
+    /** @throws KvException.Rejected MEMBER_NOT_FOUND, PEER_URL_EXISTS, PEER_URL_FIXED */
+    MemberList update(UpdateMember update) {
+        MemberRecord member = present(update.getMemberId());
+        requireFree(StateMeta.members(batch), update.getPeerUrlsList(), update.getMemberId());
+        boolean same = member.getPeerUrlsList().equals(update.getPeerUrlsList());
+        boolean onlyScheme = update.getOnlyScheme() && MemberRules.needsOtherScheme(member, update.getPeerUrlsList());
+        if (!same && !onlyScheme && MemberRules.hasFixedAddress(member)) {
+            throw new KvException.Rejected(KvError.PEER_URL_FIXED);
+        }
+        return store(member.toBuilder().clearPeerUrls().addAllPeerUrls(update.getPeerUrlsList()));
+    }
+
+    /** @throws KvException.Rejected MEMBER_NOT_FOUND, NOT_A_LEARNER, NOT_ENOUGH_STARTED, MEMBER_CHANGE_UNFINISHED */
+    MemberList promote(PromoteMember promote) {
+        MemberRecord member = present(promote.getMemberId());
+        if (!member.getLearner()) {
+            throw new KvException.Rejected(KvError.NOT_A_LEARNER);
+        }
+        List<MemberRecord> members = StateMeta.members(batch);
+        MemberRules.requireEnoughStartedWithOneMoreThatStarted(members);
+        MemberRules.requireNoneUnfinished(members);
+        return store(member.toBuilder().setLearner(false).setStage(MemberRecord.Stage.JOINING));
+    }
+
+    /**
+     * Records a step of a member that joins or leaves. A step that comes late or twice changes nothing.
+     *
+     * @throws KvException.Rejected MEMBER_NOT_FOUND, MEMBER_CLAIMED, MEMBER_TOO_OLD
+     */
+    MemberList advance(AdvanceMember advance) {
+        MemberRecord member = StateMeta.member(batch, advance.getMemberId());
+        if (member == null || member.getIncarnation() != advance.getIncarnation()) {
+            throw new KvException.Rejected(KvError.MEMBER_NOT_FOUND);
+        }
+        return switch (advance.getStepCase()) {
+            case CLAIMED -> claim(member, advance.getClaimed());
+            case VOTES ->
+                member.getStage() == MemberRecord.Stage.JOINING
+                        ? store(member.toBuilder().setStage(MemberRecord.Stage.SETTLED))
+                        : list();
+            case GONE -> member.getStage() == MemberRecord.Stage.LEAVING ? delete(member) : list();
+            case STEP_NOT_SET ->
+                throw new ApplyException(
+                        "the log holds a kind of membership change that this software does not know: update this"
+                                + " node's software");
+        };
+    }
+
+    private MemberList delete(MemberRecord member) {
+        StateMeta.deleteMember(batch, member.getMemberId());
+        StateMeta.putGone(batch, member.getMemberId());
+        noteLevelKnown();
+        return list();
+    }
+
+    private MemberList claim(MemberRecord member, ClaimMember claim) {
+        // An initial member makes no claim, since its peers remember its disk. A leaving member must not start.
+        if (member.getIncarnation() == 0 || member.getStage() == MemberRecord.Stage.LEAVING) {
+            throw new KvException.Rejected(KvError.MEMBER_NOT_FOUND);
+        }
+        if (member.getClaimedBy() != 0 && member.getClaimedBy() != claim.getNonce()) {
+            throw new KvException.Rejected(KvError.MEMBER_CLAIMED);
+        }
+        if (isTooOld(claim)) {
+            throw new KvException.Rejected(KvError.MEMBER_TOO_OLD);
+        }
+        return store(member.toBuilder().setClaimedBy(claim.getNonce()));
+    }
+
+    /**
+     * Whether the member's software can't execute a level that is in use.
+     *
+     * <p>Members of the first release read another field, {@code max_feature_level}, and compare it with the highest level that all members
+     * ever knew. That is too strict, so newer members put a value there that always passes, and the true level into {@code executes_level}.
+     * Both kinds of members still decide alike: {@code executes_level} rejects nobody before a higher level is in use, and after that no
+     * member of the first release executes commands.
+     */
+    private boolean isTooOld(ClaimMember claim) {
+        return claim.getExecutesLevel() == 0
+                ? Integer.compareUnsigned(claim.getMaxFeatureLevel(), StateMeta.levelOnceKnown(batch)) < 0
+                : Integer.compareUnsigned(claim.getExecutesLevel(), StateMeta.levelInUse(batch)) < 0;
+    }
+
+    private MemberRecord present(long memberId) {
+        MemberRecord member = StateMeta.member(batch, memberId);
+        if (member == null || member.getStage() == MemberRecord.Stage.LEAVING) {
+            throw new KvException.Rejected(KvError.MEMBER_NOT_FOUND);
+        }
+        return member;
+    }
+
+    private MemberList store(MemberRecord.Builder member) {
+        StateMeta.putMember(batch, member.build());
+        return list();
+    }
+
+    private MemberList list() {
+        return MemberList.newBuilder().addAllMembers(StateMeta.members(batch)).build();
+    }
+
+    /**
+     * Stores the highest feature level that all members know, once all have published theirs. The stored level never
+     * falls. Only claims without {@code executes_level} need it, but all members must store the same rows.
+     */
+    private void noteLevelKnown() {
+        List<MemberRecord> members = StateMeta.members(batch);
+        int lowest = members.stream()
+                .mapToInt(MemberRecord::getMaxFeatureLevel)
+                .min()
+                .orElse(0);
+        if (lowest > StateMeta.levelOnceKnown(batch)) {
+            StateMeta.putLevelOnceKnown(batch, lowest);
+        }
+    }
+}

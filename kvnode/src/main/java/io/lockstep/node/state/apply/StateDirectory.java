@@ -1,0 +1,205 @@
+package io.lockstep.node.state.apply;
+
+import io.lockstep.node.base.layout.DataEntry;
+import io.lockstep.proto.failure.Reason;
+import io.lockstep.proto.file.DurableFiles;
+import io.lockstep.proto.file.Posix;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/**
+ * The files of a state: {@code FORMAT}, databases in {@code db-<n>}, and {@code CURRENT}, which names the live one.
+ *
+ * <p>Files are replaced as a whole, never changed in place. A new state is complete before CURRENT names it, and CURRENT is written before
+ * FORMAT. So a directory with neither holds no state yet, whatever a crash has left in it, and one with FORMAT but without CURRENT is
+ * damaged. An installed state is complete and synchronised before CURRENT names it. A database that CURRENT does not name is a leftover of
+ * an interrupted install, and is deleted at the next start.
+ */
+final class StateDirectory {
+    private static final String FORMAT_FILE = DataEntry.STATE_FORMAT.fileName();
+    private static final String CURRENT_FILE = DataEntry.STATE_CURRENT.fileName();
+    private static final String FORMAT_PREFIX = "lockstep-state ";
+    private static final String REPAIR =
+            "if the directory has just one db-N, write that name into CURRENT; otherwise see docs/operate/recovery.md";
+    private static final Pattern DATABASE_NAME = Pattern.compile("db-(\\d{1,18})");
+
+    private final Path directory;
+
+    private StateDirectory(Path directory) {
+        this.directory = directory;
+    }
+
+    static StateDirectory open(Path directory) {
+        try {
+            Files.createDirectories(directory);
+            StateDirectory opened = new StateDirectory(directory);
+            opened.checkFormat();
+            return opened;
+        } catch (IOException e) {
+            throw new StateOpenException("cannot use the state directory " + directory + ": " + Reason.of(e), e);
+        }
+    }
+
+    private void checkFormat() throws IOException {
+        Path file = directory.resolve(FORMAT_FILE);
+        if (!Files.exists(file)) {
+            return;
+        }
+        String text = Files.readString(file, StandardCharsets.UTF_8).strip();
+        String number = text.startsWith(FORMAT_PREFIX) ? text.substring(FORMAT_PREFIX.length()) : "";
+        if (!number.matches("\\d{1,9}")) {
+            throw new StateOpenException(file + " does not hold a state format but '" + firstOf(text)
+                    + "': this is not a state directory, or it is damaged");
+        }
+        StateFormat.require(Integer.parseInt(number), "the state in " + directory);
+    }
+
+    private static String firstOf(String text) {
+        return text.length() <= 40 ? text : text.substring(0, 40) + "...";
+    }
+
+    /** The current database; empty if there is no state yet. */
+    Optional<Path> current() {
+        Path file = directory.resolve(CURRENT_FILE);
+        try {
+            String name = Files.readString(file, StandardCharsets.UTF_8).strip();
+            Path database = directory.resolve(name);
+            if (!DATABASE_NAME.matcher(name).matches() || !Files.isDirectory(database)) {
+                throw new StateOpenException(file + " names '" + firstOf(name)
+                        + "', which is not a database in that directory: the state is damaged; " + REPAIR);
+            }
+            return Optional.of(database);
+        } catch (NoSuchFileException absent) {
+            if (Files.exists(directory.resolve(FORMAT_FILE))) {
+                throw new StateOpenException(
+                        "the state in " + directory + " has lost its CURRENT file: it is damaged; " + REPAIR);
+            }
+            return Optional.empty();
+        } catch (IOException e) {
+            throw new StateOpenException("cannot read " + file + ": " + Reason.of(e), e);
+        }
+    }
+
+    /** Removes the state, in the reverse order of its creation. */
+    void clear() throws IOException {
+        for (String file : List.of(FORMAT_FILE, CURRENT_FILE)) {
+            Files.deleteIfExists(directory.resolve(file));
+            Posix.sync(directory);
+        }
+        sweepAllBut(Optional.empty());
+    }
+
+    /** Removes every database but this one. */
+    void sweepAllBut(Optional<Path> live) {
+        for (Path database : databases()) {
+            if (!Optional.of(database).equals(live)) {
+                delete(database);
+            }
+        }
+    }
+
+    /** A path that no database has yet. */
+    Path nextDatabase() {
+        long highest =
+                databases().stream().mapToLong(StateDirectory::numberOf).max().orElse(0);
+        return directory.resolve("db-" + (highest + 1));
+    }
+
+    /** Creates a directory for a new database, and fsyncs its parent. */
+    Path newDatabase() throws IOException {
+        Path database = nextDatabase();
+        Files.createDirectory(database);
+        Posix.sync(directory);
+        return database;
+    }
+
+    private static long numberOf(Path database) {
+        Matcher name = DATABASE_NAME.matcher(database.getFileName().toString());
+        return name.matches() ? Long.parseLong(name.group(1)) : 0;
+    }
+
+    private List<Path> databases() {
+        try (Stream<Path> entries = Files.list(directory)) {
+            return entries.filter(entry -> DATABASE_NAME
+                            .matcher(entry.getFileName().toString())
+                            .matches())
+                    .sorted()
+                    .toList();
+        } catch (IOException e) {
+            throw new UncheckedIOException("cannot list " + directory, e);
+        }
+    }
+
+    /**
+     * Copies a checkpoint into a new database, which is not current yet. Tables never change, so they are hard-linked if the file system
+     * can do that. RocksDB appends to the other files, so these are copied. Everything is synchronised on return.
+     */
+    Path bringIn(Path checkpoint) {
+        Path target = nextDatabase();
+        try {
+            Files.createDirectory(target);
+            try (Stream<Path> files = Files.list(checkpoint)) {
+                for (Path file : files.sorted().toList()) {
+                    Path copy = target.resolve(file.getFileName());
+                    linkOrCopy(file, copy);
+                    Posix.sync(copy);
+                }
+            }
+            Posix.sync(target);
+            Posix.sync(directory);
+            return target;
+        } catch (IOException e) {
+            throw new UncheckedIOException("cannot copy the checkpoint " + checkpoint + " into " + directory, e);
+        }
+    }
+
+    private static void linkOrCopy(Path file, Path copy) throws IOException {
+        if (file.getFileName().toString().endsWith(".sst")) {
+            Posix.linkOrCopy(file, copy);
+        } else {
+            Files.copy(file, copy);
+        }
+    }
+
+    /** Durably records this database as the live one, in the CURRENT file. */
+    void makeCurrent(Path database) {
+        replace(CURRENT_FILE, database.getFileName() + "\n");
+    }
+
+    /** Marks a new state as complete: from now on a missing CURRENT file means damage. */
+    void markCreated(int format) {
+        if (!Files.exists(directory.resolve(FORMAT_FILE))) {
+            mark(format);
+        }
+    }
+
+    /** Durably records the format, so that only software that can read it opens the state. */
+    void mark(int format) {
+        replace(FORMAT_FILE, FORMAT_PREFIX + format + "\n");
+    }
+
+    private void replace(String name, String content) {
+        try {
+            DurableFiles.write(directory.resolve(name), content.getBytes(StandardCharsets.UTF_8));
+        } catch (IOException e) {
+            throw new UncheckedIOException("cannot write " + directory.resolve(name), e);
+        }
+    }
+
+    static void delete(Path database) {
+        try {
+            DurableFiles.delete(database);
+        } catch (IOException e) {
+            throw new UncheckedIOException("cannot remove " + database, e);
+        }
+    }
+}

@@ -1,0 +1,57 @@
+package io.lockstep.node.state.apply;
+
+import io.lockstep.node.state.writer.WriterLimits;
+import java.time.Duration;
+
+/** The limits of a state, by subject. */
+public record StateLimits(Batch batch, Flush flush, Memory memory, Upkeep upkeep, WriterLimits writers) {
+    public StateLimits(Batch batch, Flush flush, Memory memory, Upkeep upkeep) {
+        this(batch, flush, memory, upkeep, WriterLimits.DEFAULT);
+    }
+
+    /**
+     * Limits a batch: the commands that are written, published and answered together.
+     *
+     * @param bytes a batch ends once its changes reach this size
+     * @param commands a batch ends after this many commands
+     * @param commandChangeBytes the most that one command may change. It decides outcomes, so it must be the same on
+     *     every member: only tests override the default
+     */
+    public record Batch(long bytes, int commands, long commandChangeBytes) {}
+
+    /**
+     * Memtables are flushed in the background at the latest when one of these limits is reached.
+     *
+     * @param bytes the size of the changes since the last flush
+     * @param commands the number of commands since the last flush
+     * @param interval the age of the oldest unflushed write, unless there is little to flush ({@link FlushRule})
+     */
+    public record Flush(long bytes, long commands, Duration interval) {}
+
+    /**
+     * Memory outside the heap.
+     *
+     * @param blockCacheBytes the limit for cached blocks and memtables together
+     * @param memtableBytes the limit for memtables alone
+     */
+    public record Memory(long blockCacheBytes, long memtableBytes) {}
+
+    /**
+     * The limits for old views and for removing compacted history.
+     *
+     * @param viewAge how long a view may be held after a newer one replaced it
+     * @param compactionStepChanges how many changes one step of physical compaction handles, rounded up to whole
+     *     revisions. Other writes wait while a step writes to the database
+     */
+    public record Upkeep(Duration viewAge, int compactionStepChanges) {}
+
+    private static final long MIB = 1L << 20;
+
+    public static StateLimits defaults() {
+        return new StateLimits(
+                new Batch(MIB, 1_000, 64 * MIB),
+                new Flush(64 * MIB, 25_000, Duration.ofSeconds(3)),
+                new Memory(256 * MIB, 128 * MIB),
+                new Upkeep(Duration.ofSeconds(60), 5_000));
+    }
+}

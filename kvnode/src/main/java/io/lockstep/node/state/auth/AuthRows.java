@@ -1,0 +1,85 @@
+package io.lockstep.node.state.auth;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.InvalidProtocolBufferException;
+import com.google.protobuf.Message;
+import com.google.protobuf.Parser;
+import io.lockstep.api.auth.Role;
+import io.lockstep.api.auth.User;
+import io.lockstep.node.state.storage.ApplyBatch;
+import io.lockstep.node.state.storage.Cursor;
+import io.lockstep.node.state.storage.Family;
+import io.lockstep.node.state.storage.Reader;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.NavigableMap;
+import java.util.TreeMap;
+
+/** Reads and writes the auth column family: {@code user/<name>}, {@code role/<name>}, and one row of settings. */
+final class AuthRows {
+    /** The auth revision of a new cluster, as in etcd. */
+    static final long FIRST_REVISION = 1;
+
+    private static final byte[] SETTINGS_ROW = "settings".getBytes(StandardCharsets.UTF_8);
+    private static final ByteString USERS = ByteString.copyFromUtf8("user/");
+    private static final ByteString USERS_END = ByteString.copyFromUtf8("user0");
+    private static final ByteString ROLES = ByteString.copyFromUtf8("role/");
+    private static final ByteString ROLES_END = ByteString.copyFromUtf8("role0");
+
+    private AuthRows() {}
+
+    static Permissions load(Reader reader) {
+        byte[] settings = reader.get(Family.AUTH, SETTINGS_ROW);
+        ByteBuffer in =
+                settings == null ? ByteBuffer.allocate(9).putLong(1, FIRST_REVISION) : ByteBuffer.wrap(settings);
+        boolean enabled = in.get() != 0;
+        long revision = in.getLong();
+        try {
+            return new Permissions(
+                    enabled,
+                    revision,
+                    rows(reader, USERS, USERS_END, User.parser()),
+                    rows(reader, ROLES, ROLES_END, Role.parser()));
+        } catch (InvalidProtocolBufferException e) {
+            throw new IllegalStateException("a stored user or role does not parse", e);
+        }
+    }
+
+    private static <M extends Message> NavigableMap<ByteString, M> rows(
+            Reader reader, ByteString from, ByteString to, Parser<M> parser) throws InvalidProtocolBufferException {
+        NavigableMap<ByteString, M> found = new TreeMap<>(Names.ORDER);
+        try (Cursor rows = reader.cursor(Family.AUTH, from.toByteArray(), to.toByteArray())) {
+            for (; rows.valid(); rows.next()) {
+                ByteString name = ByteString.copyFrom(rows.key()).substring(from.size());
+                found.put(name, parser.parseFrom(rows.value()));
+            }
+        }
+        return found;
+    }
+
+    static void putSettings(ApplyBatch batch, boolean enabled, long revision) {
+        batch.put(
+                Family.AUTH,
+                SETTINGS_ROW,
+                ByteBuffer.allocate(9)
+                        .put((byte) (enabled ? 1 : 0))
+                        .putLong(revision)
+                        .array());
+    }
+
+    static void putUser(ApplyBatch batch, User user) {
+        batch.put(Family.AUTH, USERS.concat(user.getName()).toByteArray(), user.toByteArray());
+    }
+
+    static void deleteUser(ApplyBatch batch, ByteString name) {
+        batch.delete(Family.AUTH, USERS.concat(name).toByteArray());
+    }
+
+    static void putRole(ApplyBatch batch, Role role) {
+        batch.put(Family.AUTH, ROLES.concat(role.getName()).toByteArray(), role.toByteArray());
+    }
+
+    static void deleteRole(ApplyBatch batch, ByteString name) {
+        batch.delete(Family.AUTH, ROLES.concat(name).toByteArray());
+    }
+}

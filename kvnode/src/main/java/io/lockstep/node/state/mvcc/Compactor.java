@@ -1,0 +1,187 @@
+package io.lockstep.node.state.mvcc;
+
+import com.google.common.primitives.Longs;
+import io.lockstep.node.state.storage.Cursor;
+import io.lockstep.node.state.storage.Database;
+import io.lockstep.node.state.storage.Family;
+import io.lockstep.node.state.storage.LargeValues;
+import io.lockstep.node.state.storage.Mutations;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+import java.util.concurrent.atomic.AtomicLong;
+
+/**
+ * Deletes compacted history from the disk, in steps of bounded size. Each step removes only rows below the published
+ * compact revision, so no reader of a newer view needs them.
+ *
+ * <p>A read at revision R needs the changes after R. So a compaction to C drops all changes before C, with their
+ * landmarks and large values. The changes at C stay, because a watch may start there, but lose the versions that they replaced. The cost
+ * depends on the number of changes, not of keys. Progress is local to this member and affects no response. One thread
+ * at a time may call this class, but not the apply thread.
+ */
+public final class Compactor {
+    private static final byte[] PROGRESS_ROW = "compaction".getBytes(StandardCharsets.UTF_8);
+
+    /** About how many bytes a compaction step reads. Values count too: RocksDB must read them to skip them. */
+    private static final long BYTES_A_STEP = 8 << 20;
+
+    /** Less deleted history is not worth a merge. */
+    private static final long MIN_DEAD_BYTES = 256 << 10;
+
+    private final Database database;
+    private final int changesPerStep;
+    private final DeadValues deadValues;
+    /** Written by the compacting thread, read by the threads that wait for a compaction. */
+    private volatile long doneTo;
+    /** The value of {@link #doneTo} at the last merge, which is not tried twice. Only the merging thread uses it. */
+    private long mergedTo;
+
+    /** See {@link #removedBytes()}. The compacting thread adds to it, and a thread that has rewritten the files subtracts. */
+    private final AtomicLong removedBytes = new AtomicLong();
+    /**
+     * See {@link #inheritedBytes()}. A thread that has rewritten the files clears it; the maintenance thread reads it.
+     */
+    private volatile long inheritedBytes;
+    /** What the running step has removed. Compacting thread only. */
+    private long stepBytes;
+
+    public Compactor(Database database, int changesPerStep) {
+        this.database = database;
+        this.changesPerStep = changesPerStep;
+        this.deadValues = new DeadValues(database);
+        byte[] row = database.get(Family.META, PROGRESS_ROW);
+        this.doneTo = row == null ? 0 : ByteBuffer.wrap(row).getLong();
+        this.inheritedBytes = doneTo == 0 ? 0 : database.fileBytes();
+    }
+
+    /**
+     * Returns how much of the files may be history that this process has compacted. Other merges than
+     * {@link #rewriteAll} may have freed any part of it. Any thread.
+     */
+    public long removedBytes() {
+        return removedBytes.get();
+    }
+
+    /** Returns the size of the files that a former process has left, if any part of them may be compacted history. */
+    public long inheritedBytes() {
+        return inheritedBytes;
+    }
+
+    /** See {@link Database#compact}. Any thread; calls run one at a time. */
+    public synchronized boolean rewriteAll(Runnable releaseViews) {
+        long removed = removedBytes.get();
+        deadValues.forget();
+        releaseViews.run();
+        try {
+            return database.compact();
+        } finally {
+            removedBytes.addAndGet(-removed); // what can't be freed must count against the quota
+            inheritedBytes = 0;
+        }
+    }
+
+    public DeadValues deadValues() {
+        return deadValues;
+    }
+
+    /** Returns the compact revision up to which history has been deleted from the database. */
+    public long doneTo() {
+        return doneTo;
+    }
+
+    /** Deletes the next part of history, up to a compact revision that has already been published. */
+    public void step(long target) {
+        if (target <= doneTo) {
+            return;
+        }
+        try (Mutations mutations = database.newMutations()) {
+            long reached = removeLandmarks(target, mutations);
+            mutations.deleteRange(Family.HISTORY, Change.firstKeyOf(doneTo), Change.firstKeyOf(reached));
+            if (reached == target) {
+                removeReplacedAt(target, mutations);
+            }
+            mutations.put(Family.META, PROGRESS_ROW, Longs.toByteArray(reached));
+            database.write(mutations);
+            removedBytes.addAndGet(stepBytes);
+            stepBytes = 0;
+            doneTo = reached;
+        }
+    }
+
+    /** Returns whether a merge would free at least as much history as it rewrites. */
+    public boolean isMergeDue() {
+        if (doneTo == mergedTo) {
+            return false;
+        }
+        byte[] firstKept = Change.firstKeyOf(doneTo + 1);
+        long dead = database.approximateBytes(Family.HISTORY, Change.firstKeyOf(0), firstKept);
+        return dead >= Math.max(MIN_DEAD_BYTES, database.approximateBytes(Family.HISTORY, firstKept, null));
+    }
+
+    /** Frees the disk space of deleted history, in a time that grows with the rest. It may run next to {@link #step}. */
+    public void merge() {
+        mergedTo = doneTo;
+        database.merge(Family.HISTORY);
+        database.merge(Family.LANDMARKS);
+    }
+
+    /**
+     * Deletes the next batch of compacted landmarks and large values. Returns the revision reached: the target, or an earlier revision
+     * if the batch is full.
+     */
+    private long removeLandmarks(long target, Mutations mutations) {
+        int seen = 0;
+        long bytes = 0;
+        long last = doneTo;
+        byte[] head = new byte[Change.HEAD_BYTES + LargeValues.HEAD_BYTES];
+        try (Cursor changes =
+                database.longWalk(Family.HISTORY, Change.firstKeyOf(doneTo), Change.firstKeyOf(target + 1))) {
+            for (; changes.valid(); changes.next()) {
+                int rowBytes = changes.copyValue(head);
+                Change change = Change.decode(changes.key(), head);
+                if (change.revision() > last) {
+                    if ((seen >= changesPerStep || bytes >= BYTES_A_STEP) && last > doneTo) {
+                        return last;
+                    }
+                    last = change.revision();
+                }
+                seen++;
+                bytes += rowBytes;
+                // The replaced version may also still lie where it was first written.
+                stepBytes += change.revision() > doneTo
+                        ? (long) change.userKey().length + rowBytes + change.replacedBytes()
+                        : 0;
+                byte[] replaced =
+                        rowBytes > Change.headBytesIn(head) + LargeValues.HEAD_BYTES ? Change.replacedIn(head) : null;
+                if (replaced != null && LargeValues.isStub(replaced)) {
+                    deadValues.delete(replaced, mutations);
+                }
+                if (change.landmark()) {
+                    mutations.delete(Family.LANDMARKS, LandmarkKey.of(change.userKey(), change.revision()));
+                }
+                if (mutations.sizeBytes() > BYTES_A_STEP) {
+                    // Write part of the deletions now, because one revision may have changed millions of keys. That is
+                    // safe even if the rest is never written: nobody reads what is compacted.
+                    database.write(mutations);
+                    mutations.clear();
+                }
+            }
+            return target;
+        }
+    }
+
+    /**
+     * Drops the old versions that this revision replaced. A compaction to the revision of a large deletion then frees
+     * the space of the deleted keys.
+     */
+    private void removeReplacedAt(long revision, Mutations mutations) {
+        try (Cursor changes =
+                database.cursor(Family.HISTORY, Change.firstKeyOf(revision), Change.firstKeyOf(revision + 1))) {
+            for (; changes.valid(); changes.next()) {
+                byte[] head = changes.valueHead(Change.HEAD_BYTES);
+                mutations.put(Family.HISTORY, changes.key(), Arrays.copyOf(head, Change.headBytesIn(head)));
+            }
+        }
+    }
+}

@@ -1,0 +1,163 @@
+package io.lockstep.node.state.mvcc;
+
+import io.lockstep.node.error.KvError;
+import io.lockstep.node.error.KvException;
+import io.lockstep.node.state.storage.ApplyBatch;
+import io.lockstep.node.state.storage.Cursor;
+import io.lockstep.node.state.storage.Database;
+import io.lockstep.node.state.storage.Family;
+import io.lockstep.node.state.storage.LargeValues;
+import io.lockstep.node.state.storage.Mutations;
+import io.lockstep.node.state.storage.Reader;
+import io.lockstep.node.state.storage.SortedRows;
+import java.util.Objects;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Deletes a range whose keys may not fit into memory, in one revision. One scan copies the deleted versions into new
+ * SST files of the history; then a single range tombstone deletes the keys. Readers later find the same history as
+ * after a deletion key by key.
+ *
+ * <p>The SST files become durable before the tombstone. After a crash in between, history may contain rows of a
+ * revision that the state has not reached. {@link #removeUnfinished} removes them before the first read, and the
+ * command is replayed from the log.
+ *
+ * <p>The keys of a lease form no range, so their tombstones go through SST files too ({@link #ofKeys}). These become
+ * durable after the history and before the new revision. After a crash in between, the keys are put back from history.
+ */
+public final class LargeDeletion {
+    private static final int ROWS_A_STEP = 10_000;
+    private static final long BYTES_A_STEP = 4 << 20;
+
+    /**
+     * The limits above which a deletion is rejected.
+     *
+     * @param bytes the total stored size of keys and values
+     */
+    public record Bounds(long keys, long bytes) {}
+
+    private final ApplyBatch batch;
+    private final long revision;
+    private final Stamp stamp;
+    private final Bounds bounds;
+    private final Consumer<StoredKeyValue> leased;
+    private long keys;
+    private long bytes;
+
+    LargeDeletion(ApplyBatch batch, long revision, Stamp stamp, Bounds bounds, Consumer<StoredKeyValue> leased) {
+        this.batch = batch;
+        this.revision = revision;
+        this.stamp = stamp;
+        this.bounds = bounds;
+        this.leased = leased;
+    }
+
+    long keys() {
+        return keys;
+    }
+
+    /** Deletes the keys. Returns the range from the first deleted key to the last, or null if there were none. */
+    @Nullable
+    KeyRange delete(KeyRange range) {
+        byte[] end = range.single() ? Reader.successor(range.start()) : range.end();
+        if (range.isEmpty()) {
+            return null;
+        }
+        byte[] first = null;
+        byte[] last = null;
+        History history = new History(batch, revision, stamp);
+        try (Cursor rows = batch.longWalk(Family.CURRENT, range.start(), end)) {
+            for (; rows.valid(); rows.next()) {
+                last = rows.key();
+                first = first == null ? last : first;
+                byte[] replaced = rows.value();
+                bytes += last.length + replaced.length;
+                if (keys >= bounds.keys() || bytes > bounds.bytes()) {
+                    throw new KvException.Rejected(KvError.DELETES_TOO_MUCH);
+                }
+                history.add(last, replaced);
+                keys++;
+                StoredKeyValue old = StoredKeyValue.of(replaced);
+                if (old.lease() != 0) {
+                    leased.accept(old);
+                }
+            }
+        }
+        if (first == null || last == null) {
+            return null;
+        }
+        byte[] behind = Reader.successor(last);
+        batch.deleteRange(Family.CURRENT, first, behind);
+        return new KeyRange(first, behind, false);
+    }
+
+    /** Returns a consumer that deletes existing keys, which must come in ascending order. */
+    static Consumer<byte[]> ofKeys(ApplyBatch batch, long revision, Stamp stamp) {
+        History history = new History(batch, revision, stamp);
+        SortedRows tombstones = batch.newSortedRows(Family.CURRENT);
+        return key -> {
+            history.add(key, Objects.requireNonNull(batch.get(Family.CURRENT, key)));
+            if (!batch.deleteIfChanged(Family.CURRENT, key)) {
+                tombstones.delete(key);
+            }
+        };
+    }
+
+    /** Writes the history of one revision's deletions. */
+    private static final class History {
+        private final long revision;
+        private final Stamp stamp;
+        private final SortedRows changes;
+        private final SortedRows landmarks;
+        private int sub;
+
+        History(ApplyBatch batch, long revision, Stamp stamp) {
+            this.stamp = stamp;
+            this.revision = revision;
+            this.changes = batch.newSortedRows(Family.HISTORY);
+            this.landmarks = batch.newSortedRows(Family.LANDMARKS);
+        }
+
+        void add(byte[] key, byte[] replaced) {
+            int size = LargeValues.isStub(replaced) ? LargeValues.sizeIn(replaced) : replaced.length;
+            Change change = Change.of(revision, key, sub++, 0, size, 0);
+            changes.add(change.rowKey(), change.rowValue(stamp, replaced));
+            landmarks.add(LandmarkKey.of(key, revision), LandmarkKey.NOTHING);
+        }
+    }
+
+    /** Undoes a deletion that a crash interrupted. Must run before the state is read. */
+    public static void removeUnfinished(Database database, Revisions revisions) {
+        byte[] from = Change.firstKeyOf(revisions.stored() + 1);
+        try (Cursor rows = database.cursor(Family.HISTORY, from, null)) {
+            if (!rows.valid()) {
+                return;
+            }
+            while (rows.valid()) {
+                try (Mutations step = database.newMutations()) {
+                    for (int i = 0; i < ROWS_A_STEP && step.sizeBytes() < BYTES_A_STEP && rows.valid(); i++) {
+                        byte[] row = rows.key();
+                        step.delete(Family.LANDMARKS, LandmarkKey.of(Change.userKeyIn(row), Change.revisionIn(row)));
+                        byte[] replaced = Change.replacedIn(rows.value());
+                        if (replaced != null && isLeasedAt(revisions, StoredKeyValue.of(replaced))) {
+                            step.put(Family.CURRENT, Change.userKeyIn(row), replaced);
+                        }
+                        rows.next();
+                    }
+                    database.write(step);
+                }
+            }
+        }
+        // Delete the history rows last, so that the cleanup can find the landmarks again after another crash.
+        try (Mutations rest = database.newMutations()) {
+            rest.deleteRange(Family.HISTORY, from, Change.firstKeyOf(Long.MAX_VALUE));
+            database.write(rest);
+        }
+    }
+
+    /** Whether a version that a later revision deleted has a lease, and was already the key's newest at this one. */
+    private static boolean isLeasedAt(Revisions revisions, StoredKeyValue deleted) {
+        return deleted.lease() != 0 && !revisions.copying() && deleted.modRevision() <= revisions.current();
+    }
+}

@@ -1,0 +1,386 @@
+package io.lockstep.node.state.mvcc;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.UnsafeByteOperations;
+import io.lockstep.api.TxnRequest;
+import io.lockstep.api.mvcc.KeyValue;
+import io.lockstep.node.error.KvError;
+import io.lockstep.node.error.KvException;
+import io.lockstep.node.state.storage.ApplyBatch;
+import io.lockstep.node.state.storage.Family;
+import io.lockstep.node.state.storage.LargeValues;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collections;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Changes keys. All changes of one command share one revision, the current one plus 1 (invariant I2).
+ * {@link #keepCommand} makes them visible to the next command. Apply thread only.
+ */
+public final class MvccWriter {
+    private final ApplyBatch batch;
+    private final long maxCommandChangeBytes;
+    private Revisions revisions;
+    /** The keys that the current command has changed. A key may not change twice in one revision. */
+    private final Set<byte[]> changedKeys = new TreeSet<>(Arrays::compareUnsigned);
+
+    /** The changes of the current command, and those of the commands committed since the last {@link #endBatch}. */
+    private final List<KeyChange> commandChanges = new ArrayList<>();
+
+    private List<KeyChange> keptChanges = new ArrayList<>();
+
+    /** The changes passed to {@link #countHidden} since the last {@link #endBatch}. */
+    private List<KeyChange> hiddenChanges = new ArrayList<>();
+
+    /** The key counts of the database, without the current batch. */
+    private KeyCounts counts;
+
+    /** The key counts that apply once a large deletion is written, or null if this batch has no such deletion. */
+    private @Nullable KeyCounts countsAfterDeletion;
+
+    private boolean commandDeletedRange;
+    private Stamp stamp = Stamp.UNKNOWN;
+    private final StampOrder stamps;
+
+    /** The size from which values are stored as {@link LargeValues}. */
+    private int largeFromBytes = Integer.MAX_VALUE;
+
+    public MvccWriter(ApplyBatch batch, Revisions revisions, long maxCommandChangeBytes) {
+        this.batch = batch;
+        this.revisions = revisions;
+        this.maxCommandChangeBytes = maxCommandChangeBytes;
+        this.counts = KeyCounts.read(batch);
+        this.stamps = new StampOrder(batch.written(), revisions.current());
+        batch.keepCommand();
+    }
+
+    /** Stores large values apart from now on. Older releases can't read such a state. */
+    public void storeLargeValuesApart() {
+        storeApartFrom(LargeValues.MIN_BYTES);
+    }
+
+    void storeApartFrom(int valueBytes) {
+        largeFromBytes = valueBytes;
+    }
+
+    /** Sets the stamp of the following changes. Older releases can't read a state with known stamps. */
+    public void stamp(Stamp next) {
+        stamp = next;
+    }
+
+    public StampOrder stamps() {
+        return stamps;
+    }
+
+    /** Returns the store's revisions as of the last {@link #keepCommand}. */
+    public Revisions revisions() {
+        return revisions;
+    }
+
+    /**
+     * Returns the revisions as the current command sees them. Once the command has changed a key, its own revision is
+     * the newest.
+     */
+    public Revisions revisionsWithin() {
+        return hasChanged() ? new Revisions(nextRevision(), revisions.compact()) : revisions;
+    }
+
+    private boolean hasChanged() {
+        return !changedKeys.isEmpty() || commandDeletedRange;
+    }
+
+    long nextRevision() {
+        return revisions.current() + 1;
+    }
+
+    public @Nullable StoredKeyValue newest(ByteString key) {
+        byte[] row = batch.get(Family.CURRENT, key.toByteArray());
+        return row == null ? null : StoredKeyValue.onDemand(batch, row);
+    }
+
+    /** Evaluates a transaction's comparisons against the state before the transaction. */
+    public TxnPlan plan(TxnRequest txn) {
+        return TxnPlan.of(txn, new Versions(batch, revisions));
+    }
+
+    /** Returns an executor for ranges that sees the changes of the current command. */
+    RangeExecutor ranges(Runnable stillAllowed) {
+        return new RangeExecutor(batch, revisionsWithin(), this::count, stillAllowed);
+    }
+
+    private long count(KeyRange range) {
+        return counts.count(range, batch.written()) + added(keptChanges, range) + added(commandChanges, range);
+    }
+
+    private static int added(List<KeyChange> changes, KeyRange range) {
+        int added = 0;
+        for (KeyChange change : changes) {
+            if (KeyCounts.added(change) != 0 && range.contains(change.key().toByteArray())) {
+                added += KeyCounts.added(change);
+            }
+        }
+        return added;
+    }
+
+    /** Returns the key counts as of the last {@link #endBatch}. */
+    public KeyCounts counts() {
+        return counts;
+    }
+
+    /**
+     * Puts a key, and returns the stored size of the pair in bytes.
+     *
+     * @param old the result of {@link #newest} for the key
+     * @throws KvException.Rejected if the key changes twice or the command changes too much; the caller must then roll
+     *     back the command
+     */
+    public int put(ByteString key, ByteString value, long lease, @Nullable StoredKeyValue old) {
+        int storedBytes = putUnbounded(key, value, lease, old);
+        requireWithinBound(batch.commandBytes());
+        return storedBytes;
+    }
+
+    /** Puts a key as {@link #put} does, but without a size limit. */
+    public int putUnbounded(ByteString key, ByteString value, long lease, @Nullable StoredKeyValue old) {
+        KeyValue kv = KeyValue.newBuilder()
+                .setKey(key)
+                .setValue(value)
+                .setLease(lease)
+                .setModRevision(nextRevision())
+                .setCreateRevision(old == null ? nextRevision() : old.createRevision())
+                .setVersion(old == null ? 1 : old.version() + 1)
+                .build();
+        return store(kv, old);
+    }
+
+    /**
+     * Stores a version with the revisions and version number that it already has, without a size limit. Returns the
+     * stored size of the pair in bytes.
+     *
+     * @param kv a version of the next revision
+     * @param old the result of {@link #newest} for the key
+     * @throws KvException.Rejected DUPLICATE_KEY; the caller must then roll back the command
+     */
+    public int store(KeyValue kv, @Nullable StoredKeyValue old) {
+        byte[] userKey = kv.getKey().toByteArray();
+        noteChange(userKey);
+        byte[] encoded = kv.toByteArray();
+        batch.put(Family.CURRENT, userKey, rowOf(kv, encoded));
+        recordChange(userKey, kv, encoded.length, old);
+        commandChanges.add(new KeyChange(nextRevision(), kv.getKey(), kv, old, stamp));
+        return encoded.length;
+    }
+
+    private byte[] rowOf(KeyValue kv, byte[] encoded) {
+        if (kv.getValue().size() < largeFromBytes) {
+            return encoded;
+        }
+        byte[] rest = kv.toBuilder().clearValue().build().toByteArray();
+        return LargeValues.store(batch, LargeValues.address(nextRevision(), changedKeys.size() - 1), encoded, rest);
+    }
+
+    /**
+     * Deletes the keys of a range, and returns their last versions in key order.
+     *
+     * @throws KvException.Rejected if a key changes twice or the command changes too much; the caller must then roll
+     *     back the command
+     */
+    public List<StoredKeyValue> delete(KeyRange range) {
+        List<StoredKeyValue> doomed = newestOf(range);
+        for (StoredKeyValue old : doomed) {
+            remove(UnsafeByteOperations.unsafeWrap(old.key()), old);
+            requireWithinBound(batch.commandBytes());
+        }
+        return doomed;
+    }
+
+    /**
+     * Deletes one key, without a size limit.
+     *
+     * @param old the result of {@link #newest} for the key
+     * @throws KvException.Rejected DUPLICATE_KEY; the caller must then roll back the command
+     */
+    public void remove(ByteString key, @Nullable StoredKeyValue old) {
+        byte[] userKey = key.toByteArray();
+        noteChange(userKey);
+        batch.delete(Family.CURRENT, userKey);
+        recordChange(userKey, KeyValue.getDefaultInstance(), 0, old);
+        commandChanges.add(new KeyChange(nextRevision(), key, null, old, stamp));
+    }
+
+    /**
+     * Deletes a range that may not fit into memory, and returns the number of deleted keys. The batch must be empty,
+     * and must be written before the next command.
+     *
+     * @param leased called with each deleted key that has a lease
+     * @throws KvException.Rejected DELETES_TOO_MUCH; the caller must then roll back the command
+     */
+    public long deleteLarge(KeyRange range, LargeDeletion.Bounds bounds, Consumer<StoredKeyValue> leased) {
+        LargeDeletion deletion = new LargeDeletion(batch, nextRevision(), stamp, bounds, leased);
+        if (counts.count(range, batch.written()) > bounds.keys()) {
+            throw new KvException.Rejected(KvError.DELETES_TOO_MUCH);
+        }
+        KeyRange deleted = deletion.delete(range);
+        if (deleted != null) {
+            commandDeletedRange = true;
+            countsAfterDeletion = counts.without(deleted, batch.written(), batch);
+        }
+        return deletion.keys();
+    }
+
+    /**
+     * Deletes keys that may not fit into memory, with the same result as {@link #remove}. The command must change no
+     * other key and must not be rejected, and the batch must be written before the next one.
+     *
+     * @param keys passes at least one key to its argument; all exist, and come in ascending order
+     */
+    public void removeMany(Consumer<Consumer<byte[]>> keys) {
+        // Count the batch's earlier changes now. Watchers then read them from history, together with this revision.
+        endBatch();
+        Consumer<byte[]> deletion = LargeDeletion.ofKeys(batch, nextRevision(), stamp);
+        countsAfterDeletion = counts.withoutEach(counted -> keys.accept(deletion.andThen(counted)), batch);
+        commandDeletedRange = true;
+    }
+
+    private List<StoredKeyValue> newestOf(KeyRange range) {
+        if (range.single()) {
+            byte[] row = batch.get(Family.CURRENT, range.start());
+            return row == null ? List.of() : List.of(StoredKeyValue.onDemand(batch, row));
+        }
+        List<StoredKeyValue> found = new ArrayList<>();
+        if (range.isEmpty()) {
+            return found;
+        }
+        long bytes = 0;
+        try (NewestScan scan = new NewestScan(batch, range)) {
+            while (scan.advance()) {
+                StoredKeyValue kv = StoredKeyValue.onDemand(batch, scan.row());
+                bytes += kv.sizeBytes();
+                requireWithinBound(bytes);
+                found.add(kv);
+            }
+        }
+        return found;
+    }
+
+    private void noteChange(byte[] userKey) {
+        if (!changedKeys.add(userKey)) {
+            throw new KvException.Rejected(KvError.DUPLICATE_KEY);
+        }
+    }
+
+    /**
+     * @param kv the new version, or the default instance for a deletion
+     */
+    private void recordChange(byte[] userKey, KeyValue kv, int newBytes, @Nullable StoredKeyValue old) {
+        Change change = Change.of(
+                nextRevision(),
+                userKey,
+                changedKeys.size() - 1,
+                newBytes,
+                old == null ? 0 : old.sizeBytes(),
+                kv.getVersion());
+        batch.put(Family.HISTORY, change.rowKey(), change.rowValue(stamp, old == null ? null : old.row()));
+        batch.count(-stamp.storedBytes()); // no outcome may depend on a stamp
+        if (old != null) {
+            batch.count(old.sizeBytes() - old.row().length); // the watchers get the whole version
+        }
+        if (change.landmark()) {
+            batch.put(Family.LANDMARKS, LandmarkKey.of(userKey, change.revision()), LandmarkKey.NOTHING);
+        }
+    }
+
+    /** Returns the changes of the current command so far, except those of a large deletion. */
+    public List<KeyChange> commandChanges() {
+        return Collections.unmodifiableList(commandChanges);
+    }
+
+    /** @throws KvException.Rejected COMMAND_CHANGES_TOO_MUCH if one command may not change so many bytes */
+    public void requireWithinBound(long bytes) {
+        if (bytes > maxCommandChangeBytes) {
+            throw new KvException.Rejected(KvError.COMMAND_CHANGES_TOO_MUCH);
+        }
+    }
+
+    /** Compacts history before the revision. Readers lose access at once; {@link Compactor} deletes the rows later. */
+    public void compact(long revision) {
+        if (revision <= revisions.compact()) {
+            throw new KvException.Rejected(KvError.COMPACTED);
+        }
+        if (revision > revisions.current()) {
+            throw new KvException.Rejected(KvError.FUTURE_REVISION);
+        }
+        revisions = new Revisions(revisions.current(), revision, revisions.copying());
+    }
+
+    /**
+     * Skips revisions, and marks all history before the new revision as compacted. The batch must be written before the
+     * next change.
+     */
+    public void skip(long skipped) {
+        long current = revisions.current() + skipped;
+        revisions = new Revisions(current, current);
+    }
+
+    /** Commits the changes of the current command to the batch, so that the next command sees them. */
+    public void keepCommand() {
+        if (hasChanged()) {
+            stamps.note(nextRevision(), stamp.millis());
+        }
+        revisions = revisionsWithin();
+        changedKeys.clear();
+        commandDeletedRange = false;
+        keptChanges.addAll(commandChanges);
+        commandChanges.clear();
+        batch.keepCommand();
+    }
+
+    /** Rolls back the changes of the current command, because it was rejected. */
+    public void dropCommand() {
+        changedKeys.clear();
+        commandDeletedRange = false;
+        countsAfterDeletion = null;
+        commandChanges.clear();
+        batch.dropCommand();
+    }
+
+    /**
+     * Adds the new key counts to the batch. Must be called just before the batch is written.
+     *
+     * @return the changes committed since the last call, in order, except those of a large deletion. The caller owns
+     * the list
+     */
+    public List<KeyChange> endBatch() {
+        List<KeyChange> counted = keptChanges;
+        if (!hiddenChanges.isEmpty()) {
+            counted = hiddenChanges;
+            counted.addAll(keptChanges);
+            hiddenChanges = new ArrayList<>();
+        }
+        counts = countsAfterDeletion == null ? counts.after(counted, batch) : countsAfterDeletion;
+        countsAfterDeletion = null;
+        List<KeyChange> taken = keptChanges;
+        keptChanges = new ArrayList<>();
+        return taken;
+    }
+
+    // The remaining methods serve only StandbyCopyWriter, and ordinary writes never call them.
+
+    ApplyBatch batch() {
+        return batch;
+    }
+
+    void setRevisions(Revisions next) {
+        revisions = next;
+    }
+
+    /** Includes a change in the key counts, without reporting it to watchers. */
+    void countHidden(KeyChange change) {
+        hiddenChanges.add(change);
+    }
+}

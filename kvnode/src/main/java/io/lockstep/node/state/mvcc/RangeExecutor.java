@@ -1,0 +1,251 @@
+package io.lockstep.node.state.mvcc;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.UnsafeByteOperations;
+import io.lockstep.api.RangeRequest;
+import io.lockstep.api.RangeRequest.SortTarget;
+import io.lockstep.api.RangeResponse;
+import io.lockstep.api.ResponseHeader;
+import io.lockstep.node.state.mvcc.AnswerFile.Section;
+import io.lockstep.node.state.storage.Cursor;
+import io.lockstep.node.state.storage.Family;
+import io.lockstep.node.state.storage.Reader;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Executes range requests, both for views and for transactions. It reads only what a request needs: a single key is one
+ * lookup, a plain range copies rows without parsing them, and keys beyond the limit are only counted.
+ */
+public final class RangeExecutor {
+    /** The number of keys that a scan reads between two checks that its view is still usable. */
+    private static final int KEYS_PER_CHECK = 1024;
+
+    /** The size in bytes up to which a range counts as short. Each key adds {@link #KEY_BYTES} to the size. */
+    private static final int SHORT_BYTES = 64 << 10;
+
+    private static final int KEY_BYTES = 128;
+
+    private final Reader reader;
+    private final Revisions revisions;
+    private final Versions versions;
+    private final Counter counter;
+    private final Runnable stillAllowed;
+
+    /** Counts the keys of a range at the newest revision in the database. */
+    interface Counter {
+        long count(KeyRange range);
+    }
+
+    /**
+     * @param stillAllowed called periodically during long scans; it throws to abort them
+     */
+    RangeExecutor(Reader reader, Revisions revisions, Counter counter, Runnable stillAllowed) {
+        this.reader = reader;
+        this.revisions = revisions;
+        this.versions = new Versions(reader, revisions);
+        this.counter = counter;
+        this.stillAllowed = stillAllowed;
+    }
+
+    /**
+     * Executes a range of any length.
+     *
+     * @param budget the memory budget of the whole response that contains this range
+     * @throws io.lockstep.node.error.KvException.Rejected COMPACTED, FUTURE_REVISION or ANSWER_TOO_LARGE
+     */
+    RangeResult execute(RangeRequest request, AnswerBudget budget) {
+        RangeResult result = execute(request, Long.MAX_VALUE, budget);
+        if (result == null) {
+            throw new IllegalStateException("a range without a size limit was refused as too long");
+        }
+        return result;
+    }
+
+    /** Executes a range, or returns null if the range is not short or needs history. */
+    @Nullable
+    RangeResult executeIfShort(RangeRequest request) {
+        return revisions.resolve(request.getRevision()) == revisions.stored()
+                ? execute(request, SHORT_BYTES, AnswerBudget.UNLIMITED)
+                : null;
+    }
+
+    private @Nullable RangeResult execute(RangeRequest request, long maxBytes, AnswerBudget budget) {
+        long revision = revisions.resolve(request.getRevision());
+        KeyRange range = KeyRange.of(request.getKey(), request.getRangeEnd());
+        if (range.isEmpty()) {
+            return new RangeResult(revisions.current(), List.of(), 0, false);
+        }
+        return range.single()
+                ? point(request, range.start(), revision, budget)
+                : range(request, range, revision, maxBytes, budget);
+    }
+
+    private RangeResult point(RangeRequest request, byte[] key, long revision, AnswerBudget budget) {
+        byte[] encoded = versions.get(key, revision, !request.getKeysOnly() && !request.getCountOnly());
+        if (encoded == null) {
+            return new RangeResult(revisions.current(), List.of(), 0, false);
+        }
+        RevisionFilter filter = RevisionFilter.of(request);
+        boolean wanted = !request.getCountOnly() && (filter.passesAll() || filter.passes(StoredKeyValue.of(encoded)));
+        if (wanted) {
+            budget.keep(AnswerBudget.PAIR_BYTES + encoded.length);
+        }
+        List<ByteString> kvs = wanted ? List.of(answer(request, encoded)) : List.of();
+        return new RangeResult(revisions.current(), kvs, 1, false);
+    }
+
+    private @Nullable RangeResult range(
+            RangeRequest request, KeyRange range, long revision, long maxBytes, AnswerBudget budget) {
+        if (request.getCountOnly()) {
+            return new RangeResult(revisions.current(), List.of(), count(range, revision), false);
+        }
+        Selection.Held selection = RangeOrder.of(request).held();
+        long count = select(request, range, revision, selection, maxBytes, budget);
+        return count < 0 ? null : answer(request, selection.selected(), count);
+    }
+
+    /**
+     * Offers the keys of a range to the selection. Returns their number, or -1 if the scan exceeded {@code maxBytes}.
+     */
+    private long select(
+            RangeRequest request,
+            KeyRange range,
+            long revision,
+            Selection selection,
+            long maxBytes,
+            AnswerBudget budget) {
+        // Drop unwanted values during the scan, because there may be many large ones.
+        boolean keysOnly = request.getKeysOnly() && request.getSortTarget() != SortTarget.VALUE;
+        long held = 0;
+        try (KeyValueScan scan = versions.scan(range, revision, stillAllowed)) {
+            long seen = 0;
+            long bytes = 0;
+            while (selection.wantsMore()) {
+                if (!scan.advance()) {
+                    budget.keep(held);
+                    return seen;
+                }
+                byte[] encoded = keysOnly ? scan.encodedWithoutValue() : scan.encoded();
+                bytes += KEY_BYTES + encoded.length;
+                if (bytes > maxBytes) {
+                    return -1;
+                }
+                held += selection.offer(encoded);
+                budget.require(held);
+                if (++seen % KEYS_PER_CHECK == 0) {
+                    stillAllowed.run();
+                }
+            }
+        }
+        budget.keep(held);
+        return count(range, revision);
+    }
+
+    /** See {@link ReadView#rangeChunk}. */
+    RangeResult chunk(RangeRequest request, long maxBytes) {
+        long revision = revisions.resolve(request.getRevision());
+        KeyRange range = KeyRange.of(request.getKey(), request.getRangeEnd());
+        if (range.isEmpty()) {
+            return new RangeResult(revisions.current(), List.of(), 0, false);
+        }
+        long limit = request.getLimit() > 0 ? request.getLimit() : Long.MAX_VALUE;
+        List<ByteString> kvs = new ArrayList<>();
+        try (KeyValueScan scan = versions.scan(range, revision, stillAllowed)) {
+            boolean more = scan.advance();
+            for (long bytes = 0; more && bytes < maxBytes && kvs.size() < limit; more = scan.advance()) {
+                byte[] encoded = request.getKeysOnly() ? scan.encodedWithoutValue() : scan.encoded();
+                kvs.add(UnsafeByteOperations.unsafeWrap(encoded));
+                bytes += KEY_BYTES + encoded.length;
+            }
+            return new RangeResult(revisions.current(), kvs, kvs.size(), more);
+        }
+    }
+
+    /**
+     * Executes a range and writes its rows to the file. A range that is sorted by value is still built in memory first.
+     */
+    LongAnswer write(RangeRequest request, ResponseHeader header, AnswerFile file) {
+        KeyRange range = KeyRange.of(request.getKey(), request.getRangeEnd());
+        WrittenSelection selection = RangeOrder.of(request).writtenTo(file);
+        try (AnswerBudget budget = AnswerBudget.ofMemory()) {
+            if (range.isEmpty() || range.single() || request.getCountOnly() || selection == null) {
+                long from = file.position();
+                RangeResult held = execute(request, budget);
+                held.encodedKvs().forEach(file::addRow);
+                return message(header, file, new Section(from, file.position()), held.count(), held.more());
+            }
+            long revision = revisions.resolve(request.getRevision());
+            long count = select(request, range, revision, selection, Long.MAX_VALUE, budget);
+            return message(header, file, selection.written(), count, selection.more());
+        }
+    }
+
+    /** Returns the header for a range inside a transaction, which holds only the revision. */
+    ResponseHeader header() {
+        return ResponseHeader.newBuilder().setRevision(revisions.current()).build();
+    }
+
+    private static LongAnswer message(ResponseHeader header, AnswerFile file, Section rows, long count, boolean more) {
+        return new LongAnswer(file)
+                .add(RangeResponse.newBuilder().setHeader(header).build())
+                .add(rows)
+                .add(RangeResponse.newBuilder().setMore(more).setCount(count).build());
+    }
+
+    private long count(KeyRange range, long revision) {
+        long now = counter.count(range);
+        if (revision == revisions.stored()) {
+            return now;
+        }
+        return revisions.stored() - revision < now ? now - addedSince(revision, range) : walk(range, revision);
+    }
+
+    /** Returns by how many keys the range has grown since an earlier revision. */
+    private long addedSince(long revision, KeyRange range) {
+        long added = 0;
+        long seen = 0;
+        try (Cursor changes = reader.cursor(Family.HISTORY, Change.firstKeyOf(revision + 1), null)) {
+            for (; changes.valid(); changes.next()) {
+                Change change = Change.decode(changes.key(), changes.valueHead(Change.HEAD_BYTES));
+                if (change.added() != 0 && range.contains(change.userKey())) {
+                    added += change.added();
+                }
+                if (++seen % KEYS_PER_CHECK == 0) {
+                    stillAllowed.run();
+                }
+            }
+        }
+        return added;
+    }
+
+    private long walk(KeyRange range, long revision) {
+        long count = 0;
+        try (KeyValueScan scan = versions.scan(range, revision, stillAllowed)) {
+            while (scan.advance()) {
+                if (++count % KEYS_PER_CHECK == 0) {
+                    stillAllowed.run();
+                }
+            }
+        }
+        return count;
+    }
+
+    private RangeResult answer(RangeRequest request, List<byte[]> selected, long count) {
+        long limit = request.getLimit();
+        boolean more = limit > 0 && selected.size() > limit;
+        List<byte[]> shown = more ? selected.subList(0, (int) limit) : selected;
+        List<ByteString> kvs = new ArrayList<>(shown.size());
+        for (byte[] encoded : shown) {
+            kvs.add(answer(request, encoded));
+        }
+        return new RangeResult(revisions.current(), kvs, count, more);
+    }
+
+    private static ByteString answer(RangeRequest request, byte[] encoded) {
+        return request.getKeysOnly()
+                ? StoredKeyValue.of(encoded).encodedWithoutValue()
+                : UnsafeByteOperations.unsafeWrap(encoded);
+    }
+}

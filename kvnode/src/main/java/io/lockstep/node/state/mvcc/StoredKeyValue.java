@@ -1,0 +1,212 @@
+package io.lockstep.node.state.mvcc;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.CodedInputStream;
+import com.google.protobuf.InvalidProtocolBufferException;
+import com.google.protobuf.UnsafeByteOperations;
+import com.google.protobuf.WireFormat;
+import io.lockstep.api.mvcc.KeyValue;
+import io.lockstep.node.state.storage.LargeValues;
+import io.lockstep.node.state.storage.Reader;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.Arrays;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A serialised KeyValue whose numbers are parsed while its key and value stay in place. Most reads need at most the
+ * numbers, and copy the serialised form unchanged. One that is made of a stub ({@link LargeValues}) has all but the
+ * value.
+ */
+public final class StoredKeyValue {
+    /** What the key's row holds: the serialised pair, or a stub. */
+    private final byte[] row;
+
+    /** The serialised pair; without its value unless {@link #isWhole}. */
+    private byte[] encoded;
+
+    private boolean isWhole;
+
+    /** Where a missing value can be read. */
+    private @Nullable Reader source;
+
+    private int keyStart;
+    private int keyEnd;
+    private long createRevision;
+    private long modRevision;
+    private long version;
+    private long lease;
+    /** The offset of the value field, including its tag. It equals {@link #valueEnd} if the value is empty. */
+    private int valueFieldStart;
+
+    private int valueStart;
+    private int valueEnd;
+
+    private StoredKeyValue(byte[] row, byte[] encoded, boolean isWhole) {
+        this.row = row;
+        this.encoded = encoded;
+        this.isWhole = isWhole;
+    }
+
+    /** Parses a row without reading a large value. Asking for that value is an error. */
+    static StoredKeyValue of(byte[] row) {
+        return parsed(
+                LargeValues.isStub(row)
+                        ? new StoredKeyValue(row, Arrays.copyOfRange(row, LargeValues.HEAD_BYTES, row.length), false)
+                        : new StoredKeyValue(row, row, true));
+    }
+
+    /** Parses a row that came from this reader, and reads its value if that is stored apart. */
+    static StoredKeyValue whole(Reader reader, byte[] row) {
+        return parsed(new StoredKeyValue(row, LargeValues.whole(reader, row), true));
+    }
+
+    /**
+     * Parses a row that came from this reader, and reads a large value only when it is needed. Call {@link #readValue}
+     * before the result goes to another thread, or outlives the reader's state.
+     */
+    static StoredKeyValue onDemand(Reader reader, byte[] row) {
+        StoredKeyValue kv = of(row);
+        kv.source = kv.isWhole ? null : reader;
+        return kv;
+    }
+
+    void readValue() {
+        if (isWhole) {
+            return;
+        }
+        if (source == null) {
+            throw new IllegalStateException("the large value of revision " + modRevision + " was not read");
+        }
+        encoded = LargeValues.whole(source, row);
+        isWhole = true;
+        source = null;
+        parsed(this);
+    }
+
+    private static StoredKeyValue parsed(StoredKeyValue kv) {
+        try {
+            kv.readFields();
+        } catch (IOException e) {
+            throw new UncheckedIOException("a stored key-value pair does not parse", e);
+        }
+        return kv;
+    }
+
+    private void readFields() throws IOException {
+        CodedInputStream in = CodedInputStream.newInstance(encoded);
+        while (true) {
+            int fieldStart = in.getTotalBytesRead();
+            int tag = in.readTag();
+            switch (WireFormat.getTagFieldNumber(tag)) {
+                case 0 -> {
+                    return;
+                }
+                case KeyValue.KEY_FIELD_NUMBER -> {
+                    int length = in.readUInt32();
+                    keyStart = in.getTotalBytesRead();
+                    keyEnd = keyStart + length;
+                    in.skipRawBytes(length);
+                }
+                case KeyValue.CREATE_REVISION_FIELD_NUMBER -> createRevision = in.readInt64();
+                case KeyValue.MOD_REVISION_FIELD_NUMBER -> modRevision = in.readInt64();
+                case KeyValue.VERSION_FIELD_NUMBER -> version = in.readInt64();
+                case KeyValue.LEASE_FIELD_NUMBER -> lease = in.readInt64();
+                case KeyValue.VALUE_FIELD_NUMBER -> {
+                    int length = in.readUInt32();
+                    valueFieldStart = fieldStart;
+                    valueStart = in.getTotalBytesRead();
+                    valueEnd = valueStart + length;
+                    in.skipRawBytes(length);
+                }
+                default -> in.skipField(tag);
+            }
+        }
+    }
+
+    /**
+     * Finds the value field in the first bytes of a serialised pair whose full size is {@code sizeBytes}.
+     *
+     * @return the offset of the field, or -1 if it does not start in the head or another field follows it
+     */
+    static int bytesBeforeLastValue(byte[] head, int sizeBytes) {
+        CodedInputStream in = CodedInputStream.newInstance(head);
+        try {
+            int fieldStart = 0;
+            for (int tag = in.readTag(); tag != 0; tag = in.readTag()) {
+                if (WireFormat.getTagFieldNumber(tag) == KeyValue.VALUE_FIELD_NUMBER) {
+                    int length = in.readUInt32();
+                    return in.getTotalBytesRead() + length == sizeBytes ? fieldStart : -1;
+                }
+                in.skipField(tag);
+                fieldStart = in.getTotalBytesRead();
+            }
+            return -1;
+        } catch (IOException endOfHead) {
+            return -1;
+        }
+    }
+
+    public byte[] key() {
+        return Arrays.copyOfRange(encoded, keyStart, keyEnd);
+    }
+
+    public long createRevision() {
+        return createRevision;
+    }
+
+    public long modRevision() {
+        return modRevision;
+    }
+
+    public long version() {
+        return version;
+    }
+
+    public long lease() {
+        return lease;
+    }
+
+    /** Returns the value without copying it. */
+    public ByteString value() {
+        readValue();
+        return UnsafeByteOperations.unsafeWrap(encoded, valueStart, valueEnd - valueStart);
+    }
+
+    byte[] row() {
+        return row;
+    }
+
+    byte[] encoded() {
+        readValue();
+        return encoded;
+    }
+
+    /** Returns the stored size of the whole pair. */
+    public int sizeBytes() {
+        return isWhole ? encoded.length : LargeValues.sizeIn(row);
+    }
+
+    /** Returns the serialised pair without copying it. */
+    ByteString encodedString() {
+        return UnsafeByteOperations.unsafeWrap(encoded());
+    }
+
+    /** Returns the serialised pair without its value field. */
+    ByteString encodedWithoutValue() {
+        ByteString all = UnsafeByteOperations.unsafeWrap(encoded);
+        return all.substring(0, valueFieldStart).concat(all.substring(valueEnd));
+    }
+
+    public KeyValue message() {
+        return parse(encodedString());
+    }
+
+    static KeyValue parse(ByteString encoded) {
+        try {
+            return KeyValue.parseFrom(encoded);
+        } catch (InvalidProtocolBufferException e) {
+            throw new UncheckedIOException("a stored key-value pair does not parse", e);
+        }
+    }
+}

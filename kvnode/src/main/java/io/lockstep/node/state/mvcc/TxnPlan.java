@@ -1,0 +1,61 @@
+package io.lockstep.node.state.mvcc;
+
+import io.lockstep.api.RangeRequest;
+import io.lockstep.api.RequestOp;
+import io.lockstep.api.TxnRequest;
+import io.lockstep.node.error.KvError;
+import io.lockstep.node.error.KvException;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * The branches that a transaction takes. All comparisons on that path, including nested ones, are evaluated against the
+ * state before the transaction.
+ *
+ * @param ops the operations of the chosen branch
+ * @param nested the plans of the nested transactions among those operations, in order
+ */
+public record TxnPlan(boolean succeeded, List<RequestOp> ops, List<TxnPlan> nested) {
+    /** @throws KvException.Rejected COMPARES_TOO_MUCH */
+    static TxnPlan of(TxnRequest txn, Versions versions) {
+        return of(txn, new CompareEvaluator(versions));
+    }
+
+    private static TxnPlan of(TxnRequest txn, CompareEvaluator compares) {
+        boolean succeeded = compares.allHold(txn.getCompareList());
+        List<RequestOp> ops = succeeded ? txn.getSuccessList() : txn.getFailureList();
+        List<TxnPlan> nested = new ArrayList<>();
+        for (RequestOp op : ops) {
+            if (op.hasRequestTxn()) {
+                nested.add(of(op.getRequestTxn(), compares));
+            }
+        }
+        return new TxnPlan(succeeded, ops, nested);
+    }
+
+    /**
+     * Rejects the transaction if a range on its path names a future or compacted revision. The check precedes all
+     * operations, so a range can't name the revision that its own transaction creates. As in etcd, a negative revision
+     * is compared like any other number here.
+     */
+    public void requireReadable(Revisions revisions) {
+        int nestedPlan = 0;
+        for (RequestOp op : ops) {
+            if (op.hasRequestRange()) {
+                requireReadable(op.getRequestRange(), revisions);
+            } else if (op.hasRequestTxn()) {
+                nested.get(nestedPlan++).requireReadable(revisions);
+            }
+        }
+    }
+
+    private static void requireReadable(RangeRequest range, Revisions revisions) {
+        long revision = range.getRevision();
+        if (revision > revisions.current()) {
+            throw new KvException.Rejected(KvError.FUTURE_REVISION);
+        }
+        if (revision != 0 && revision < revisions.compact()) {
+            throw new KvException.Rejected(KvError.COMPACTED);
+        }
+    }
+}

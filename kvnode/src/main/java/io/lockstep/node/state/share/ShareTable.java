@@ -1,0 +1,354 @@
+package io.lockstep.node.state.share;
+
+import com.google.protobuf.ByteString;
+import io.lockstep.node.error.KvError;
+import io.lockstep.node.error.KvException;
+import io.lockstep.node.state.lease.LeaseReader;
+import io.lockstep.node.state.storage.ApplyBatch;
+import io.lockstep.node.state.storage.Family;
+import io.lockstep.proto.log.Command;
+import io.lockstep.proto.share.ChangeShareRequest;
+import io.lockstep.proto.share.Join;
+import io.lockstep.proto.share.Leave;
+import io.lockstep.proto.share.Page;
+import io.lockstep.proto.share.ResolveRequest;
+import io.lockstep.proto.share.ResolveResponse;
+import io.lockstep.proto.share.Share;
+import io.lockstep.proto.site.InheritedPage;
+import io.lockstep.proto.site.SharedRowsResponse;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Executes what commands do to shared prefixes, within the batch of the current command. Apply thread only.
+ *
+ * <p>The records change with every write, so they stay in memory and are stored once for each batch. A command works
+ * on a new list, until {@link #keepCommand} or {@link #dropCommand} is called.
+ */
+public final class ShareTable {
+    private final ApplyBatch batch;
+    private final VisibleKeys keys;
+
+    /** The records in the database, after the last accepted command, and within the current one. Sorted by prefix. */
+    private List<Share> stored;
+
+    private List<Share> kept;
+    private List<Share> shares;
+
+    private int level;
+
+    /** A client's change of one key. A null value stands for an absent key. */
+    public record Write(
+            ByteString key,
+            @Nullable ByteString before,
+            @Nullable ByteString value,
+            long lease) {}
+
+    public ShareTable(ApplyBatch batch, VisibleKeys keys) {
+        this.batch = batch;
+        this.keys = keys;
+        this.stored = ShareRows.records(batch);
+        this.kept = stored;
+        this.shares = stored;
+    }
+
+    /** Returns the records, sorted by prefix. */
+    public List<Share> shares() {
+        return shares;
+    }
+
+    /** Returns the feature level in use. */
+    public int level() {
+        return level;
+    }
+
+    public void useLevel(int inUse) {
+        level = inUse;
+    }
+
+    /** Called at a leading site before the first command of each term, from feature level 4 on. */
+    public void beginTerm(long mark) {
+        shares.forEach(share -> put(Proof.begun(share, mark)));
+    }
+
+    public boolean isShared(ByteString key) {
+        return Prefixes.covering(shares, key) != null;
+    }
+
+    public void keepCommand() {
+        kept = shares;
+    }
+
+    public void dropCommand() {
+        shares = kept;
+    }
+
+    /** Adds the changed records to the batch. Must be called just before the batch is written. */
+    public void endBatch() {
+        for (Share old : stored) {
+            if (Prefixes.find(kept, old.getPrefix()).isEmpty()) {
+                batch.delete(Family.META, ShareRows.recordKey(old));
+            }
+        }
+        for (Share share : kept) {
+            if (!stored.contains(share)) {
+                batch.put(Family.META, ShareRows.recordKey(share), share.toByteArray());
+            }
+        }
+        stored = kept;
+    }
+
+    /**
+     * Records a client's write of a shared key.
+     *
+     * @throws KvException.Rejected SHARED_WRITE_REFUSED
+     */
+    public void wrote(Write write, Command command) {
+        Share share = Objects.requireNonNull(Prefixes.covering(shares, write.key()));
+        WriteRules.requireAllowed(share, write);
+        SharedPrefix prefix = open(share, command);
+        prefix.wrote(write.key(), write.before(), write.value());
+        put(prefix.share().build());
+    }
+
+    /** @throws KvException.Rejected SHARE_REFUSED, SHARED_WRITE_REFUSED */
+    public ResolveResponse resolve(Command command) {
+        ResolveRequest request = command.getResolve();
+        Share share = Prefixes.covering(shares, request.getKey());
+        if (share == null) {
+            throw Refusals.refused("the key " + Refusals.word(request.getKey())
+                    + " is not below a shared prefix, so it has no conflict: kv conflicts list shows the open ones");
+        }
+        WriteRules.requireAllowed(share, new Write(request.getKey(), null, request.getValue(), 0));
+        SharedPrefix prefix = open(share, command);
+        boolean succeeded = prefix.resolve(request);
+        put(prefix.share().build());
+        return ResolveResponse.newBuilder().setSucceeded(succeeded).build();
+    }
+
+    /**
+     * Merges a peer's page, or its first rows if they change very much. Returns the record afterwards.
+     *
+     * @throws KvException.Rejected SHARE_PAGE_LATE, SHARE_REFUSED
+     */
+    public Share merge(Command command) {
+        Page page = command.getMergePage();
+        Share share = find(page.getPrefix());
+        if (PullRules.revealsSetBack(share, page)) {
+            return put(share.toBuilder().setSetBack(true).build());
+        }
+        PullRules.requireMergeable(share, page);
+        new PageChecks(share, page).requireWellFormed();
+        SharedPrefix prefix = open(ClockRule.checked(share, page, command.getProposerWallMillis()), command);
+        Page merged = mergeRows(prefix, page);
+        return put(PullRules.after(prefix.share().build(), merged));
+    }
+
+    /** Returns the page with the end that the merge has reached. Small rows may replace values of any size. */
+    private static Page mergeRows(SharedPrefix prefix, Page page) {
+        for (int row = 0; row < page.getRowsCount(); row++) {
+            prefix.merge(page.getRows(row), page.getOrigin());
+            if (prefix.isStepFull() && row + 1 < page.getSequencesCount()) {
+                return page.toBuilder()
+                        .setUpTo(page.getSequences(row))
+                        .setComplete(false)
+                        .build();
+            }
+        }
+        return page;
+    }
+
+    /** @throws KvException.Rejected SHARE_REFUSED */
+    public Share tend(Command command) {
+        return tend(find(command.getTendShare()), command);
+    }
+
+    private Share tend(Share share, Command command) {
+        SharedPrefix prefix = open(share, command);
+        if (share.hasInheritance()) {
+            new Heir(prefix).showRows();
+        } else {
+            new Tending(batch, prefix).step();
+        }
+        return put(prefix.share().build());
+    }
+
+    /**
+     * Executes an operator's change, which needs its batch to itself. Returns the record afterwards, or an empty one.
+     *
+     * @throws KvException.Rejected SHARE_REFUSED
+     */
+    public Share change(Command command) {
+        ChangeShareRequest request = command.getChangeShare();
+        ByteString prefix = request.getPrefix();
+        return switch (request.getChangeCase()) {
+            case JOIN -> join(prefix, request.getJoin(), command);
+            case LEAVE -> leave(find(prefix), request.getLeave());
+            case EXPEL -> put(PeerChanges.expel(find(prefix), request.getExpel()));
+            case LINKS -> put(PeerChanges.setLinks(find(prefix), request.getLinks()));
+            case ACCEPT_CLOCK -> put(PeerChanges.acceptClock(find(prefix), request.getAcceptClock()));
+            case TERMS -> put(PeerChanges.setTerms(find(prefix), request.getTerms(), command.getProposerWallMillis()));
+            case CHANGE_NOT_SET -> throw Refusals.refused("the request names no change");
+        };
+    }
+
+    private Share join(ByteString prefix, Join join, Command command) {
+        JoinRules.requireValid(join);
+        Optional<Share> known = Prefixes.find(shares, prefix);
+        Share before = Proof.checked(known.orElseGet(() -> JoinRules.first(shares, prefix, join)), join);
+        Share.Builder joined = JoinRules.after(before, join).toBuilder();
+        if (known.isEmpty()) {
+            WriteRules.requireNoLeases(new LeaseReader(batch), prefix);
+            long nowMicros = TimeUnit.MILLISECONDS.toMicros(command.getProposerWallMillis());
+            joined.setJoinedMicros(nowMicros).setClockMicros(nowMicros);
+        } else if (JoinRules.dropsRows(before, join)) {
+            rowsOf(before).clear(batch);
+            // Reads within this batch still see the dropped rows, so adopting must wait for the next command.
+            return put(withOrigin(joined.build(), command));
+        }
+        Share share = withOrigin(joined.build(), command);
+        // Taking the first step at once makes a small prefix ready before the caller gets its answer.
+        return share.getStage() == Share.Stage.ADOPTING ? tend(share, command) : put(share);
+    }
+
+    private Share leave(Share share, Leave leave) {
+        if (!leave.getForce()) {
+            new Departure(rowsOf(share), share).requireMayLeave();
+        }
+        remove(share);
+        return Share.getDefaultInstance();
+    }
+
+    /**
+     * Drops all shared prefixes, because this site begins to follow another one. The command needs its batch to itself.
+     *
+     * @param yields whether this is a planned switch
+     * @throws KvException.Rejected SHARE_REFUSED if something would be lost
+     */
+    public void dropToFollow(boolean yields) {
+        requireMayFollow(yields);
+        shares.forEach(this::remove);
+    }
+
+    /** Makes the check of {@link #dropToFollow}, and changes nothing. */
+    public void requireMayFollow(boolean yields) {
+        shares.forEach(share -> new Departure(rowsOf(share), share).requireMayFollow(yields));
+    }
+
+    /** Drops all shared prefixes, which another site continues. The command needs its batch to itself. */
+    public void dropAll() {
+        shares.forEach(this::remove);
+    }
+
+    /** Keeps the shared prefixes as copies, because this site yields to a standby that continues them. */
+    public void handOver() {
+        shares.forEach(share -> put(Heir.yielded(share)));
+    }
+
+    /**
+     * Stores what a standby has received from its source. If that drops rows, the command needs its batch to itself.
+     *
+     * @param revision this site's newest revision
+     * @throws KvException.Rejected SHARE_PAGE_LATE
+     */
+    public void inherit(Command command, long revision) {
+        SharedRowsResponse answer = command.getInherit().getRows();
+        shares.stream().filter(answer.getDroppedList()::contains).forEach(this::remove);
+        for (InheritedPage page : answer.getPagesList()) {
+            Share source = page.getShare();
+            Share copy = shares.stream()
+                    .filter(known -> known.getSlot() == source.getSlot()
+                            || known.getPrefix().equals(source.getPrefix()))
+                    .findAny()
+                    .orElseGet(() -> Heir.first(source));
+            if (copy.getOrigin() != source.getOrigin()
+                    || copy.getSlot() != source.getSlot()
+                    || copy.getSequence() != page.getAfter()) {
+                throw new KvException.Rejected(KvError.SHARE_PAGE_LATE);
+            }
+            Heir heir =
+                    new Heir(new SharedPrefix(batch, keys, Heir.at(copy, revision), command.getProposerWallMillis()));
+            put(Heir.at(heir.store(page, answer.getHeader().getRevision()), revision));
+        }
+    }
+
+    /**
+     * Continues the prefixes that this site has inherited, because it begins to lead. The command needs its batch to
+     * itself.
+     *
+     * @param mayLackWrites whether this is a promotion. The lost site may have used later numbers, as after a restore
+     */
+    public void takeOver(long revision, boolean mayLackWrites) {
+        for (Share stored : shares) {
+            Share share = Heir.at(stored, revision);
+            if (isWhole(share)) {
+                put(mayLackWrites ? JoinRules.restored(share) : share);
+            } else {
+                remove(share);
+            }
+        }
+    }
+
+    /** Whether a site with this record can share the prefix: it is its own, or a complete copy. */
+    private static boolean isWhole(Share share) {
+        return !share.hasInheritance() || share.getInheritance().getWhole();
+    }
+
+    /**
+     * Adds the changes of a restore to the batch: a new standby copies the rows again, and any other site gets new
+     * origins.
+     */
+    public static void restore(ApplyBatch batch, boolean follows) {
+        for (Share share : ShareRows.records(batch)) {
+            if (follows || !isWhole(share)) {
+                new ShareRows(batch, share.getSlot()).clear(batch);
+                batch.delete(Family.META, ShareRows.recordKey(share));
+            } else {
+                batch.put(
+                        Family.META,
+                        ShareRows.recordKey(share),
+                        JoinRules.restored(share).toByteArray());
+            }
+        }
+    }
+
+    private Share find(ByteString prefix) {
+        return Prefixes.find(shares, prefix).orElseThrow(() -> Refusals.notShared(prefix));
+    }
+
+    private ShareRows rowsOf(Share share) {
+        return new ShareRows(batch, share.getSlot());
+    }
+
+    private SharedPrefix open(Share share, Command command) {
+        return new SharedPrefix(batch, keys, withOrigin(share, command), command.getProposerWallMillis());
+    }
+
+    private Share withOrigin(Share share, Command command) {
+        return Origins.completed(share, command, level);
+    }
+
+    private Share put(Share share) {
+        List<Share> next = without(share);
+        next.add(share);
+        next.sort(Comparator.comparing(Share::getPrefix, Prefixes::compare));
+        shares = List.copyOf(next);
+        return share;
+    }
+
+    private void remove(Share share) {
+        rowsOf(share).clear(batch);
+        shares = List.copyOf(without(share));
+    }
+
+    private List<Share> without(Share share) {
+        List<Share> others = new ArrayList<>(shares);
+        others.removeIf(other -> other.getSlot() == share.getSlot());
+        return others;
+    }
+}

@@ -1,0 +1,101 @@
+package io.lockstep.node.state.storage;
+
+import java.util.Arrays;
+import org.jspecify.annotations.Nullable;
+import org.rocksdb.ReadOptions;
+import org.rocksdb.RocksDBException;
+import org.rocksdb.RocksIterator;
+import org.rocksdb.Slice;
+import org.rocksdb.Status;
+
+/** A RocksDB iterator with an upper bound. Without the bound it would scan tombstones beyond its range. */
+final class RocksCursor implements Cursor {
+    private final ReadOptions readOptions;
+    private final @Nullable Slice upperBound;
+    private final RocksIterator iterator;
+    private final Damage damage;
+
+    RocksCursor(RocksIterator iterator, ReadOptions readOptions, @Nullable Slice upperBound, Damage damage) {
+        this.iterator = iterator;
+        this.readOptions = readOptions;
+        this.upperBound = upperBound;
+        this.damage = damage;
+    }
+
+    /** Makes the first seek, and closes the cursor if that fails. */
+    Cursor startAt(byte[] from) {
+        try {
+            seek(from);
+            return this;
+        } catch (RuntimeException e) {
+            close();
+            throw e;
+        }
+    }
+
+    @Override
+    public boolean valid() {
+        return iterator.isValid();
+    }
+
+    @Override
+    public byte[] key() {
+        return iterator.key();
+    }
+
+    @Override
+    public byte[] value() {
+        return iterator.value();
+    }
+
+    @Override
+    public byte[] valueHead(int bytes) {
+        byte[] head = new byte[bytes];
+        int size = iterator.value(head);
+        return size < bytes ? Arrays.copyOf(head, size) : head;
+    }
+
+    @Override
+    public int copyValue(byte[] target) {
+        return iterator.value(target);
+    }
+
+    @Override
+    public void next() {
+        iterator.next();
+        requireSound();
+    }
+
+    @Override
+    public void seek(byte[] key) {
+        iterator.seek(key);
+        requireSound();
+    }
+
+    /**
+     * Checks the iterator's status. On a damaged block an iterator just becomes invalid, which would silently lose
+     * rows.
+     */
+    private void requireSound() {
+        if (iterator.isValid()) {
+            return;
+        }
+        try {
+            iterator.status();
+        } catch (RocksDBException e) {
+            if (e.getStatus() != null && e.getStatus().getCode() == Status.Code.Incomplete) {
+                throw new WalkTooLongException();
+            }
+            throw damage.failure("cannot read the state database", e);
+        }
+    }
+
+    @Override
+    public void close() {
+        iterator.close();
+        readOptions.close();
+        if (upperBound != null) {
+            upperBound.close();
+        }
+    }
+}

@@ -1,0 +1,17 @@
+package io.lockstep.node.state.storage;
+
+import org.rocksdb.RocksDBException;
+
+/** A failure of the disk or of RocksDB, from which the caller can't recover. */
+public final class StorageException extends RuntimeException {
+    private static final long serialVersionUID = 1L;
+
+    public StorageException(String message, Throwable cause) {
+        super(message, cause);
+    }
+
+    /** Whether a file does not hold what was written to it. */
+    public boolean isDamage() {
+        return getCause() instanceof Tables.Damaged || (getCause() instanceof RocksDBException e && Tables.isDamage(e));
+    }
+}

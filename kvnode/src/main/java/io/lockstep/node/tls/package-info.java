@@ -1,9 +1,0 @@
-/**
- * The certificates and keys of a port: read from their files, checked, and read again when the files change. New
- * connections use the new certificates, and open connections continue. The client port and the peer port call this
- * package on their event loops.
- */
-@NullMarked
-package io.lockstep.node.tls;
-
-import org.jspecify.annotations.NullMarked;

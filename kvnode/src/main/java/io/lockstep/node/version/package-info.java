@@ -1,7 +1,0 @@
-/**
- * The version of this software, and the etcd version that it reports. Any thread may read them.
- */
-@NullMarked
-package io.lockstep.node.version;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,8 +1,0 @@
-/**
- * The replicated deduplication table, which stores the outcomes of each writer's newest numbered writes. Only the apply
- * thread changes it. Other threads see its {@link io.lockstep.node.writer.WriterSummary}.
- */
-@NullMarked
-package io.lockstep.node.writer;
-
-import org.jspecify.annotations.NullMarked;

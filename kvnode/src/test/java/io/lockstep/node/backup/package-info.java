@@ -1,4 +1,0 @@
-@NullMarked
-package io.lockstep.node.backup;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,4 @@
+@NullMarked
+package io.lockstep.node.base.tls;
+
+import org.jspecify.annotations.NullMarked;

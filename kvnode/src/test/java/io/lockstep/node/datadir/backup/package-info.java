@@ -1,0 +1,4 @@
+@NullMarked
+package io.lockstep.node.datadir.backup;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,48 @@
+package io.lockstep.node.datadir.directory;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.lockstep.node.config.ConfigException;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class DataDirectoryTest {
+    @TempDir
+    Path temp;
+
+    /** The kernel drops a process's lock when the process closes the file, whoever in it does. */
+    @Test
+    void secondNodeOfTheProcess_refused_leavesTheFolderLocked() throws Exception {
+        Path folder = temp.resolve("data");
+        Path link = Files.createSymbolicLink(temp.resolve("link"), folder);
+        try (DataDirectory held = DataDirectory.open(folder)) {
+            for (Path name : new Path[] {folder, link}) {
+                assertThatThrownBy(() -> DataDirectory.open(name))
+                        .isInstanceOf(ConfigException.class)
+                        .hasMessageContaining("is in use by process "
+                                + ProcessHandle.current().pid());
+            }
+            assertThat(locksOnDisk()).anyMatch(lock -> lock.contains(":" + inode(held.path()) + " "));
+        }
+        DataDirectory.open(folder).close();
+    }
+
+    /** What the kernel keeps other processes from. */
+    private static List<String> locksOnDisk() throws IOException {
+        return Files.readAllLines(Path.of("/proc/locks"));
+    }
+
+    private static Object inode(Path folder) {
+        try {
+            return Files.getAttribute(folder.resolve("LOCK"), "unix:ino");
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+}

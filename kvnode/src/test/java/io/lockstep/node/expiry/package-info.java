@@ -1,4 +1,0 @@
-@NullMarked
-package io.lockstep.node.expiry;
-
-import org.jspecify.annotations.NullMarked;

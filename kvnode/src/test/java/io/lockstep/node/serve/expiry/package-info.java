@@ -1,0 +1,4 @@
+@NullMarked
+package io.lockstep.node.serve.expiry;
+
+import org.jspecify.annotations.NullMarked;

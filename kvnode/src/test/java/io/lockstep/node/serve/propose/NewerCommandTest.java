@@ -1,0 +1,156 @@
+package io.lockstep.node.serve.propose;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import com.google.protobuf.ByteString;
+import io.lockstep.api.PutRequest;
+import io.lockstep.node.error.KvError;
+import io.lockstep.node.error.KvException;
+import io.lockstep.node.state.apply.ClusterLevel;
+import io.lockstep.node.state.apply.CommandResult;
+import io.lockstep.proto.forward.ForwardRequest;
+import io.lockstep.proto.forward.ForwardResponse;
+import io.lockstep.proto.log.Command;
+import io.lockstep.proto.log.CommandBatch;
+import io.lockstep.proto.log.MemberRecord;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+/** Commands that need a higher feature level than the first: see {@link FakeLog#neededBy}. */
+class NewerCommandTest {
+    private final ScheduledExecutorService sender = Executors.newSingleThreadScheduledExecutor();
+    private final FakeLog log = new FakeLog(1);
+    private final Proposer proposer =
+            new Proposer(1, 7, ProposerLimits.defaults(Duration.ofSeconds(1)), log, log, () -> Runnable::run);
+
+    NewerCommandTest() {
+        log.serve(proposer);
+    }
+
+    @AfterEach
+    void close() {
+        proposer.close();
+        sender.shutdownNow();
+    }
+
+    /** Two members; the first one knows it all. */
+    private void otherKnows(int level) {
+        log.cluster = new ClusterLevel(1, List.of(member("m1", 9), member("m2", level)));
+    }
+
+    private static MemberRecord member(String name, int level) {
+        return MemberRecord.newBuilder()
+                .setMemberId(name.charAt(1) - '0')
+                .setName(name)
+                .setMaxFeatureLevel(level)
+                .setProductVersion("0." + level)
+                .build();
+    }
+
+    private static Command.Builder needs(int level) {
+        return Command.newBuilder().setPut(PutRequest.newBuilder().setLease(level));
+    }
+
+    private CompletableFuture<CommandResult> propose(int level) {
+        return proposer.propose(needs(level), System.nanoTime() + TimeUnit.SECONDS.toNanos(30));
+    }
+
+    private static void assertRefused(CompletableFuture<CommandResult> call, String message) {
+        assertThat(call)
+                .failsWithin(Duration.ofSeconds(10))
+                .withThrowableThat()
+                .havingCause()
+                .isInstanceOf(KvException.Failed.class)
+                .withMessage(message);
+    }
+
+    @Test
+    void propose_aMemberCannotExecuteIt_isRefusedWithThatMemberUntilItIsUpdated() throws Exception {
+        proposer.start(sender);
+        otherKnows(1);
+        assertRefused(propose(2), KvError.NOT_ALL_UPDATED.text() + ": m2 (2, runs 0.1)");
+        assertThat(propose(1).get(60, TimeUnit.SECONDS).rejection()).isNull();
+        otherKnows(2);
+        assertThat(propose(2).get(60, TimeUnit.SECONDS).rejection()).isNull();
+        assertThat(log.applied()).hasSize(2);
+    }
+
+    @Test
+    void propose_memberWentBackWhileItWaited_isRefused() {
+        otherKnows(2);
+        CompletableFuture<CommandResult> waiting = propose(2);
+        otherKnows(1);
+        proposer.start(sender);
+        assertRefused(waiting, KvError.NOT_ALL_UPDATED.text());
+        assertThat(log.applied()).isEmpty();
+    }
+
+    @Test
+    void entry_commandsOfSeveralLevels_saysTheHighest() throws Exception {
+        otherKnows(9);
+        List<CompletableFuture<CommandResult>> calls = List.of(propose(1), propose(3), propose(2), propose(1));
+        CompletableFuture<ByteString> forwarded =
+                proposer.onForwarded(forward(1, 2).toByteString());
+        proposer.start(sender);
+        for (CompletableFuture<CommandResult> call : calls) {
+            call.get(60, TimeUnit.SECONDS);
+        }
+        forwarded.get(60, TimeUnit.SECONDS);
+        assertThat(log.featureLevels).as("an announcement, and one entry").containsExactly(0, 3);
+    }
+
+    /** As a member packs it. */
+    private static ForwardRequest forward(long term, int level) {
+        return ForwardRequest.newBuilder()
+                .setTerm(term)
+                .setPatienceMillis(10_000)
+                .setFeatureLevel(level)
+                .setCommands(CommandBatch.newBuilder()
+                        .setFeatureLevel(level)
+                        .addCommands(needs(level))
+                        .build()
+                        .toByteString())
+                .build();
+    }
+
+    @Test
+    void forwarded_aMemberCannotExecuteIt_isRefusedByTheLeader() throws Exception {
+        otherKnows(1);
+        proposer.start(sender);
+        ByteString answer = proposer.onForwarded(forward(1, 2).toByteString()).get(60, TimeUnit.SECONDS);
+        assertThat(ForwardResponse.parseFrom(answer))
+                .isEqualTo(ForwardResponse.newBuilder()
+                        .setOutcome(ForwardResponse.Outcome.FAILED)
+                        .setError(KvError.NOT_ALL_UPDATED.name())
+                        .build());
+    }
+
+    @Test
+    void forward_throughALeaderOfTheFirstRelease_hasItsLevelInTheBytesThatGoIntoTheLog() throws Exception {
+        otherKnows(2);
+        log.follow(new CompletableFuture<>());
+        propose(1);
+        propose(2);
+        propose(1);
+        proposer.start(sender);
+        await().until(() -> log.forwarded.size() == 1);
+        ForwardRequest request = log.forwarded.get(0);
+        assertThat(request.getFeatureLevel()).isEqualTo(2);
+        // That leader only joins the bytes of several members.
+        ByteString joined = request.getCommands().concat(firstRelease());
+        CommandBatch entry = CommandBatch.parseFrom(joined);
+        assertThat(entry.getFeatureLevel()).isEqualTo(2);
+        assertThat(entry.getCommandsCount()).isEqualTo(4);
+    }
+
+    private static ByteString firstRelease() {
+        return CommandBatch.newBuilder().addCommands(needs(1)).build().toByteString();
+    }
+}

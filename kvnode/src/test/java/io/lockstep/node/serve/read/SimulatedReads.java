@@ -1,0 +1,120 @@
+package io.lockstep.node.serve.read;
+
+import io.lockstep.node.error.KvError;
+import io.lockstep.node.error.KvException;
+import io.lockstep.proto.site.SiteRecord;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/** {@link ReadRounds} as its shell drives it, on simulated time. */
+final class SimulatedReads {
+    static final ReadLimits LIMITS =
+            new ReadLimits(100, 5, Duration.ofSeconds(1), Duration.ofMillis(1_500), Duration.ofMillis(10));
+
+    final SiteAwareReadRounds rounds;
+    /** In the order in which they began; the newest may be in flight. */
+    final List<Round.Asking> begun = new ArrayList<>();
+
+    private final StalenessBound bound = new StalenessBound(0);
+    final List<StalenessBound.Mark> proven = new ArrayList<>();
+    boolean hasLeader = true;
+    Position here = Position.START;
+    long nowNanos = Long.MAX_VALUE - Duration.ofSeconds(2).toNanos(); // runs over within most tests
+
+    SimulatedReads() {
+        this(LIMITS);
+    }
+
+    SimulatedReads(ReadLimits limits) {
+        rounds = new SiteAwareReadRounds(limits, nowNanos);
+        pass(20);
+    }
+
+    WaitingRead read(long minRevision, long patienceMillis) {
+        WaitingRead read = new WaitingRead(
+                nowNanos, nowNanos + Duration.ofMillis(patienceMillis).toNanos(), minRevision, Runnable::run);
+        rounds.add(read);
+        settle();
+        return read;
+    }
+
+    WaitingRead read() {
+        return read(0, 7_000);
+    }
+
+    Round.Asking newest() {
+        return begun.get(begun.size() - 1);
+    }
+
+    void answer(Round round, long index) {
+        answer(round, new Position(index, 0));
+    }
+
+    void answer(Round round, Position needed) {
+        rounds.answered(round, needed, nowNanos);
+        settle();
+    }
+
+    void fail(Round round) {
+        rounds.failed(round, nowNanos);
+        settle();
+    }
+
+    void changeLeader() {
+        rounds.leadershipChanged(nowNanos);
+        settle();
+    }
+
+    /** To be called before a state with this record is published. */
+    void changeSite(SiteRecord site) {
+        rounds.siteChanged(site, nowNanos);
+        settle();
+    }
+
+    void publish(long appliedIndex, long revision) {
+        here = new Position(appliedIndex, revision);
+        settle();
+    }
+
+    /** The clock ticks every 20 ms. */
+    void pass(long millis) {
+        for (long end = nowNanos + Duration.ofMillis(millis).toNanos(); nowNanos - end < 0; ) {
+            nowNanos += Duration.ofMillis(20).toNanos();
+            rounds.tick(nowNanos, hasLeader);
+            settle();
+        }
+    }
+
+    /** What follows from a change; answers are given at once. */
+    void settle() {
+        rounds.published(here);
+        for (Round round : rounds.takeOpened()) {
+            if (round instanceof Round.OfKeys ofKeys) {
+                proven.add(ofKeys.begun);
+            }
+            round.reads.forEach(WaitingRead::giveAnswer);
+            if (!round.reads.isEmpty()) {
+                rounds.answersGiven(nowNanos);
+            }
+        }
+        rounds.takeRefused().forEach(WaitingRead::giveAnswer);
+        if (rounds.isRoundDue(nowNanos)) {
+            begun.add(rounds.begin(nowNanos, bound.mark()));
+        }
+    }
+
+    /** Why the read was refused; null: it waits, or has its answer. */
+    static @Nullable KvError refusal(CompletableFuture<?> answer) {
+        return answer.isCompletedExceptionally()
+                ? answer.handle((found, failure) -> ((KvException) KvException.causeOf(failure)).error())
+                        .join()
+                : null;
+    }
+
+    static @Nullable KvError refusal(WaitingRead read) {
+        return refusal(read.answer);
+    }
+}

@@ -1,0 +1,192 @@
+package io.lockstep.node.state.apply;
+
+import static io.lockstep.node.state.apply.StateHarness.bytes;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.protobuf.Descriptors.FieldDescriptor;
+import com.google.protobuf.Message;
+import io.lockstep.api.AuthEnableRequest;
+import io.lockstep.api.AuthRoleAddRequest;
+import io.lockstep.api.AuthRoleGrantPermissionRequest;
+import io.lockstep.api.AuthUserAddRequest;
+import io.lockstep.api.AuthUserGrantRoleRequest;
+import io.lockstep.api.auth.Permission;
+import io.lockstep.node.error.KvException;
+import io.lockstep.node.state.auth.Permissions;
+import io.lockstep.node.state.mvcc.ReadView;
+import io.lockstep.proto.log.AddMember;
+import io.lockstep.proto.log.Command;
+import io.lockstep.proto.log.UpdateMember;
+import java.nio.file.Path;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class CommandKindTest {
+    /**
+     * Each command with "k" for keys and values, and no other fields: who may send it, what it changes, how many bytes it costs, and which
+     * feature level it needs.
+     */
+    private static final String TABLE = """
+        PUT                     keys     WRITES   258 1
+        DELETE_RANGE            keys     WRITES     0 1
+        TXN                     user     WRITES     0 1
+        COMPACTION              root     KEYS       0 1
+        PUBLISH_MEMBER          anybody  CLUSTER    0 1
+        LEASE_GRANT             user     KEYS      64 1
+        LEASE_REVOKE            user     KEYS       0 1
+        RENEW_LEASES            anybody  OTHER      0 1
+        EXPIRE_LEASE            anybody  KEYS       0 1
+        ALARM                   root     CLUSTER    0 1
+        ADD_MEMBER              root     CLUSTER    0 1
+        REMOVE_MEMBER           root     CLUSTER    0 1
+        UPDATE_MEMBER           root     CLUSTER    0 1
+        PROMOTE_MEMBER          root     CLUSTER    0 1
+        ADVANCE_MEMBER          anybody  CLUSTER    0 1
+        AUTH_ENABLE             root     USERS      0 1
+        AUTH_DISABLE            root     USERS      0 1
+        LOG_IN                  anybody  OTHER      0 1
+        USER_ADD                root     USERS      0 1
+        USER_CHANGE_PASSWORD    root     USERS      0 1
+        USER_DELETE             root     USERS      0 1
+        USER_GRANT_ROLE         root     USERS      0 1
+        USER_REVOKE_ROLE        root     USERS      0 1
+        ROLE_ADD                root     USERS      0 1
+        ROLE_DELETE             root     USERS      0 1
+        ROLE_GRANT_PERMISSION   root     USERS      0 1
+        ROLE_REVOKE_PERMISSION  root     USERS      0 1
+        SET_SITE                root     CLUSTER    0 2
+        FOLLOW                  anybody  KEYS       0 2
+        PLACE                   anybody  KEYS       0 2
+        COPY_USERS              anybody  OTHER      0 3
+        INHERIT                 anybody  KEYS       0 4
+        CHANGE_SHARE            root     CLUSTER    0 3
+        MERGE_PAGE              anybody  KEYS       0 3
+        TEND_SHARE              anybody  KEYS       0 3
+        RESOLVE                 keys     KEYS     258 3
+        BATCH                   user     KEYS       0 3
+        FORGET_WRITERS          anybody  OTHER      0 3
+        ADD                     keys     WRITES   257 3
+        """;
+
+    private static final int LAST_RELEASED_FIELD = Command.ADD_FIELD_NUMBER;
+    private static final int RELEASED_LEVEL = 4;
+
+    @TempDir
+    Path temp;
+
+    @Test
+    void everyCommand_hasTheRowThatTheTableShows() {
+        Permissions permissions = permissionsOfUsers();
+        String rows = Command.getDescriptor().getOneofs().get(0).getFields().stream()
+                .map(field -> row(sample(field), permissions))
+                .collect(Collectors.joining());
+        assertThat(rows).isEqualTo(TABLE);
+    }
+
+    /** A member of a released version would stop at such a command. */
+    @Test
+    void commandThatNoReleaseKnows_needsAHigherLevel_whichThisVersionSupports() {
+        assertThat(Command.getDescriptor().getOneofs().get(0).getFields())
+                .filteredOn(field -> field.getNumber() > LAST_RELEASED_FIELD)
+                .allSatisfy(field -> assertThat(FeatureLevel.neededBy(sample(field)))
+                        .as("the level of %s", field.getName())
+                        .isGreaterThan(RELEASED_LEVEL)
+                        .isLessThanOrEqualTo(FeatureLevel.SUPPORTED));
+    }
+
+    private static Command.Builder sample(FieldDescriptor field) {
+        Command.Builder command = Command.newBuilder();
+        if (field.getType() == FieldDescriptor.Type.BYTES) {
+            return command.setField(field, bytes("k"));
+        }
+        if (field.getType() == FieldDescriptor.Type.INT64) {
+            return command.setField(field, 1L);
+        }
+        Message.Builder request = command.newBuilderForField(field);
+        request.getDescriptorForType().getFields().stream()
+                .filter(part -> part.getType() == FieldDescriptor.Type.BYTES)
+                .forEach(part -> request.setField(part, bytes("k")));
+        command.setField(field, request.build());
+        return command;
+    }
+
+    private static String row(Command.Builder command, Permissions permissions) {
+        CommandKind kind = CommandKind.of(command);
+        return String.format(
+                "%-23s %-8s %-7s %4d %d%n",
+                command.getCommandCase(),
+                leastUser(command, permissions),
+                kind.effect(),
+                kind.costBytes(command),
+                kind.featureLevel(command));
+    }
+
+    /** "keys" may read and write all keys, "user" nothing. */
+    private static String leastUser(Command.Builder command, Permissions permissions) {
+        return Stream.of("", "user", "keys", "root")
+                .filter(user -> isAllowed(command.setUser(user).setAuthRevision(permissions.revision()), permissions))
+                .findFirst()
+                .map(user -> user.isEmpty() ? "anybody" : user)
+                .orElse("nobody");
+    }
+
+    private static boolean isAllowed(Command.Builder command, Permissions permissions) {
+        try {
+            CommandAccess.check(command, permissions, (lease, from) -> null);
+            return true;
+        } catch (KvException.Rejected e) {
+            return false;
+        }
+    }
+
+    private Permissions permissionsOfUsers() {
+        try (StateHarness state = new StateHarness(temp.resolve("state"))) {
+            for (String user : new String[] {"root", "user", "keys"}) {
+                state.run(Command.newBuilder()
+                        .setUserAdd(
+                                AuthUserAddRequest.newBuilder().setName(user).setHashedPassword("hash")));
+            }
+            state.run(Command.newBuilder()
+                    .setRoleAdd(AuthRoleAddRequest.newBuilder().setName("all keys")));
+            state.run(Command.newBuilder()
+                    .setRoleGrantPermission(AuthRoleGrantPermissionRequest.newBuilder()
+                            .setName("all keys")
+                            .setPerm(Permission.newBuilder()
+                                    .setPermType(Permission.Type.READWRITE)
+                                    .setKey(bytes("\0"))
+                                    .setRangeEnd(bytes("\0")))));
+            state.run(grantRole("keys", "all keys"));
+            state.run(grantRole("root", "root"));
+            state.run(Command.newBuilder().setAuthEnable(AuthEnableRequest.getDefaultInstance()));
+            try (ReadView view = state.state.acquireView()) {
+                assertThat(view.permissions().enabled()).isTrue();
+                return view.permissions();
+            }
+        }
+    }
+
+    private static Command.Builder grantRole(String user, String role) {
+        return Command.newBuilder()
+                .setUserGrantRole(
+                        AuthUserGrantRoleRequest.newBuilder().setUser(user).setRole(role));
+    }
+
+    /** A member of the first release ends itself when it reads an IPv6 address in the list. */
+    @ParameterizedTest
+    @CsvSource({"http://[fd00::1]:2380, 2", "http://10.0.0.1:2380, 1", "http://n1:2380, 1", "http://app_etcd_1:2380, 3"
+    })
+    void memberAddress_needsTheLevelThatCanUseIt(String url, int level) {
+        assertThat(FeatureLevel.neededBy(Command.newBuilder()
+                        .setAddMember(AddMember.newBuilder().addPeerUrls(url))
+                        .build()))
+                .isEqualTo(level);
+        assertThat(FeatureLevel.neededBy(Command.newBuilder()
+                        .setUpdateMember(UpdateMember.newBuilder().addPeerUrls(url))
+                        .build()))
+                .isEqualTo(level);
+    }
+}

@@ -1,0 +1,28 @@
+package io.lockstep.node.state.auth;
+
+import com.google.protobuf.ByteString;
+import io.lockstep.api.auth.User;
+import java.util.NavigableMap;
+import java.util.TreeMap;
+
+/** Builds permissions with users and no roles, for tests of authentication. */
+public final class KnownUsers {
+    private KnownUsers() {}
+
+    /**
+     * @param namesAndPasswords pairs of a name and its password as stored
+     */
+    public static Permissions at(long revision, String... namesAndPasswords) {
+        NavigableMap<ByteString, User> users = new TreeMap<>(Names.ORDER);
+        for (int i = 0; i < namesAndPasswords.length; i += 2) {
+            ByteString name = Names.of(namesAndPasswords[i]);
+            users.put(
+                    name,
+                    User.newBuilder()
+                            .setName(name)
+                            .setPassword(ByteString.copyFromUtf8(namesAndPasswords[i + 1]))
+                            .build());
+        }
+        return new Permissions(true, revision, users, new TreeMap<>(Names.ORDER));
+    }
+}

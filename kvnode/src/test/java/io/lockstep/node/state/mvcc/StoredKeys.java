@@ -1,0 +1,50 @@
+package io.lockstep.node.state.mvcc;
+
+import com.google.protobuf.ByteString;
+import io.lockstep.node.state.auth.Permissions;
+import io.lockstep.node.state.storage.ApplyBatch;
+import io.lockstep.node.state.storage.OpenDatabase;
+import io.lockstep.proto.site.SiteRecord;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Set;
+
+/** A stored state with the keys k0000, k0001, …, for tests of readers. Each value repeats the last digit of its key. */
+public final class StoredKeys implements AutoCloseable {
+    private final OpenDatabase opened;
+    private final MvccWriter writer;
+
+    public StoredKeys(Path folder, int count, int valueBytes) throws IOException {
+        opened = OpenDatabase.in(Files.createDirectories(folder));
+        ApplyBatch batch = new ApplyBatch(opened.database());
+        writer = new MvccWriter(batch, Revisions.NEW_STORE, 8 << 20);
+        byte[] value = new byte[valueBytes];
+        for (int i = 0; i < count; i++) {
+            ByteString key = ByteString.copyFromUtf8(String.format("k%04d", i));
+            Arrays.fill(value, (byte) ('0' + i % 10));
+            writer.put(key, ByteString.copyFrom(value), 0, writer.newest(key));
+            writer.keepCommand();
+        }
+        batch.write();
+    }
+
+    /** Returns a new view, which the caller must close. */
+    public ReadView view() {
+        return new DatabaseView(
+                opened.database().snapshot(),
+                writer.revisions(),
+                new StatePosition(1, 1, 1),
+                new ClusterFacts(1, List.of(), Set.of(), List.of(), SiteRecord.getDefaultInstance(), List.of()),
+                Permissions.NONE,
+                writer.counts(),
+                writer.stamps());
+    }
+
+    @Override
+    public void close() {
+        opened.close();
+    }
+}

@@ -1,4 +1,0 @@
-@NullMarked
-package io.lockstep.node.tls;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,4 +1,0 @@
-@NullMarked
-package io.lockstep.node.upkeep;
-
-import org.jspecify.annotations.NullMarked;

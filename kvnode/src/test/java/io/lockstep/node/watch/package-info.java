@@ -1,4 +1,0 @@
-@NullMarked
-package io.lockstep.node.watch;
-
-import org.jspecify.annotations.NullMarked;
