@@ -88,7 +88,7 @@
               <outputDirectory>${project.build.directory}/lockstep/lib/server</outputDirectory>
             </configuration>
           </execution>
-          <!-- For NewerClasses, which the build runs; no part of what is installed. -->
+          <!-- For ClassVersionUpgrader, which the build runs; no part of what is installed. -->
           <execution>
             <id>asm</id>
             <phase>package</phase>

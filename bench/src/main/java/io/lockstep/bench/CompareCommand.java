@@ -1,12 +1,12 @@
 package io.lockstep.bench;
 
 import io.lockstep.bench.compare.Comparison;
-import io.lockstep.bench.compare.LightComparison;
+import io.lockstep.bench.compare.CpuStealTime;
+import io.lockstep.bench.compare.LightLoadComparison;
 import io.lockstep.bench.compare.PairedRatio;
-import io.lockstep.bench.compare.ServerSystem;
-import io.lockstep.bench.compare.StolenTime;
+import io.lockstep.bench.compare.SystemUnderTest;
 import io.lockstep.bench.load.LoadSpec;
-import io.lockstep.bench.load.Mix;
+import io.lockstep.bench.load.WorkloadMix;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -24,7 +24,7 @@ import picocli.CommandLine.Option;
 @Command(
         name = "compare",
         description = "Start three nodes each of Lockstep and etcd, load them in turn, and print the ratios.")
-final class CompareCommand extends Measurement {
+final class CompareCommand extends MeasurementCommand {
     private static final int MAX_PAIRS = 100;
     private static final int LIGHT_PAIRS = 40;
     private static final int PAIRS_FOR_AN_INTERVAL = 10;
@@ -126,7 +126,7 @@ final class CompareCommand extends Measurement {
 
     /** The content of the JSON file. */
     record CompareReport(
-            Machine machine,
+            MachineInfo machine,
             LoadSpec.KeySpec keys,
             int warmupSeconds,
             List<CompareTable.Ratio> ratios,
@@ -134,7 +134,7 @@ final class CompareCommand extends Measurement {
             Comparison.@Nullable Run ceiling) {}
 
     /** The same with {@code --light}. */
-    record LightReport(Machine machine, LoadSpec.KeySpec keys, List<PairedRatio> ratios) {}
+    record LightReport(MachineInfo machine, LoadSpec.KeySpec keys, List<PairedRatio> ratios) {}
 
     @Override
     boolean measure() throws IOException, InterruptedException {
@@ -145,12 +145,12 @@ final class CompareCommand extends Measurement {
                 options.useManyKeys();
             }
             return light
-                    ? options.loads(List.of(Mix.PUT.label()), List.of(1), 0, 0, 1)
+                    ? options.loads(List.of(WorkloadMix.PUT.label()), List.of(1), 0, 0, 1)
                     : options.loads(mixes, clients, ratePerSecond, warmupSeconds, seconds);
         });
-        ServerSystem subjectSystem = checked(() -> servers.named(subject));
-        ServerSystem peerSystem = checked(() -> servers.named(peer));
-        for (ServerSystem system : List.of(subjectSystem, peerSystem)) {
+        SystemUnderTest subjectSystem = checked(() -> servers.named(subject));
+        SystemUnderTest peerSystem = checked(() -> servers.named(peer));
+        for (SystemUnderTest system : List.of(subjectSystem, peerSystem)) {
             requireServed(loads, system);
             if (followers && !system.hasFollowers()) {
                 throw usage("--followers: " + system.label() + " does not report which members are followers");
@@ -161,68 +161,70 @@ final class CompareCommand extends Measurement {
         }
         requireWritable("--json", json);
         requireWritable("--html", html);
-        StolenTime start = StolenTime.now();
+        CpuStealTime start = CpuStealTime.now();
         if (light) {
             compareLight(loads.get(0), subjectSystem, peerSystem);
         } else {
             compare(loads, subjectSystem, peerSystem);
         }
-        say("%s", StolenTime.now().since(start));
+        printLine("%s", CpuStealTime.now().since(start));
         return true;
     }
 
-    private void compareLight(LoadSpec lone, ServerSystem subjectSystem, ServerSystem peerSystem)
+    private void compareLight(LoadSpec lone, SystemUnderTest subjectSystem, SystemUnderTest peerSystem)
             throws IOException, InterruptedException {
         Predicate<String> isGiven = command.commandLine().getParseResult()::hasMatchedOption;
         NOT_WITH_LIGHT.stream().filter(isGiven).findFirst().ifPresent(option -> {
             throw usage("--light has its own loads and its own table: leave out " + option);
         });
         int count = isGiven.test("--pairs") ? pairs : LIGHT_PAIRS;
-        List<PairedRatio> ratios = new LightComparison(lone, count, firstWarmupSeconds, servers.folder(), this::note)
+        List<PairedRatio> ratios = new LightLoadComparison(
+                        lone, count, firstWarmupSeconds, servers.folder(), this::printNote)
                 .run(subjectSystem, peerSystem);
         if (count < PAIRS_FOR_AN_INTERVAL) {
-            note("with fewer than " + PAIRS_FOR_AN_INTERVAL + " pairs the intervals are too narrow: raise --pairs");
+            printNote(
+                    "with fewer than " + PAIRS_FOR_AN_INTERVAL + " pairs the intervals are too narrow: raise --pairs");
         }
-        say(PairedRatio.table(subjectSystem.label(), peerSystem.label(), ratios));
+        printLine(PairedRatio.table(subjectSystem.label(), peerSystem.label(), ratios));
         if (json != null) {
-            writeJson(json, new LightReport(Machine.now(), lone.keys(), ratios));
+            writeJson(json, new LightReport(MachineInfo.now(), lone.keys(), ratios));
         }
     }
 
-    private void compare(List<LoadSpec> loads, ServerSystem subjectSystem, ServerSystem peerSystem)
+    private void compare(List<LoadSpec> loads, SystemUnderTest subjectSystem, SystemUnderTest peerSystem)
             throws IOException, InterruptedException {
         int systems = noCeiling ? 2 : 3;
         int runs = 2 * pairs + systems - 2;
-        say(
+        printLine(
                 "pairs: %d, loads: %d, minutes: about %d",
                 pairs,
                 loads.size(),
                 Math.max(1, (runs * loads.size() * (seconds + warmupSeconds) + systems * firstWarmupSeconds) / 60));
-        Comparison comparison = new Comparison(loads, firstWarmupSeconds, followers, servers.folder(), this::note);
-        Comparison.Run ceiling = noCeiling ? null : comparison.run(new ServerSystem.Null());
+        Comparison comparison = new Comparison(loads, firstWarmupSeconds, followers, servers.folder(), this::printNote);
+        Comparison.Run ceiling = noCeiling ? null : comparison.run(new SystemUnderTest.Null());
         List<Comparison.Pair> measured = comparison.pairs(pairs, subjectSystem, peerSystem);
         for (int pair = 0; pair < pairs; pair++) {
-            say("pair %d of %d%n%s", pair + 1, pairs, CompareTable.pair(measured.get(pair)));
+            printLine("pair %d of %d%n%s", pair + 1, pairs, CompareTable.pair(measured.get(pair)));
         }
         List<CompareTable.Ratio> ratios = CompareTable.ratios(measured, ceiling);
-        say("%s / %s", subjectSystem.label(), peerSystem.label());
-        say(CompareTable.of(ratios));
-        Machine machine = Machine.now();
+        printLine("%s / %s", subjectSystem.label(), peerSystem.label());
+        printLine(CompareTable.of(ratios));
+        MachineInfo machine = MachineInfo.now();
         if (json != null) {
             writeJson(json, new CompareReport(machine, options.keySpec(), warmupSeconds, ratios, measured, ceiling));
         }
         if (html != null) {
-            Files.writeString(html, ComparePage.of(machine, ratios, measured, ceiling));
+            Files.writeString(html, CompareHtmlReport.of(machine, ratios, measured, ceiling));
         }
     }
 
-    private void requireServed(List<LoadSpec> loads, ServerSystem system) {
+    private void requireServed(List<LoadSpec> loads, SystemUnderTest system) {
         for (LoadSpec load : loads) {
             if (!system.serves(load.mix())) {
                 throw usage("--mix: " + system.label() + " has no " + load.mix() + "; compare it by "
-                        + Arrays.stream(Mix.values())
+                        + Arrays.stream(WorkloadMix.values())
                                 .filter(system::serves)
-                                .map(Mix::label)
+                                .map(WorkloadMix::label)
                                 .collect(Collectors.joining(", ")));
             }
         }

@@ -1,11 +1,11 @@
 package io.lockstep.bench;
 
-import static io.lockstep.bench.compare.Figures.figure;
+import static io.lockstep.bench.compare.NumberFormatting.figure;
 
 import io.lockstep.bench.compare.Comparison;
 import io.lockstep.bench.compare.Comparison.Measured;
 import io.lockstep.bench.compare.Comparison.Pair;
-import io.lockstep.bench.compare.Spread;
+import io.lockstep.bench.compare.MinMedianMax;
 import io.lockstep.text.TextTable;
 import java.util.ArrayList;
 import java.util.List;
@@ -21,8 +21,8 @@ final class CompareTable {
             String mix,
             int clients,
             int ratePerSecond,
-            Spread throughput,
-            Spread p99,
+            MinMedianMax throughput,
+            MinMedianMax p99,
             @Nullable Double medianOfCeiling) {}
 
     static TextTable pair(Pair pair) {
@@ -94,8 +94,8 @@ final class CompareTable {
         return ratios;
     }
 
-    private static Spread spread(List<Pair> pairs, int load, ToDoubleFunction<Measured> figure) {
-        return Spread.of(pairs.stream()
+    private static MinMedianMax spread(List<Pair> pairs, int load, ToDoubleFunction<Measured> figure) {
+        return MinMedianMax.of(pairs.stream()
                 .map(pair -> ratio(
                         pair.subject().measured().get(load),
                         pair.peer().measured().get(load),
@@ -104,7 +104,7 @@ final class CompareTable {
     }
 
     private static double ofCeiling(List<Pair> pairs, int load, Measured ceiling) {
-        return Spread.of(pairs.stream()
+        return MinMedianMax.of(pairs.stream()
                         .map(pair -> ratio(pair.subject().measured().get(load), ceiling, CompareTable::perSecond))
                         .toList())
                 .median();

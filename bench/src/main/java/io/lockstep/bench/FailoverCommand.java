@@ -1,9 +1,9 @@
 package io.lockstep.bench;
 
-import static io.lockstep.bench.compare.Figures.figure;
+import static io.lockstep.bench.compare.NumberFormatting.figure;
 
-import io.lockstep.bench.compare.Rounds;
-import io.lockstep.bench.compare.Spread;
+import io.lockstep.bench.compare.MinMedianMax;
+import io.lockstep.bench.compare.RoundResults;
 import io.lockstep.bench.failover.Fault;
 import io.lockstep.bench.failover.SteadyWriter;
 import io.lockstep.harness.cluster.LoopbackCluster;
@@ -21,7 +21,7 @@ import picocli.CommandLine.Option;
             "",
             "Exits with 1 if an acknowledged write is lost, or the median time is above --wanted."
         })
-final class FailoverCommand extends ClusterCommand {
+final class FailoverCommand extends ClusterBenchCommand {
     private static final long TIMEOUT_SECONDS = 60;
     private static final long QUIET_MILLIS = 2_000;
 
@@ -37,20 +37,20 @@ final class FailoverCommand extends ClusterCommand {
         LoopbackCluster cluster = start(system());
         SteadyWriter writer =
                 own(new SteadyWriter(connect(cluster, 1), cluster.endpoints().size()));
-        Rounds<Double> gaps = Rounds.of(rounds, Fault.kill(cluster), (kill, round) -> {
+        RoundResults<Double> gaps = RoundResults.of(rounds, Fault.kill(cluster), (kill, round) -> {
             TimeUnit.MILLISECONDS.sleep(QUIET_MILLIS);
             int leader = cluster.leader();
             return kill.hit(leader, since -> {
                 double millis = writer.awaitWriteSince(since, TIMEOUT_SECONDS) / 1e6;
-                say("%2d: killed the leader n%d; writes resumed after %,.0f ms", round, leader + 1, millis);
+                printLine("%2d: killed the leader n%d; writes resumed after %,.0f ms", round, leader + 1, millis);
                 return millis;
             });
         });
-        return verdict(Spread.of(gaps.results()), writer.stop());
+        return verdict(MinMedianMax.of(gaps.results()), writer.stop());
     }
 
-    private boolean verdict(Spread gaps, SteadyWriter.Outcome written) {
-        say(new TextTable("killed", "least ms", "median ms", "longest ms", "acknowledged", "unknown", "lost")
+    private boolean verdict(MinMedianMax gaps, SteadyWriter.Outcome written) {
+        printLine(new TextTable("killed", "least ms", "median ms", "longest ms", "acknowledged", "unknown", "lost")
                 .row(
                         (long) rounds,
                         figure("%,.0f", gaps.least()),

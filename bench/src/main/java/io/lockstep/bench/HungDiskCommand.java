@@ -1,11 +1,11 @@
 package io.lockstep.bench;
 
-import io.lockstep.bench.compare.Rounds;
-import io.lockstep.bench.compare.ServerSystem;
+import io.lockstep.bench.compare.RoundResults;
+import io.lockstep.bench.compare.SystemUnderTest;
 import io.lockstep.bench.failover.AbandonedLease;
 import io.lockstep.bench.failover.Fault;
 import io.lockstep.bench.failover.SteadyWriter;
-import io.lockstep.bench.load.Connections;
+import io.lockstep.bench.load.GrpcConnections;
 import io.lockstep.harness.cluster.FreezableDisks;
 import io.lockstep.harness.cluster.LoopbackCluster;
 import io.lockstep.text.TextTable;
@@ -23,7 +23,7 @@ import picocli.CommandLine.Option;
             "Needs root. Exits with 1 if an acknowledged write is lost, or the cluster does not recover"
                     + " within a minute."
         })
-final class HungDiskCommand extends ClusterCommand {
+final class HungDiskCommand extends ClusterBenchCommand {
     private static final long TIMEOUT_SECONDS = 60;
     private static final long TTL_SECONDS = 5;
     /** The pause between rounds, in which the member that was frozen recovers. */
@@ -37,24 +37,25 @@ final class HungDiskCommand extends ClusterCommand {
     @Override
     boolean measure() throws IOException, InterruptedException {
         within("--rounds", rounds, 1, 1_000);
-        ServerSystem system = system();
+        SystemUnderTest system = system();
         FreezableDisks disks = own(FreezableDisks.create(system.members()));
         LoopbackCluster cluster = own(LoopbackCluster.startIn(disks.dataFolders(), system, servers.folder()));
-        Connections connections = connect(cluster, 1);
+        GrpcConnections connections = connect(cluster, 1);
         SteadyWriter writer =
                 own(new SteadyWriter(connections, cluster.endpoints().size()));
-        Rounds<Delays> all = Rounds.of(rounds, new Fault(cluster, disks::freeze, disks::thaw), (hang, round) -> {
-            TimeUnit.MILLISECONDS.sleep(QUIET_MILLIS);
-            int leader = cluster.leader();
-            AbandonedLease lease = new AbandonedLease(connections.channel(leader + 1), TTL_SECONDS);
-            return hang.hit(leader, since -> {
-                Delays delays = awaitService(writer, lease);
-                say(
-                        "%2d: the disk of n%d hung; writes resumed after %,.0f ms, the lease expired after %,.0f ms",
-                        round, leader + 1, delays.writeMillis(), delays.leaseMillis());
-                return delays;
-            });
-        });
+        RoundResults<Delays> all =
+                RoundResults.of(rounds, new Fault(cluster, disks::freeze, disks::thaw), (hang, round) -> {
+                    TimeUnit.MILLISECONDS.sleep(QUIET_MILLIS);
+                    int leader = cluster.leader();
+                    AbandonedLease lease = new AbandonedLease(connections.channel(leader + 1), TTL_SECONDS);
+                    return hang.hit(leader, since -> {
+                        Delays delays = awaitService(writer, lease);
+                        printLine(
+                                "%2d: the disk of n%d hung; writes resumed after %,.0f ms, the lease expired after %,.0f ms",
+                                round, leader + 1, delays.writeMillis(), delays.leaseMillis());
+                        return delays;
+                    });
+                });
         return verdict(all, writer.stop());
     }
 
@@ -71,12 +72,14 @@ final class HungDiskCommand extends ClusterCommand {
         return new Delays((writer.endOfLongestPause() - frozenNanos) / 1e6, leaseMillis);
     }
 
-    private boolean verdict(Rounds<Delays> all, SteadyWriter.Outcome written) {
+    private boolean verdict(RoundResults<Delays> all, SteadyWriter.Outcome written) {
         TextTable table = new TextTable("from the freeze until", "least ms", "median ms", "longest ms");
         all.spread(Delays::writeMillis).addTo(table, "writes continue", "%,.0f");
         all.spread(Delays::leaseMillis).addTo(table, "the lease ends", "%,.0f");
-        say(table);
-        say("puts: %,d acknowledged, %,d unknown, %,d lost", written.acknowledged(), written.unknown(), written.lost());
+        printLine(table);
+        printLine(
+                "puts: %,d acknowledged, %,d unknown, %,d lost",
+                written.acknowledged(), written.unknown(), written.lost());
         return written.lost() == 0;
     }
 }

@@ -1,16 +1,16 @@
 package io.lockstep.bench;
 
-import static io.lockstep.bench.compare.Figures.figure;
+import static io.lockstep.bench.compare.NumberFormatting.figure;
 
-import io.lockstep.bench.compare.Rounds;
-import io.lockstep.bench.compare.ServerSystem;
-import io.lockstep.bench.compare.Spread;
-import io.lockstep.bench.load.Caller;
-import io.lockstep.bench.load.JavaClients;
+import io.lockstep.bench.compare.MinMedianMax;
+import io.lockstep.bench.compare.RoundResults;
+import io.lockstep.bench.compare.SystemUnderTest;
+import io.lockstep.bench.load.ClientLibraryAdapter;
+import io.lockstep.bench.load.LoadClient;
 import io.lockstep.bench.load.LoadGenerator;
 import io.lockstep.bench.load.LoadResult;
 import io.lockstep.bench.load.LoadSpec;
-import io.lockstep.bench.load.Mix;
+import io.lockstep.bench.load.WorkloadMix;
 import io.lockstep.harness.cluster.LoopbackCluster;
 import io.lockstep.text.TextTable;
 import java.io.IOException;
@@ -27,7 +27,7 @@ import picocli.CommandLine.Option;
             "",
             "The loads take turns: puts with 1,000 in flight and with one, as numbered writes and as plain calls, and additions to one key by 50 clients. Exits with 1 if a call fails."
         })
-final class JavaClientCommand extends ClusterCommand {
+final class JavaClientCommand extends ClusterBenchCommand {
     private static final int IN_FLIGHT = 1_000;
     private static final int ADDERS = 50;
 
@@ -49,20 +49,20 @@ final class JavaClientCommand extends ClusterCommand {
     @Mixin
     LoadOptions options = new LoadOptions();
 
-    private record Load(String name, Caller caller, int inFlight) {}
+    private record Load(String name, LoadClient caller, int inFlight) {}
 
     @Override
     boolean measure() throws IOException, InterruptedException {
         within("--rounds", rounds, 1, 100);
         within("--seconds", seconds, 1, LoadSpec.MAX_SECONDS);
         within("--first-warmup", warmupSeconds, 0, LoadSpec.MAX_SECONDS);
-        ServerSystem other = named(peer);
+        SystemUnderTest other = named(peer);
         LoopbackCluster ours = start(system());
         LoopbackCluster theirs = start(other);
-        Caller jetcd = own(JavaClients.jetcd(theirs.endpoints()));
-        Caller numbered = own(JavaClients.lockstep(ours.endpoints(), true));
-        Caller plain = own(JavaClients.lockstep(ours.endpoints(), false));
-        Caller adders = own(JavaClients.adding(ours.endpoints(), ADDERS));
+        LoadClient jetcd = own(ClientLibraryAdapter.jetcd(theirs.endpoints()));
+        LoadClient numbered = own(ClientLibraryAdapter.lockstep(ours.endpoints(), true));
+        LoadClient plain = own(ClientLibraryAdapter.lockstep(ours.endpoints(), false));
+        LoadClient adders = own(ClientLibraryAdapter.adding(ours.endpoints(), ADDERS));
         List<Load> loads = List.of(
                 new Load("put, jetcd on " + other.label(), jetcd, IN_FLIGHT),
                 new Load("put, numbered", numbered, IN_FLIGHT),
@@ -73,16 +73,17 @@ final class JavaClientCommand extends ClusterCommand {
         if (warmupSeconds > 0) {
             run(loads, 1, warmupSeconds, List.of(ours, theirs));
         }
-        List<Rounds<LoadResult>> results = run(loads, rounds, seconds, List.of(ours, theirs));
-        say(table(loads, results));
+        List<RoundResults<LoadResult>> results = run(loads, rounds, seconds, List.of(ours, theirs));
+        printLine(table(loads, results));
         return results.stream().allMatch(each -> each.sum(LoadResult::failed) == 0);
     }
 
-    private List<Rounds<LoadResult>> run(List<Load> loads, int times, int forSeconds, List<LoopbackCluster> clusters)
+    private List<RoundResults<LoadResult>> run(
+            List<Load> loads, int times, int forSeconds, List<LoopbackCluster> clusters)
             throws IOException, InterruptedException {
-        return Rounds.inTurn(times, loads, (each, round) -> {
-            LoadResult result =
-                    new LoadGenerator(each.caller()).run(load(Mix.PUT, each.inFlight(), 0, 0, forSeconds, options));
+        return RoundResults.inTurn(times, loads, (each, round) -> {
+            LoadResult result = new LoadGenerator(each.caller())
+                    .run(load(WorkloadMix.PUT, each.inFlight(), 0, 0, forSeconds, options));
             for (LoopbackCluster cluster : clusters) {
                 cluster.settle();
             }
@@ -90,7 +91,7 @@ final class JavaClientCommand extends ClusterCommand {
         });
     }
 
-    private TextTable table(List<Load> loads, List<Rounds<LoadResult>> results) {
+    private TextTable table(List<Load> loads, List<RoundResults<LoadResult>> results) {
         TextTable table = new TextTable(
                 "median of " + rounds,
                 "in flight",
@@ -104,8 +105,8 @@ final class JavaClientCommand extends ClusterCommand {
         double ofJetcd = results.get(0).median(LoadResult::perSecond);
         for (int i = 0; i < loads.size(); i++) {
             Load each = loads.get(i);
-            Rounds<LoadResult> runs = results.get(i);
-            Spread rate = runs.spread(LoadResult::perSecond);
+            RoundResults<LoadResult> runs = results.get(i);
+            MinMedianMax rate = runs.spread(LoadResult::perSecond);
             table.row(
                     each.name(),
                     (long) each.inFlight(),

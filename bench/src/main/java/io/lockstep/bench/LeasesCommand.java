@@ -1,11 +1,11 @@
 package io.lockstep.bench;
 
-import io.lockstep.bench.lease.Expiries;
-import io.lockstep.bench.lease.LeaseCrowd;
+import io.lockstep.bench.lease.LeaseExpiryWatcher;
+import io.lockstep.bench.lease.LeaseLoad;
 import io.lockstep.bench.load.LoadGenerator;
 import io.lockstep.bench.load.LoadResult;
 import io.lockstep.bench.load.LoadSpec;
-import io.lockstep.bench.load.Mix;
+import io.lockstep.bench.load.WorkloadMix;
 import io.lockstep.harness.cluster.LoopbackCluster;
 import io.lockstep.text.TextTable;
 import java.io.IOException;
@@ -22,7 +22,7 @@ import picocli.CommandLine.Option;
             "Exits with 1 if a put or a renewal fails, or a lease expires early. The TTL counts from the"
                     + " time when the last acknowledged renewal was sent."
         })
-final class LeasesCommand extends ClusterCommand {
+final class LeasesCommand extends ClusterBenchCommand {
     /** The highest rate at which etcd and Lockstep revoke expired leases. It determines how long the expiry takes. */
     private static final int ENDS_PER_SECOND = 1_000;
 
@@ -58,34 +58,36 @@ final class LeasesCommand extends ClusterCommand {
         within("--leases", leases, 1, 1_000_000);
         within("--ttl", ttlSeconds, 2, 3_600);
         LoopbackCluster cluster = start(system());
-        Observer observer = own(new Observer(cluster));
-        LeaseCrowd crowd = own(new LeaseCrowd(cluster.endpoints(), leases, ttlSeconds));
+        MemberStatusSampler sampler = own(new MemberStatusSampler(cluster));
+        LeaseLoad crowd = own(new LeaseLoad(cluster.endpoints(), leases, ttlSeconds));
         boolean held = measure(new LoadGenerator(connect(cluster, clients)), crowd);
-        say("%d leader changes; memory of a member up to %,d MiB", observer.leaderChanges(), observer.maxResidentMiB());
+        printLine(
+                "%d leader changes; memory of a member up to %,d MiB",
+                sampler.leaderChanges(), sampler.maxResidentMiB());
         return held;
     }
 
-    private boolean measure(LoadGenerator puts, LeaseCrowd crowd) throws IOException, InterruptedException {
+    private boolean measure(LoadGenerator puts, LeaseLoad crowd) throws IOException, InterruptedException {
         LoadResult alone = puts.run(spec(warmupSeconds, Math.min(seconds, 20)));
-        say("granting %,d leases of %d s ...", leases, ttlSeconds);
-        say("granted, with a key on each, in %.1f s", secondsOf(crowd::grant));
+        printLine("granting %,d leases of %d s ...", leases, ttlSeconds);
+        printLine("granted, with a key on each, in %.1f s", secondsOf(crowd::grant));
 
         long before = crowd.renewed();
-        LoadResult beside = puts.run(spec(0, seconds));
+        LoadResult duringRenewals = puts.run(spec(0, seconds));
         long renewed = crowd.renewed() - before;
         int endedMeanwhile = crowd.expiries().count();
-        say(
+        printLine(
                 "kept alive for %d s: %,d renewals a second; %,d were late; %,d of %,d leases ended",
                 seconds, renewed / seconds, crowd.late(), endedMeanwhile, leases);
 
-        crowd.leave();
-        say("letting the leases expire ...");
-        Expiries expiries = crowd.expiries();
+        crowd.stopRenewals();
+        printLine("letting the leases expire ...");
+        LeaseExpiryWatcher expiries = crowd.expiries();
         expiries.await(1, ttlSeconds + TIMEOUT_SECONDS);
         LoadResult during = puts.run(spec(0, Math.max(1, leases / ENDS_PER_SECOND * 8 / 10)));
         int meanwhile = expiries.count();
         expiries.await(leases, leases / ENDS_PER_SECOND + TIMEOUT_SECONDS);
-        say(
+        printLine(
                 "all expired within %.1f s, %,d of them while puts were measured; %,d too early%s",
                 expiries.seconds(),
                 meanwhile,
@@ -94,21 +96,21 @@ final class LeasesCommand extends ClusterCommand {
 
         TextTable table = tableOfPuts();
         row(table, "without leases", alone);
-        row(table, "during the renewals", beside);
+        row(table, "during the renewals", duringRenewals);
         row(table, "during the expiry", during);
-        say(table);
+        printLine(table);
         boolean held = endedMeanwhile == 0
                 && expiries.early() == 0
                 && crowd.gone() == 0
                 && crowd.broken() == 0
-                && alone.failed() + beside.failed() + during.failed() == 0;
-        say(
+                && alone.failed() + duringRenewals.failed() + during.failed() == 0;
+        printLine(
                 "%s: none ended early, no renewal was refused (%,d) or stream broken (%,d), no put failed",
                 held ? "yes" : "NO", crowd.gone(), crowd.broken());
         return held;
     }
 
     private LoadSpec spec(int warmup, int length) {
-        return load(Mix.PUT, clients, rate, warmup, length, options);
+        return load(WorkloadMix.PUT, clients, rate, warmup, length, options);
     }
 }

@@ -1,6 +1,6 @@
 package io.lockstep.bench;
 
-import io.lockstep.bench.load.Connections;
+import io.lockstep.bench.load.GrpcConnections;
 import io.lockstep.bench.load.LoadGenerator;
 import io.lockstep.bench.load.LoadResult;
 import io.lockstep.bench.load.LoadSpec;
@@ -26,7 +26,7 @@ import picocli.CommandLine.Option;
             "",
             "Failed calls are a part of the result. The exit code is 1 only if no call of a load succeeds."
         })
-final class LoadCommand extends Measurement {
+final class LoadCommand extends MeasurementCommand {
 
     @Option(
             names = "--endpoints",
@@ -93,31 +93,31 @@ final class LoadCommand extends Measurement {
     Path json;
 
     /** The content of the JSON file. */
-    record LoadReport(Machine machine, List<String> endpoints, LoadSpec.KeySpec keys, List<LoadResult> results) {}
+    record LoadReport(MachineInfo machine, List<String> endpoints, LoadSpec.KeySpec keys, List<LoadResult> results) {}
 
     @Override
     boolean measure() throws IOException, InterruptedException {
         List<LoadSpec> specs = checked(() -> options.loads(mixes, clients, ratePerSecond, warmupSeconds, seconds));
         LoadSpec.Target target = checked(() -> target(specs));
         requireWritable("--json", json);
-        LoadGenerator generator = new LoadGenerator(own(new Connections(target)));
+        LoadGenerator generator = new LoadGenerator(own(new GrpcConnections(target)));
         List<LoadSpec> reading =
                 specs.stream().filter(spec -> spec.mix().reads()).toList();
         if (!noPreload && !reading.isEmpty()) {
-            say("writing %d keys below bench/", options.keys);
+            printLine("writing %d keys below bench/", options.keys);
             generator.preload(reading);
         }
         List<LoadResult> results = new ArrayList<>();
         for (LoadSpec spec : specs) {
             results.add(generator.run(spec));
         }
-        say(LoadTable.of(results));
+        printLine(LoadTable.of(results));
         results.stream()
                 .filter(result -> result.failed() > 0)
-                .forEach(result -> note(result.mix() + ": " + result.failed() + " calls failed, the first with "
+                .forEach(result -> printNote(result.mix() + ": " + result.failed() + " calls failed, the first with "
                         + result.firstError()));
         if (json != null) {
-            writeJson(json, new LoadReport(Machine.now(), target.endpoints(), options.keySpec(), results));
+            writeJson(json, new LoadReport(MachineInfo.now(), target.endpoints(), options.keySpec(), results));
         }
         return results.stream().allMatch(result -> result.operations() > 0);
     }

@@ -1,7 +1,7 @@
 package io.lockstep.bench;
 
 import io.lockstep.bench.load.LoadSpec;
-import io.lockstep.bench.load.Mix;
+import io.lockstep.bench.load.WorkloadMix;
 import java.util.ArrayList;
 import java.util.List;
 import picocli.CommandLine.Option;
@@ -43,20 +43,20 @@ final class LoadOptions {
         List<LoadSpec> loads = new ArrayList<>();
         for (String mix : mixes) {
             for (int count : ratePerSecond > 0 ? List.of(1) : clients) {
-                Mix kind = Mix.ofLabel(mix);
+                WorkloadMix kind = WorkloadMix.ofLabel(mix);
                 loads.add(new LoadSpec(kind, count, ratePerSecond, warmupSeconds, seconds, keysOf(kind), seed));
             }
         }
         return loads.stream().distinct().toList();
     }
 
-    /** Makes the loads ignore {@code --keys}: see {@link Mix#manyKeys}. */
+    /** Makes the loads ignore {@code --keys}: see {@link WorkloadMix#manyKeys}. */
     void useManyKeys() {
         manyKeys = true;
-        keys = Mix.PUT.manyKeys(keySpec()).count();
+        keys = WorkloadMix.PUT.manyKeys(keySpec()).count();
     }
 
-    private LoadSpec.KeySpec keysOf(Mix mix) {
+    private LoadSpec.KeySpec keysOf(WorkloadMix mix) {
         return manyKeys ? mix.manyKeys(keySpec()) : mix.keys(keySpec());
     }
 

@@ -1,6 +1,6 @@
 package io.lockstep.bench;
 
-import static io.lockstep.bench.compare.Figures.figure;
+import static io.lockstep.bench.compare.NumberFormatting.figure;
 
 import io.lockstep.bench.load.LoadResult;
 import io.lockstep.text.TextTable;

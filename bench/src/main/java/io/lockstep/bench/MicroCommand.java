@@ -1,6 +1,6 @@
 package io.lockstep.bench;
 
-import static io.lockstep.bench.compare.Figures.figure;
+import static io.lockstep.bench.compare.NumberFormatting.figure;
 
 import io.lockstep.text.TextTable;
 import java.nio.file.Path;
@@ -29,7 +29,7 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "micro",
         description = "Run the JMH microbenchmarks, and show the time and the allocated memory of each operation.")
-final class MicroCommand extends Measurement {
+final class MicroCommand extends MeasurementCommand {
     private static final String ALLOCATED = "gc.alloc.rate.norm";
     private static final String ALL = "Benchmark\\.";
 
@@ -93,7 +93,7 @@ final class MicroCommand extends Measurement {
                     number(time.getScoreError()),
                     allocated == null ? "-" : number(allocated.getScore()));
         }
-        say(table);
+        printLine(table);
         return true;
     }
 

@@ -11,7 +11,7 @@ import picocli.CommandLine.Option;
 @Command(
         name = "null-server",
         description = "Run a server that answers puts and reads from memory, as the upper limit for comparisons.")
-final class NullServerCommand extends Measurement {
+final class NullServerCommand extends MeasurementCommand {
 
     @Option(names = "--port", paramLabel = "PORT", description = "Port on the loopback interface; 0 takes a free one.")
     int port;
@@ -20,7 +20,7 @@ final class NullServerCommand extends Measurement {
     boolean measure() throws InterruptedException {
         within("--port", port, 0, LoadSpec.MAX_PORT);
         try (NullServer server = new NullServer(port)) {
-            say("null server at %s", server.endpoint());
+            printLine("null server at %s", server.endpoint());
             server.awaitEnd();
             return true;
         } catch (IOException e) {

@@ -1,15 +1,15 @@
 package io.lockstep.bench;
 
-import static io.lockstep.bench.compare.Figures.figure;
+import static io.lockstep.bench.compare.NumberFormatting.figure;
 
-import io.lockstep.bench.compare.ServerSystem;
-import io.lockstep.bench.load.Connections;
-import io.lockstep.bench.load.Flood;
+import io.lockstep.bench.compare.SystemUnderTest;
+import io.lockstep.bench.load.GrpcConnections;
 import io.lockstep.bench.load.LoadFailedException;
 import io.lockstep.bench.load.LoadGenerator;
 import io.lockstep.bench.load.LoadResult;
 import io.lockstep.bench.load.LoadSpec;
-import io.lockstep.bench.load.Mix;
+import io.lockstep.bench.load.OverloadGenerator;
+import io.lockstep.bench.load.WorkloadMix;
 import io.lockstep.harness.cluster.LoopbackCluster;
 import io.lockstep.text.TextTable;
 import java.io.IOException;
@@ -31,7 +31,7 @@ import picocli.CommandLine.Option;
                     + " machine has enough CPU to offer ten times as much. To make the servers' CPU the limit"
                     + " instead, give servers and load separate CPUs: --link-mbit 0 --server-cpus 0 --load-cpus 1."
         })
-final class OverloadCommand extends ClusterCommand {
+final class OverloadCommand extends ClusterBenchCommand {
     private static final int RECOVERY_SECONDS = 10;
     private static final int RECOVERED_WITHIN_SECONDS = 5;
     private static final double KEPT = 0.9;
@@ -88,35 +88,35 @@ final class OverloadCommand extends ClusterCommand {
         LoadSpec normal = spec(clients, 0, warmupSeconds, 10);
         within("--link-mbit", linkMbit, 0, 1_000_000);
         List<String> pinning = serverCpus.isBlank() ? List.of() : List.of("taskset", "-c", serverCpus);
-        ServerSystem pinned = new ServerSystem.Wrapped(pinning, system(), List.of());
+        SystemUnderTest pinned = new SystemUnderTest.Wrapped(pinning, system(), List.of());
         LoopbackCluster cluster = own(LoopbackCluster.start(pinned, servers.folder(), linkMbit * 125_000L));
-        Observer observer = own(new Observer(cluster));
+        MemberStatusSampler sampler = own(new MemberStatusSampler(cluster));
         if (!loadCpus.isBlank()) {
             pin();
         }
         LoadSpec.Target target = LoadSpec.Target.of(cluster.endpoints(), LoadSpec.MAX_CLIENTS);
-        return overload(own(new Connections(target, Duration.ofSeconds(timeoutSeconds))), observer, normal);
+        return overload(own(new GrpcConnections(target, Duration.ofSeconds(timeoutSeconds))), sampler, normal);
     }
 
-    private boolean overload(Connections connections, Observer observer, LoadSpec normal)
+    private boolean overload(GrpcConnections connections, MemberStatusSampler sampler, LoadSpec normal)
             throws IOException, InterruptedException {
         LoadGenerator generator = new LoadGenerator(connections);
         if (normal.mix().reads()) {
             generator.preload(normal);
         }
         LoadResult before = generator.run(normal);
-        say("normal: %,.0f/s, p99 %,.0f ms", before.perSecond(), before.p99Millis());
+        printLine("normal: %,.0f/s, p99 %,.0f ms", before.perSecond(), before.p99Millis());
 
         int rate = (int) Math.min(LoadSpec.MAX_RATE_PER_SECOND, Math.round(before.perSecond() * factor));
-        say("offering %,d/s for %d s", rate, seconds);
-        Flood flood = new Flood(connections, spec(clients, rate, 0, seconds));
-        List<Flood.Second> flooded = flood.run();
+        printLine("offering %,d/s for %d s", rate, seconds);
+        OverloadGenerator flood = new OverloadGenerator(connections, spec(clients, rate, 0, seconds));
+        List<OverloadGenerator.Second> flooded = flood.run();
         double kept = print(flooded) / before.perSecond();
-        say("status requests answered during the overload: %s", observer.answered());
+        printLine("status requests answered during the overload: %s", sampler.answered());
 
         int recovered = recovery(generator, before);
         flood.drain();
-        return verdict(observer, kept, recovered);
+        return verdict(sampler, kept, recovered);
     }
 
     /** Returns the first second after the overload in which the throughput is normal again, or 0 if there is none. */
@@ -124,7 +124,8 @@ final class OverloadCommand extends ClusterCommand {
         int recovered = 0;
         for (int second = 1; second <= RECOVERY_SECONDS; second++) {
             LoadResult now = generator.run(spec(clients, 0, 0, 1));
-            say("second %2d after the overload: %,8.0f/s, p99 %,.0f ms", second, now.perSecond(), now.p99Millis());
+            printLine(
+                    "second %2d after the overload: %,8.0f/s, p99 %,.0f ms", second, now.perSecond(), now.p99Millis());
             if (recovered == 0 && now.perSecond() >= KEPT * before.perSecond()) {
                 recovered = second;
             }
@@ -133,11 +134,11 @@ final class OverloadCommand extends ClusterCommand {
     }
 
     /** Prints the table of the overload, and returns the mean number of successful calls a second. */
-    private double print(List<Flood.Second> flooded) {
+    private double print(List<OverloadGenerator.Second> flooded) {
         TextTable table = new TextTable("second", "offered", "answered", "refused", "late", "given up");
         long answered = 0;
         for (int i = 0; i < flooded.size(); i++) {
-            Flood.Second second = flooded.get(i);
+            OverloadGenerator.Second second = flooded.get(i);
             answered += second.answered().sum();
             if (i % 5 == 0 || i == flooded.size() - 1) {
                 table.row(
@@ -149,14 +150,14 @@ final class OverloadCommand extends ClusterCommand {
                         second.givenUp().sum());
             }
         }
-        say(table);
+        printLine(table);
         return (double) answered / flooded.size();
     }
 
-    private boolean verdict(Observer observer, double kept, int recoveredSecond) {
-        boolean alive = observer.allAlive();
-        int changes = observer.leaderChanges();
-        long memory = observer.maxResidentMiB();
+    private boolean verdict(MemberStatusSampler sampler, double kept, int recoveredSecond) {
+        boolean alive = sampler.allAlive();
+        int changes = sampler.leaderChanges();
+        long memory = sampler.maxResidentMiB();
         List<Criterion> criteria = List.of(
                 new Criterion("members that exited", alive ? "none" : "some", "none", alive),
                 new Criterion("leader changes", changes, "0", changes == 0),
@@ -170,12 +171,12 @@ final class OverloadCommand extends ClusterCommand {
                         recoveredSecond > 0 && recoveredSecond <= RECOVERED_WITHIN_SECONDS));
         TextTable table = new TextTable("", "seen", "wanted", "");
         criteria.forEach(each -> table.row(each.what(), each.seen(), each.wanted(), each.held() ? "yes" : "NO"));
-        say(table);
+        printLine(table);
         return criteria.stream().allMatch(Criterion::held);
     }
 
     private LoadSpec spec(int outstanding, int rate, int warmup, int length) {
-        return load(checked(() -> Mix.ofLabel(mix)), outstanding, rate, warmup, length, options);
+        return load(checked(() -> WorkloadMix.ofLabel(mix)), outstanding, rate, warmup, length, options);
     }
 
     /** Pins all threads of this process to the CPUs of {@code --load-cpus}. New threads inherit the affinity. */

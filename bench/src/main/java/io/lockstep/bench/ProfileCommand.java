@@ -1,13 +1,13 @@
 package io.lockstep.bench;
 
-import static io.lockstep.bench.compare.Figures.figure;
+import static io.lockstep.bench.compare.NumberFormatting.figure;
 
 import io.lockstep.bench.compare.Comparison;
-import io.lockstep.bench.compare.ServerSystem;
+import io.lockstep.bench.compare.SystemUnderTest;
 import io.lockstep.bench.load.LoadGenerator;
 import io.lockstep.bench.load.LoadResult;
 import io.lockstep.bench.load.LoadSpec;
-import io.lockstep.bench.load.Mix;
+import io.lockstep.bench.load.WorkloadMix;
 import io.lockstep.bench.profile.CpuProfile;
 import io.lockstep.bench.profile.CpuProfiler;
 import io.lockstep.harness.cluster.LoopbackCluster;
@@ -29,7 +29,7 @@ import picocli.CommandLine.Option;
             "",
             "Kernel functions appear only if you are root, or if kernel.perf_event_paranoid is at most 1."
         })
-final class ProfileCommand extends ClusterCommand {
+final class ProfileCommand extends ClusterBenchCommand {
     private static final int PAUSE_SECONDS = 1;
 
     @Option(names = "--mix", paramLabel = "MIX", description = "Load to run, as in \"kv bench load\".")
@@ -55,11 +55,11 @@ final class ProfileCommand extends ClusterCommand {
 
     @Override
     boolean measure() throws IOException, InterruptedException {
-        ServerSystem system = system();
-        if (!(system instanceof ServerSystem.Lockstep)) {
+        SystemUnderTest system = system();
+        if (!(system instanceof SystemUnderTest.Lockstep)) {
             throw usage("--system is " + system.label() + "; only lockstep can be profiled");
         }
-        Mix calls = checked(() -> Mix.ofLabel(mix));
+        WorkloadMix calls = checked(() -> WorkloadMix.ofLabel(mix));
         LoadSpec warmUp = load(calls, Comparison.WARM_UP_CLIENTS, 0, 0, warmupSeconds, options);
         LoadSpec load = load(calls, clients, 0, PAUSE_SECONDS, seconds, options);
         requireWritable("--html", html);
@@ -70,12 +70,12 @@ final class ProfileCommand extends ClusterCommand {
             throws IOException, InterruptedException {
         LoadGenerator generator = new LoadGenerator(connect(cluster, Comparison.WARM_UP_CLIENTS));
         generator.preload(load);
-        say("warming up for %d s", warmupSeconds);
+        printLine("warming up for %d s", warmupSeconds);
         generator.run(warmUp);
         long leader = cluster.processes().get(cluster.leader()).pid();
         CpuProfiler profiler = new CpuProfiler(cluster.folder());
         CpuProfile profile = new CpuProfile();
-        LoadResult result = generator.runBeside(load, () -> {
+        LoadResult result = generator.runDuring(load, () -> {
             cluster.processes().forEach(profiler::start);
             TimeUnit.SECONDS.sleep(seconds);
             for (ProcessHandle member : cluster.processes()) {
@@ -85,21 +85,21 @@ final class ProfileCommand extends ClusterCommand {
         print(result, profile);
         profile.writeFlameGraph(
                 figure("%,.1f", profile.seconds()) + " s of CPU time: " + mix + ", " + clients + " clients", html);
-        say("flame graph: %s", html);
+        printLine("flame graph: %s", html);
         return true;
     }
 
     private void print(LoadResult result, CpuProfile profile) {
-        say(
+        printLine(
                 "%s, %d clients: %,.0f a second, %.2f ms of CPU time each on all members together",
                 mix, clients, result.perSecond(), 1_000 * profile.seconds() / result.operations());
         TextTable table = new TextTable("CPU time", "seconds", "share");
-        profile.byPurpose().entrySet().stream()
+        profile.byCategory().entrySet().stream()
                 .sorted(Map.Entry.comparingByValue(Comparator.reverseOrder()))
                 .forEach(purpose -> table.row(
                         purpose.getKey().toString(),
                         figure("%,.2f", purpose.getValue()),
                         figure("%.0f %%", 100 * purpose.getValue() / profile.seconds())));
-        say(table);
+        printLine(table);
     }
 }

@@ -1,6 +1,6 @@
 package io.lockstep.bench;
 
-import io.lockstep.bench.compare.ServerSystem;
+import io.lockstep.bench.compare.SystemUnderTest;
 import java.nio.file.Path;
 import java.util.List;
 import picocli.CommandLine.Help.Visibility;
@@ -32,8 +32,8 @@ final class ServerOptions {
     Path folder = Path.of(FOLDER);
 
     /** Returns the system with this name. A Lockstep gets the JVM options of {@code --java-options}. */
-    ServerSystem named(String word) {
-        return ServerSystem.named(word, List.of(javaOptions.trim().split("\\s+", -1)));
+    SystemUnderTest named(String word) {
+        return SystemUnderTest.named(word, List.of(javaOptions.trim().split("\\s+", -1)));
     }
 
     Path folder() {

@@ -1,12 +1,12 @@
 package io.lockstep.bench;
 
-import static io.lockstep.bench.compare.Figures.figure;
+import static io.lockstep.bench.compare.NumberFormatting.figure;
 
-import io.lockstep.bench.StandbyTurns.Turn;
-import io.lockstep.bench.compare.Rounds;
-import io.lockstep.bench.compare.Spread;
+import io.lockstep.bench.StandbyLoadRunner.Turn;
+import io.lockstep.bench.compare.MinMedianMax;
+import io.lockstep.bench.compare.RoundResults;
 import io.lockstep.bench.load.LoadSpec;
-import io.lockstep.bench.load.Mix;
+import io.lockstep.bench.load.WorkloadMix;
 import io.lockstep.harness.cluster.LoopbackCluster;
 import io.lockstep.text.TextTable;
 import java.io.IOException;
@@ -25,7 +25,7 @@ import picocli.CommandLine.Option;
             "Two clusters of --system take turns, and a Lockstep standby follows one of them. All nine"
                     + " members run on this machine."
         })
-final class StandbyCommand extends ClusterCommand {
+final class StandbyCommand extends ClusterBenchCommand {
     @Option(names = "--rate", paramLabel = "N", description = "Puts a second of the fixed-rate load.")
     int rate = 1_000;
 
@@ -52,28 +52,29 @@ final class StandbyCommand extends ClusterCommand {
         within("--rate", rate, 1, LoadSpec.MAX_RATE_PER_SECOND);
         within("--pairs", pairs, 1, 100);
         within("--first-warmup", firstWarmup, 1, LoadSpec.MAX_SECONDS);
-        LoadSpec steady = load(Mix.PUT, 1, rate, 0, seconds, options);
-        LoadSpec highest = load(Mix.PUT, clients, 0, 0, seconds, options);
+        LoadSpec steady = load(WorkloadMix.PUT, 1, rate, 0, seconds, options);
+        LoadSpec highest = load(WorkloadMix.PUT, clients, 0, 0, seconds, options);
         LoopbackCluster single = start(system());
-        StandbyTurns alone = turns(single, single);
-        StandbyTurns followed = turns(start(system()), start(named("lockstep")));
+        StandbyLoadRunner alone = turns(single, single);
+        StandbyLoadRunner followed = turns(start(system()), start(named("lockstep")));
         followed.follow();
-        say("warming up for %d s each", firstWarmup);
+        printLine("warming up for %d s each", firstWarmup);
         alone.run(highest.lasting(firstWarmup));
         followed.run(highest.lasting(firstWarmup));
         long failed = compare(alone, followed, highest) + compare(alone, followed, steady);
-        say("%nfailed puts: %,d", failed);
+        printLine("%nfailed puts: %,d", failed);
         return failed == 0;
     }
 
-    private StandbyTurns turns(LoopbackCluster source, LoopbackCluster standby) {
-        return new StandbyTurns(source, standby, connect(source, clients), connect(standby, 1));
+    private StandbyLoadRunner turns(LoopbackCluster source, LoopbackCluster standby) {
+        return new StandbyLoadRunner(source, standby, connect(source, clients), connect(standby, 1));
     }
 
     /** Prints the table of one load, and returns how many puts failed. */
-    private long compare(StandbyTurns alone, StandbyTurns followed, LoadSpec load)
+    private long compare(StandbyLoadRunner alone, StandbyLoadRunner followed, LoadSpec load)
             throws IOException, InterruptedException {
-        List<Rounds<Turn>> all = Rounds.inTurn(pairs, List.of(alone, followed), (side, pair) -> side.run(load));
+        List<RoundResults<Turn>> all =
+                RoundResults.inTurn(pairs, List.of(alone, followed), (side, pair) -> side.run(load));
         TextTable table = new TextTable(
                 LoadSpec.pace(load.clients(), load.ratePerSecond()),
                 "alone",
@@ -86,16 +87,17 @@ final class StandbyCommand extends ClusterCommand {
         rowOfStandby(table, "standby's CPU, µs a put", all.get(1), Turn::standbyCpuMicros);
         rowOfStandby(table, "p50 of lag, ms", all.get(1), turn -> turn.lag().millisAt(50));
         rowOfStandby(table, "p99 of lag, ms", all.get(1), turn -> turn.lag().millisAt(99));
-        say("");
-        say(table);
+        printLine("");
+        printLine(table);
         return all.stream()
                 .mapToLong(side -> side.sum(turn -> turn.puts().failed()))
                 .sum();
     }
 
     /** @param both the runs without a standby, and those with one */
-    private static void rowOfBoth(TextTable table, String what, List<Rounds<Turn>> both, ToDoubleFunction<Turn> value) {
-        Spread ratio = both.get(1).ratioTo(both.get(0), value);
+    private static void rowOfBoth(
+            TextTable table, String what, List<RoundResults<Turn>> both, ToDoubleFunction<Turn> value) {
+        MinMedianMax ratio = both.get(1).ratioTo(both.get(0), value);
         table.row(
                 what,
                 figure("%,.1f", both.get(0).median(value)),
@@ -104,7 +106,8 @@ final class StandbyCommand extends ClusterCommand {
                 ratio.range("%.2f"));
     }
 
-    private static void rowOfStandby(TextTable table, String what, Rounds<Turn> runs, ToDoubleFunction<Turn> value) {
+    private static void rowOfStandby(
+            TextTable table, String what, RoundResults<Turn> runs, ToDoubleFunction<Turn> value) {
         table.row(what, "", figure("%,.1f", runs.median(value)), "", "");
     }
 }

@@ -1,16 +1,16 @@
 package io.lockstep.bench;
 
-import static io.lockstep.bench.compare.Figures.figure;
+import static io.lockstep.bench.compare.NumberFormatting.figure;
 
-import io.lockstep.bench.WatchPairs.WatchRun;
+import io.lockstep.bench.WatchComparison.WatchRun;
 import io.lockstep.bench.compare.Comparison;
-import io.lockstep.bench.compare.Rounds;
+import io.lockstep.bench.compare.RoundResults;
 import io.lockstep.bench.compare.ServerMemory;
-import io.lockstep.bench.compare.ServerSystem;
-import io.lockstep.bench.load.Connections;
+import io.lockstep.bench.compare.SystemUnderTest;
+import io.lockstep.bench.load.GrpcConnections;
 import io.lockstep.bench.load.LoadGenerator;
 import io.lockstep.bench.load.LoadSpec;
-import io.lockstep.bench.load.Mix;
+import io.lockstep.bench.load.WorkloadMix;
 import io.lockstep.bench.watch.WatchLoad;
 import io.lockstep.bench.watch.WatchResult;
 import io.lockstep.bench.watch.WatchSpec;
@@ -34,7 +34,7 @@ import picocli.CommandLine.Option;
                     + " if p99 is too high. With --peer, two systems take turns, and the command prints their ratios"
                     + " instead of checking p99."
         })
-final class WatchCommand extends ClusterCommand {
+final class WatchCommand extends ClusterBenchCommand {
     private static final int MAX_PAIRS = 100;
 
     @Option(
@@ -108,8 +108,8 @@ final class WatchCommand extends ClusterCommand {
         WatchSpec spec = checked(() ->
                 new WatchSpec(watchers, keys, watchersPerStream, ratePerSecond, warmupSeconds, seconds, valueBytes));
         within("--first-warmup", firstWarmupSeconds, 0, LoadSpec.MAX_SECONDS);
-        ServerSystem system = system();
-        say(
+        SystemUnderTest system = system();
+        printLine(
                 "%s, %d members: %,d watchers of %,d keys on %,d streams of %d connections, %,d puts/s for %d s",
                 peer == null ? system.label() : system.label() + " and " + peer + " in turn",
                 system.members(),
@@ -125,7 +125,7 @@ final class WatchCommand extends ClusterCommand {
             return measure(cluster, spec);
         }
         within("--pairs", pairs, 1, MAX_PAIRS);
-        ServerSystem other = named(peer);
+        SystemUnderTest other = named(peer);
         LoopbackCluster cluster = start(system);
         LoopbackCluster theirs = start(other);
         int half = (firstWarmupSeconds + 1) / 2;
@@ -144,7 +144,8 @@ final class WatchCommand extends ClusterCommand {
             return;
         }
         LoadSpec.KeySpec notWatched = new LoadSpec.KeySpec(keys, false, valueBytes);
-        Comparison.measure(cluster, new LoadSpec(Mix.PUT, Comparison.WARM_UP_CLIENTS, 0, 0, forSeconds, notWatched, 1));
+        Comparison.measure(
+                cluster, new LoadSpec(WorkloadMix.PUT, Comparison.WARM_UP_CLIENTS, 0, 0, forSeconds, notWatched, 1));
     }
 
     /** Warms up the code that only watchers use. */
@@ -158,7 +159,7 @@ final class WatchCommand extends ClusterCommand {
     private boolean measure(LoopbackCluster cluster, WatchSpec spec) throws IOException, InterruptedException {
         ServerMemory without = ServerMemory.of(cluster);
         WatchRun run = run(cluster, spec, () -> memory(without, ServerMemory.of(cluster)));
-        say("CPU time of all members: %.2f ms for each put, with its events", run.cpuMillis());
+        printLine("CPU time of all members: %.2f ms for each put, with its events", run.cpuMillis());
         return print(run.result());
     }
 
@@ -166,8 +167,8 @@ final class WatchCommand extends ClusterCommand {
     private WatchRun run(LoopbackCluster cluster, WatchSpec spec, LoadGenerator.Work look)
             throws IOException, InterruptedException {
         LoadSpec.Target target = checked(() -> new LoadSpec.Target(cluster.endpoints(), connections));
-        try (Connections forPuts = new Connections(target);
-                Connections forWatchers = new Connections(target);
+        try (GrpcConnections forPuts = new GrpcConnections(target);
+                GrpcConnections forWatchers = new GrpcConnections(target);
                 WatchLoad load = new WatchLoad(spec, forPuts)) {
             load.watch(forWatchers);
             look.run();
@@ -181,13 +182,14 @@ final class WatchCommand extends ClusterCommand {
 
     private boolean compare(LoopbackCluster ours, LoopbackCluster theirs, WatchSpec spec)
             throws IOException, InterruptedException {
-        IntConsumer progress = pair -> note("pair " + pair + " of " + pairs);
-        List<Rounds<WatchRun>> both = Rounds.inTurn(pairs, List.of(theirs, ours), progress, (cluster, pair) -> {
-            cluster.settle();
-            return run(cluster, spec, () -> {});
-        });
-        WatchPairs measured = new WatchPairs(ours.label(), theirs.label(), both.get(1), both.get(0));
-        say("%s", measured);
+        IntConsumer progress = pair -> printNote("pair " + pair + " of " + pairs);
+        List<RoundResults<WatchRun>> both =
+                RoundResults.inTurn(pairs, List.of(theirs, ours), progress, (cluster, pair) -> {
+                    cluster.settle();
+                    return run(cluster, spec, () -> {});
+                });
+        WatchComparison measured = new WatchComparison(ours.label(), theirs.label(), both.get(1), both.get(0));
+        printLine("%s", measured);
         return measured.areWhole();
     }
 
@@ -195,11 +197,11 @@ final class WatchCommand extends ClusterCommand {
         if (without.liveHeapBytes().isPresent() && with.liveHeapBytes().isPresent()) {
             long before = without.liveHeapBytes().getAsLong();
             long after = with.liveHeapBytes().getAsLong();
-            say(
+            printLine(
                     "live heap of all members: %,d KiB without watchers, %,d KiB with them: %,d bytes each",
                     before >> 10, after >> 10, Math.max(0, after - before) / watchers);
         }
-        say(
+        printLine(
                 "resident memory of all members: %,d MiB without watchers, %,d MiB with them",
                 without.residentMiB(), with.residentMiB());
     }
@@ -207,7 +209,7 @@ final class WatchCommand extends ClusterCommand {
     private boolean print(WatchResult result) {
         boolean whole = result.missing() == 0 && result.astray() == 0;
         boolean fast = result.p99Millis() < maxP99Millis;
-        say(new TextTable("puts", "failed", "events", "missing", "astray", "p50 ms", "p99 ms", "max ms", "held")
+        printLine(new TextTable("puts", "failed", "events", "missing", "astray", "p50 ms", "p99 ms", "max ms", "held")
                 .row(
                         (long) result.puts(),
                         (long) result.failedPuts(),

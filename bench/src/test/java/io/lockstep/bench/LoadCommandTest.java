@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import io.lockstep.bench.ceiling.NullServer;
-import io.lockstep.node.boot.ports.SparePorts;
+import io.lockstep.node.boot.ports.TestPortAllocator;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Files;
@@ -71,7 +71,8 @@ class LoadCommandTest {
 
     @Test
     void load_whereNobodyListens_failsAndSaysWhy() {
-        String args = "load --clients 1 --seconds 1 --warmup 0 --rate 50 --endpoints 127.0.0.1:" + SparePorts.take();
+        String args =
+                "load --clients 1 --seconds 1 --warmup 0 --rate 50 --endpoints 127.0.0.1:" + TestPortAllocator.take();
 
         assertThat(execute(args.split(" ", -1))).isEqualTo(1);
         assertThat(err.toString()).contains("calls failed, the first with UNAVAILABLE", "Connection refused");

@@ -34,7 +34,7 @@ final class CompletionCommand implements Callable<Integer> {
     @Override
     public Integer call() {
         // One script serves both shells: in zsh it turns on the emulation of bash's completion.
-        console.out().print(AutoComplete.bash("kv", Commands.tree(console)));
+        console.out().print(AutoComplete.bash("kv", CommandTable.tree(console)));
         console.out().flush();
         return CommandFailed.DONE;
     }

@@ -1,19 +1,19 @@
 package io.lockstep.cli;
 
 import io.lockstep.cli.command.ClientCommand;
-import io.lockstep.cli.command.Connection;
+import io.lockstep.cli.command.CommandErrorHandler;
+import io.lockstep.cli.command.ConnectionOptions;
 import io.lockstep.cli.command.Console;
-import io.lockstep.cli.command.ErrorLine;
+import io.lockstep.cli.command.EnvironmentVariables;
 import io.lockstep.cli.command.ShellSession;
-import io.lockstep.cli.command.StandardStreams;
-import io.lockstep.cli.command.Variables;
-import io.lockstep.cli.keys.PlainCommand;
+import io.lockstep.cli.command.TerminalDetector;
+import io.lockstep.cli.keys.GetPutFastPath;
 import io.lockstep.cli.keys.WatchCommand;
-import io.lockstep.cli.output.Text;
-import io.lockstep.cli.usage.Bytes;
+import io.lockstep.cli.output.OutputBuffer;
+import io.lockstep.cli.usage.AccidentalHelpFlagGuard;
 import io.lockstep.cli.usage.CommandFailed;
 import io.lockstep.cli.usage.HelpSections;
-import io.lockstep.cli.usage.StrayHelp;
+import io.lockstep.cli.usage.RawArgumentBytes;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CancellationException;
@@ -22,7 +22,7 @@ import picocli.CommandLine;
 import picocli.CommandLine.Command;
 
 /**
- * The main class of {@code kv}. It looks up the command in {@link Commands} and loads only that one. Picocli reads
+ * The main class of {@code kv}. It looks up the command in {@link CommandTable} and loads only that one. Picocli reads
  * annotations by reflection, and reading those of all commands would take longer than a typical call.
  */
 @Command(
@@ -45,10 +45,10 @@ public final class Kv {
     Kv() {}
 
     public static void main(String[] arguments) {
-        StandardStreams.prepare();
-        int exitCode = run(Bytes.ofArguments(arguments), Console.ofProcess());
+        TerminalDetector.prepare();
+        int exitCode = run(RawArgumentBytes.ofArguments(arguments), Console.ofProcess());
         if (System.out.checkError() && exitCode == CommandFailed.DONE) {
-            exitCode = new ErrorLine(Console.ofProcess()).report(new CommandFailed(Text.LOST));
+            exitCode = new CommandErrorHandler(Console.ofProcess()).report(new CommandFailed(OutputBuffer.LOST));
         }
         if (arguments.length > 0 && (arguments[0].equals("jepsen") || arguments[0].equals("lab"))) {
             System.exit(exitCode); // runs the hook that hands files to the sudo user
@@ -70,7 +70,7 @@ public final class Kv {
     }
 
     private static int execute(String[] words, Console console) {
-        Arguments arguments = Arguments.of(words);
+        SplitCommandLine arguments = SplitCommandLine.of(words);
         List<String> named = arguments.command();
         if (named.isEmpty()) {
             return withoutCommand(arguments, console);
@@ -78,23 +78,26 @@ public final class Kv {
         if (named.get(0).equals("help")) {
             return help(arguments.withoutConnection().rest(), console);
         }
-        Commands.Row command = Commands.named(named);
+        CommandTable.Row command = CommandTable.named(named);
         if (command.isGroup()
                 && (arguments.rest().contains("--help") || arguments.rest().contains("-h"))) {
             overview(command, console);
             return CommandFailed.DONE;
         }
-        if (command.needsServer() && console.shared().isPresent() && Subprocess.isPossible()) {
-            return Subprocess.run(words, console, console.shared().get().options());
+        if (command.needsServer() && console.shared().isPresent() && SubprocessCommandRunner.isPossible()) {
+            return SubprocessCommandRunner.run(
+                    words, console, console.shared().get().options());
         }
         if (named.get(0).equals("archive")) {
             arguments = arguments.withoutConnection();
         }
-        if (readsArchive(command, arguments) && !Delegate.hasServer() && Subprocess.isPossible()) {
-            return Subprocess.run(
+        if (readsArchive(command, arguments)
+                && !ExternalModuleCommands.hasServer()
+                && SubprocessCommandRunner.isPossible()) {
+            return SubprocessCommandRunner.run(
                     nameFirst(command, arguments.rest()),
                     console,
-                    console.shared().map(ShellSession::options).orElseGet(Connection::new));
+                    console.shared().map(ShellSession::options).orElseGet(ConnectionOptions::new));
         }
         if (command.name().equals("version")
                 || (command.isDelegated() && named.get(0).equals("snapshot"))) {
@@ -108,37 +111,37 @@ public final class Kv {
             return delegate(command, arguments.rest(), words[0].equals(named.get(0)), console);
         }
         if (console.shared().isEmpty()) {
-            Variables.check(console);
+            EnvironmentVariables.check(console);
         }
-        Optional<ClientCommand> plain = PlainCommand.of(command.name(), arguments.rest(), console);
+        Optional<ClientCommand> plain = GetPutFastPath.of(command.name(), arguments.rest(), console);
         if (plain.isPresent()) {
-            return PlainCommand.run(plain.get(), console);
+            return GetPutFastPath.run(plain.get(), console);
         }
-        CommandLine line = Commands.line(command, console);
+        CommandLine line = CommandTable.line(command, console);
         List<String> rest = line.getCommand() instanceof WatchCommand watch
                 ? watch.takeCommand(arguments.rest())
                 : arguments.rest();
-        return line.setExecutionStrategy(new StrayHelp()).execute(rest.toArray(String[]::new));
+        return line.setExecutionStrategy(new AccidentalHelpFlagGuard()).execute(rest.toArray(String[]::new));
     }
 
     /**
      * @param first whether the command's name was the first argument; the launcher chooses the class path from that
      *     argument
      */
-    private static int delegate(Commands.Row command, List<String> arguments, boolean first, Console console) {
-        if (!first && !Delegate.isHere(command) && Subprocess.isPossible()) {
-            return Subprocess.run(nameFirst(command, arguments), console, new Connection());
+    private static int delegate(CommandTable.Row command, List<String> arguments, boolean first, Console console) {
+        if (!first && !ExternalModuleCommands.isOnClassPath(command) && SubprocessCommandRunner.isPossible()) {
+            return SubprocessCommandRunner.run(nameFirst(command, arguments), console, new ConnectionOptions());
         }
-        return Delegate.run(command, arguments, console);
+        return ExternalModuleCommands.run(command, arguments, console);
     }
 
-    private static String[] nameFirst(Commands.Row command, List<String> arguments) {
+    private static String[] nameFirst(CommandTable.Row command, List<String> arguments) {
         return Stream.concat(Stream.of(command.name().split(" ")), arguments.stream())
                 .toArray(String[]::new);
     }
 
     /** The launcher gives these commands the server's classes, but only if their name is the first argument. */
-    private static boolean readsArchive(Commands.Row command, Arguments arguments) {
+    private static boolean readsArchive(CommandTable.Row command, SplitCommandLine arguments) {
         return switch (command.name()) {
             case "archive status", "archive verify", "archive log" -> true;
             case "undo", "snapshot save", "recover" ->
@@ -147,7 +150,7 @@ public final class Kv {
         };
     }
 
-    private static int withoutCommand(Arguments arguments, Console console) {
+    private static int withoutCommand(SplitCommandLine arguments, Console console) {
         for (String option : arguments.rest()) {
             switch (option) {
                 case "-h", "--help" -> {
@@ -156,7 +159,8 @@ public final class Kv {
                 case "-V", "--version" -> {
                     return new VersionCommand(console).call();
                 }
-                default -> throw CommandFailed.usage(Bytes.quoted(option) + " needs a command: see \"kv help\"");
+                default ->
+                    throw CommandFailed.usage(RawArgumentBytes.quoted(option) + " needs a command: see \"kv help\"");
             }
         }
         help(List.of(), console);
@@ -170,7 +174,7 @@ public final class Kv {
             overview(console);
             return CommandFailed.DONE;
         }
-        Commands.Row command = Commands.named(asked);
+        CommandTable.Row command = CommandTable.named(asked);
         int exitCode = CommandFailed.DONE;
         if (command.isGroup()) {
             exitCode = helpOfGroup(command, console);
@@ -180,24 +184,24 @@ public final class Kv {
             exitCode =
                     delegate(command, Stream.concat(inner, Stream.of("--help")).toList(), false, console);
         } else {
-            Commands.line(command, console).usage(console.out());
+            CommandTable.line(command, console).usage(console.out());
         }
         console.out().flush();
         return exitCode;
     }
 
     /** Prints the help of each command of the group, and the connection options once at the end. */
-    private static int helpOfGroup(Commands.Row group, Console console) {
+    private static int helpOfGroup(CommandTable.Row group, Console console) {
         overview(group, console);
         int exitCode = CommandFailed.DONE;
         String connection = "";
-        for (Commands.Row each : Commands.members(group)) {
+        for (CommandTable.Row each : CommandTable.members(group)) {
             console.out().print(RULE + "\n");
             if (each.isDelegated()) {
                 console.out().flush();
                 exitCode = Math.max(exitCode, delegate(each, List.of("--help"), false, console));
             } else {
-                CommandLine line = Commands.line(each, console);
+                CommandLine line = CommandTable.line(each, console);
                 String options = HelpSections.takeConnection(line);
                 connection = options.isEmpty() ? connection : options;
                 line.usage(console.out());
@@ -207,14 +211,14 @@ public final class Kv {
         return exitCode;
     }
 
-    private static void overview(Commands.Row group, Console console) {
-        List<Commands.Row> members = Commands.members(group);
+    private static void overview(CommandTable.Row group, Console console) {
+        List<CommandTable.Row> members = CommandTable.members(group);
         int width =
                 members.stream().mapToInt(each -> each.name().length()).max().orElse(1);
         StringBuilder text =
                 new StringBuilder("Usage: kv " + group.name() + " COMMAND [OPTIONS]\n" + group.summary() + ".\n\n");
-        for (Commands.Row each : members) {
-            text.append(String.format("  %-" + width + "s  %s%n", each.name(), Commands.summary(each, console)));
+        for (CommandTable.Row each : members) {
+            text.append(String.format("  %-" + width + "s  %s%n", each.name(), CommandTable.summary(each, console)));
         }
         text.append("\n\"kv help ").append(members.get(0).name()).append("\" describes one command.\n");
         console.out().print(text);
@@ -225,10 +229,10 @@ public final class Kv {
         StringBuilder text = new StringBuilder("Usage: kv COMMAND [OPTIONS]\n");
         CommandLine.Model.CommandSpec self = CommandLine.Model.CommandSpec.forAnnotatedObject(new Kv());
         text.append(String.join(" ", self.usageMessage().description())).append('\n');
-        for (Commands.Topic topic : Commands.TOPICS) {
+        for (CommandTable.Topic topic : CommandTable.TOPICS) {
             text.append('\n').append(topic.title()).append(":\n");
-            for (Commands.Row command : topic.commands()) {
-                text.append(String.format("  %-12s %s%n", command.name(), Commands.summary(command, console)));
+            for (CommandTable.Row command : topic.commands()) {
+                text.append(String.format("  %-12s %s%n", command.name(), CommandTable.summary(command, console)));
             }
         }
         for (String line : self.usageMessage().footer()) {

@@ -1,7 +1,7 @@
 package io.lockstep.cli;
 
+import io.lockstep.cli.command.CliVersion;
 import io.lockstep.cli.command.Console;
-import io.lockstep.cli.command.OwnVersion;
 import io.lockstep.cli.usage.CommandFailed;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -21,8 +21,8 @@ final class VersionCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        console.say("kv version: " + OwnVersion.text());
-        console.say("API version: " + API);
+        console.printLine("kv version: " + CliVersion.text());
+        console.printLine("API version: " + API);
         return CommandFailed.DONE;
     }
 }

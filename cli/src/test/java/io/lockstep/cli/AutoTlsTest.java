@@ -6,7 +6,7 @@ import static org.awaitility.Awaitility.await;
 import io.lockstep.client.Endpoint;
 import io.lockstep.client.KvClient;
 import io.lockstep.node.KvNode;
-import io.lockstep.node.boot.ports.SparePorts;
+import io.lockstep.node.boot.ports.TestPortAllocator;
 import io.lockstep.node.config.NodeFlags;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -24,7 +24,7 @@ import picocli.CommandLine;
 /** Members that generate their certificates, and clients that reach them through unix sockets. */
 @Tag("cluster")
 class AutoTlsTest {
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
     /** Relative, since the path of a socket is limited to about 100 bytes, and a checkout may lie deep. */
     private Path directory;
@@ -35,7 +35,7 @@ class AutoTlsTest {
     }
 
     private static ServerSocket reserve() throws IOException {
-        return new ServerSocket(SparePorts.take(), 1, InetAddress.getLoopbackAddress());
+        return new ServerSocket(TestPortAllocator.take(), 1, InetAddress.getLoopbackAddress());
     }
 
     private static String url(String scheme, ServerSocket reserved) {
@@ -71,8 +71,8 @@ class AutoTlsTest {
                 String plain = "unix://" + directory.resolve("a.plain");
                 String secured = " --endpoints unixs://" + directory.resolve("b.tls") + " --cacert ";
 
-                await().atMost(PATIENCE).until(() -> kv("put k v --endpoints " + plain), "OK\n"::equals);
-                await().atMost(PATIENCE)
+                await().atMost(TIMEOUT).until(() -> kv("put k v --endpoints " + plain), "OK\n"::equals);
+                await().atMost(TIMEOUT)
                         .until(() -> kv("get k" + secured + "b/fixtures/client/cert.pem"), "k\nv\n"::equals);
                 assertThat(kv("get k --command-timeout 1s" + secured + "a/fixtures/client/cert.pem"))
                         .doesNotContain("k\nv");
@@ -81,7 +81,7 @@ class AutoTlsTest {
                 try (KvClient withoutEpoll = KvClient.builder()
                         .endpoints(plain)
                         .nativeTransport(false)
-                        .timeout(PATIENCE)
+                        .timeout(TIMEOUT)
                         .build()) {
                     assertThat(withoutEpoll.status(Endpoint.parse(plain)).get()).isNotNull();
                 }

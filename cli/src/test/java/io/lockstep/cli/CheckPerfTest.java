@@ -2,7 +2,7 @@ package io.lockstep.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.lockstep.cli.usage.Bytes;
+import io.lockstep.cli.usage.RawArgumentBytes;
 import io.lockstep.client.GetOptions;
 import io.lockstep.client.KvClient;
 import io.lockstep.node.embedded.EmbeddedCluster;
@@ -44,7 +44,9 @@ final class CheckPerfTest {
 
     private static long keys() {
         return client.sync()
-                .get(Bytes.of(PREFIX), GetOptions.DEFAULT.withPrefix().countOnly())
+                .get(
+                        RawArgumentBytes.of(PREFIX),
+                        GetOptions.DEFAULT.withPrefix().countOnly())
                 .getCount();
     }
 

@@ -40,7 +40,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("full")
 @Timeout(180)
 final class EtcdctlOperatorsOutputTest {
-    private static final Duration PATIENCE = Duration.ofSeconds(30);
+    private static final Duration TIMEOUT = Duration.ofSeconds(30);
     private static final Pattern MEMBER = Pattern.compile("(?m)^([0-9a-f]+), started");
 
     @TempDir
@@ -54,7 +54,7 @@ final class EtcdctlOperatorsOutputTest {
     static void start() throws Exception {
         etcd = RealEtcd.start(directory);
         kv = new KvRun(Map.of("LOCKSTEP_ENDPOINTS", etcd.endpoint()), directory);
-        await().atMost(PATIENCE)
+        await().atMost(TIMEOUT)
                 .until(() -> kv.run("get", "ready", "--command-timeout", "1s").exitCode() == 0);
         Matcher listed = MEMBER.matcher(kv.run("member", "list").out());
         assertThat(listed.find()).isTrue();
@@ -180,7 +180,7 @@ final class EtcdctlOperatorsOutputTest {
         @Override
         public void close() throws InterruptedException {
             thread.interrupt();
-            thread.join(PATIENCE.toMillis());
+            thread.join(TIMEOUT.toMillis());
             assertThat(thread.isAlive()).as("it goes on after an interrupt").isFalse();
         }
     }
@@ -210,13 +210,13 @@ final class EtcdctlOperatorsOutputTest {
         Process etcdctl =
                 etcd.etcdctlInto(theirs, words.replace("NAME", "theirs").split(" "));
         try (Running ours = new Running(words.replace("NAME", "our-own").split(" "))) {
-            await().atMost(PATIENCE)
+            await().atMost(TIMEOUT)
                     .untilAsserted(() -> assertThat(settled(ours.out()))
                             .isNotEmpty()
                             .isEqualTo(settled(Files.readString(theirs, StandardCharsets.ISO_8859_1))));
         } finally {
             etcdctl.destroy();
-            assertThat(etcdctl.waitFor(PATIENCE.toSeconds(), TimeUnit.SECONDS)).isTrue();
+            assertThat(etcdctl.waitFor(TIMEOUT.toSeconds(), TimeUnit.SECONDS)).isTrue();
         }
     }
 
@@ -234,10 +234,10 @@ final class EtcdctlOperatorsOutputTest {
     void electListen_aLeader_isShownAsByEtcdctl() throws Exception {
         Path theirs = Files.createTempFile(directory, "etcdctl", ".out");
         try (Running leader = new Running("elect", "listened", "me")) {
-            await().atMost(PATIENCE).until(() -> leader.out().contains("me\n"));
+            await().atMost(TIMEOUT).until(() -> leader.out().contains("me\n"));
             Process etcdctl = etcd.etcdctlInto(theirs, "elect", "--listen", "listened");
             try (Running ours = new Running("elect", "--listen", "listened")) {
-                await().atMost(PATIENCE)
+                await().atMost(TIMEOUT)
                         .untilAsserted(() -> assertThat(ours.out())
                                 .isNotEmpty()
                                 .isEqualTo(Files.readString(theirs, StandardCharsets.ISO_8859_1)));

@@ -3,7 +3,7 @@ package io.lockstep.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.lockstep.node.boot.ports.SparePorts;
+import io.lockstep.node.boot.ports.TestPortAllocator;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -217,7 +217,7 @@ final class EtcdctlOutputTest {
 
     @Test
     void health_oneServerIsAway_printsBothAndFails() throws Exception {
-        int nobody = SparePorts.take();
+        int nobody = TestPortAllocator.take();
 
         KvRun.Result result = kv.run("endpoint", "health", "--endpoints", etcd.endpoint() + ",127.0.0.1:" + nobody);
 

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.lockstep.node.KvNode;
-import io.lockstep.node.boot.ports.SparePorts;
+import io.lockstep.node.boot.ports.TestPortAllocator;
 import io.lockstep.node.config.NodeFlags;
 import io.lockstep.node.config.SettingSources;
 import java.io.IOException;
@@ -145,7 +145,7 @@ final class HttpToHttpsTest {
     }
 
     private int port(String name) {
-        return ports.computeIfAbsent(name, unused -> SparePorts.take());
+        return ports.computeIfAbsent(name, unused -> TestPortAllocator.take());
     }
 
     private boolean peerPortSpeaksPlainText(int member) {

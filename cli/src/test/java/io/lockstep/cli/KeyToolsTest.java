@@ -9,7 +9,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.protobuf.ByteString;
 import io.lockstep.api.PutRequest;
 import io.lockstep.api.mvcc.KeyValue;
-import io.lockstep.cli.usage.Bytes;
+import io.lockstep.cli.usage.RawArgumentBytes;
 import io.lockstep.client.GetOptions;
 import io.lockstep.client.KeyRange;
 import io.lockstep.client.KvClient;
@@ -77,7 +77,8 @@ final class KeyToolsTest {
     }
 
     private static long put(String key, String value, long lease) {
-        PutRequest.Builder put = PutRequest.newBuilder().setKey(Bytes.of(key)).setValue(Bytes.of(value));
+        PutRequest.Builder put =
+                PutRequest.newBuilder().setKey(RawArgumentBytes.of(key)).setValue(RawArgumentBytes.of(value));
         return client.sync().put(put.setLease(lease).build()).getHeader().getRevision();
     }
 
@@ -87,7 +88,7 @@ final class KeyToolsTest {
 
     private static List<KeyValue> keys(String prefix) {
         return client.sync()
-                .get(Bytes.of(prefix), GetOptions.DEFAULT.withPrefix())
+                .get(RawArgumentBytes.of(prefix), GetOptions.DEFAULT.withPrefix())
                 .getKvsList();
     }
 
@@ -110,7 +111,7 @@ final class KeyToolsTest {
         put("bytes", "outside");
         put("bytes0", "outside");
         put("bytes/", "");
-        put("bytes/text", Bytes.ofText("\ufeff\"ä😀\" \\ <\r\n\0\u001a\u2028"));
+        put("bytes/text", RawArgumentBytes.ofText("\ufeff\"ä😀\" \\ <\r\n\0\u001a\u2028"));
         for (int c = 0; c < 256; c += 5) {
             put("bytes/" + Character.toString(c).repeat(2), Character.toString(c));
         }
@@ -242,7 +243,7 @@ final class KeyToolsTest {
 
             out(kv.run("import", "saved.jsonl"));
 
-            assertThat(Bytes.text(out(kv.run("export", "saved/")))).isEqualTo(plain);
+            assertThat(RawArgumentBytes.text(out(kv.run("export", "saved/")))).isEqualTo(plain);
         }
     }
 

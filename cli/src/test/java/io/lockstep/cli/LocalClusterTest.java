@@ -3,7 +3,7 @@ package io.lockstep.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.lockstep.node.boot.ports.SparePorts;
+import io.lockstep.node.boot.ports.TestPortAllocator;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -69,8 +69,8 @@ final class LocalClusterTest {
 
     /** A free port whose upper neighbour is free too. */
     private static int freePair() {
-        return IntStream.generate(SparePorts::take)
-                .filter(port -> SparePorts.claim(port + 1))
+        return IntStream.generate(TestPortAllocator::take)
+                .filter(port -> TestPortAllocator.claim(port + 1))
                 .findFirst()
                 .orElseThrow();
     }

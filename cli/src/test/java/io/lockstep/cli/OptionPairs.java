@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lockstep.cli.command.Console;
 import io.lockstep.cli.usage.CommandFailed;
-import io.lockstep.node.boot.ports.SparePorts;
+import io.lockstep.node.boot.ports.TestPortAllocator;
 import java.io.InputStream;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -58,7 +58,8 @@ public final class OptionPairs {
     /** Checks that each option, except those of the connection, has a row, and that the refused pairs are refused. */
     public void check(Path folder) {
         Console console = new Console(InputStream.nullInputStream(), System.out, System.err, Map.of(), folder, false);
-        CommandSpec command = Commands.line(Commands.named(start), console).getCommandSpec();
+        CommandSpec command =
+                CommandTable.line(CommandTable.named(start), console).getCommandSpec();
         CommandSpec connection = command.mixins().get("connection");
         check(
                 folder,
@@ -72,7 +73,7 @@ public final class OptionPairs {
     /** Does the same for a command that reads its own options. No server is at the endpoint. */
     public void check(Path folder, Collection<String> options) {
         assertThat(samples.keySet()).as("the table's rows").containsExactlyInAnyOrderElementsOf(options);
-        KvRun kv = new KvRun(Map.of("LOCKSTEP_ENDPOINTS", "127.0.0.1:" + SparePorts.take()), folder);
+        KvRun kv = new KvRun(Map.of("LOCKSTEP_ENDPOINTS", "127.0.0.1:" + TestPortAllocator.take()), folder);
         SoftAssertions.assertSoftly(softly -> refusals.forEach(refusal -> {
             List<String> line = line(refusal.option(), refusal.other().get(0));
             line.addAll(refusal.other().subList(1, refusal.other().size()));

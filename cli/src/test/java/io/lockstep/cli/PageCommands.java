@@ -65,7 +65,7 @@ final class PageCommands {
     }
 
     /** Runs a block that must succeed, and returns what it printed. */
-    String run(String name, Machines.Machine on) throws IOException, InterruptedException {
+    String run(String name, ManualExampleMachines.Machine on) throws IOException, InterruptedException {
         KvRun.Result result = attempt(name, on, "");
         assertThat(result.exitCode())
                 .as("\"%s\" printed:%n%s", name, result.out())
@@ -74,7 +74,8 @@ final class PageCommands {
     }
 
     /** Runs a block up to its first command that fails. Errors are part of the output. */
-    KvRun.Result attempt(String name, Machines.Machine on, String typed) throws IOException, InterruptedException {
+    KvRun.Result attempt(String name, ManualExampleMachines.Machine on, String typed)
+            throws IOException, InterruptedException {
         Path work = Files.createTempDirectory(folder, "shell");
         Files.writeString(work.resolve("typed"), typed);
         String hostname = "hostname() { echo " + on.file("/").getFileName() + "; }\n";
@@ -94,7 +95,7 @@ final class PageCommands {
         }
     }
 
-    private static int answer(Path call, Machines.Machine on) throws IOException {
+    private static int answer(Path call, ManualExampleMachines.Machine on) throws IOException {
         List<String> words = List.of(Files.readString(call.resolve("arguments")).split("\0"));
         List<String> arguments = words.subList(1, words.size());
         KvRun.Result result = switch (words.get(0)) {
@@ -108,7 +109,7 @@ final class PageCommands {
     }
 
     /** A recovery or an undo reads its answer only from a terminal. */
-    private static KvRun.Result kv(String input, List<String> arguments, Machines.Machine on) {
+    private static KvRun.Result kv(String input, List<String> arguments, ManualExampleMachines.Machine on) {
         System.setProperty(
                 "kv.typed",
                 Boolean.toString(List.of("recover", "undo").contains(arguments.get(0)) && !input.isEmpty()));
@@ -120,7 +121,7 @@ final class PageCommands {
     }
 
     /** As with the package's service, a start returns once the node serves. */
-    private static KvRun.Result systemctl(List<String> arguments, Machines.Machine on) throws IOException {
+    private static KvRun.Result systemctl(List<String> arguments, ManualExampleMachines.Machine on) throws IOException {
         String action = arguments.get(0);
         assertThat(action).isIn("start", "stop", "restart");
         assertThat(arguments).endsWith("lockstep");
@@ -130,7 +131,7 @@ final class PageCommands {
         if (!action.equals("stop")) {
             on.start();
             if (!arguments.contains("--no-block")) {
-                await().atMost(Machines.PATIENCE).until(() -> serves(on.node()));
+                await().atMost(ManualExampleMachines.TIMEOUT).until(() -> serves(on.node()));
             }
         }
         return new KvRun.Result(0, "", "");

@@ -3,7 +3,7 @@ package io.lockstep.cli;
 import static org.assertj.core.api.Assertions.fail;
 import static org.junit.jupiter.api.Assumptions.abort;
 
-import io.lockstep.node.boot.ports.SparePorts;
+import io.lockstep.node.boot.ports.TestPortAllocator;
 import java.io.File;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -46,9 +46,9 @@ public final class RealEtcd implements AutoCloseable {
 
     public static RealEtcd start(Path directory) throws IOException {
         Path etcd = program();
-        int port = SparePorts.take();
+        int port = TestPortAllocator.take();
         String client = "http://127.0.0.1:" + port;
-        String peer = "http://127.0.0.1:" + SparePorts.take();
+        String peer = "http://127.0.0.1:" + TestPortAllocator.take();
         Process process = new ProcessBuilder(
                         etcd.toString(),
                         "--data-dir=" + directory.resolve("etcd"),

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import io.lockstep.cli.Machines.Machine;
+import io.lockstep.cli.ManualExampleMachines.Machine;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -40,7 +40,7 @@ final class RecoverEtcdTest {
 
     /** Starts an etcd on each machine, with the settings of its node. */
     private void startEtcds(int size) throws IOException {
-        cluster.addAll(new Machines(temp).installed("10.0.0", size));
+        cluster.addAll(new ManualExampleMachines(temp).installed("10.0.0", size));
         for (Machine machine : cluster) {
             start(machine);
         }
@@ -141,7 +141,8 @@ final class RecoverEtcdTest {
         n1.start();
         n2.start();
         n1.done("put", "new", "x");
-        await().atMost(Machines.PATIENCE).until(() -> n2.kv("get", "new").out().equals("new\nx\n"));
+        await().atMost(ManualExampleMachines.TIMEOUT)
+                .until(() -> n2.kv("get", "new").out().equals("new\nx\n"));
         assertThat(n2.done("get", "before", "--rev", "2")).isEqualTo("before\nv\n");
     }
 }

@@ -11,11 +11,11 @@ import io.lockstep.api.MaintenanceGrpc;
 import io.lockstep.api.PutRequest;
 import io.lockstep.api.StatusRequest;
 import io.lockstep.api.TxnRequest;
-import io.lockstep.cli.Machines.Machine;
-import io.lockstep.cli.command.ClusterFile;
+import io.lockstep.cli.ManualExampleMachines.Machine;
+import io.lockstep.cli.command.LocalClusterFile;
 import io.lockstep.node.config.HostPort;
 import io.lockstep.node.datadir.directory.RestoreWarnings;
-import io.lockstep.node.datadir.restore.Restoration;
+import io.lockstep.node.datadir.restore.BackupRestorer;
 import io.lockstep.proto.file.DurableFiles;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -39,18 +39,18 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** {@code kv recover} on the data of real members. {@code ChoiceTest} has its rules, and the page's test its steps. */
+/** {@code kv recover} on the data of real members. {@code ReplicaSelectorTest} has its rules, and the page's test its steps. */
 @Tag("cluster")
 @Timeout(600)
 final class RecoverTest {
     @TempDir
     Path temp;
 
-    private Machines machines;
+    private ManualExampleMachines machines;
 
     @BeforeEach
     void open() {
-        machines = new Machines(temp);
+        machines = new ManualExampleMachines(temp);
     }
 
     @AfterEach
@@ -163,7 +163,7 @@ final class RecoverTest {
                 .forEach(i ->
                         paid.addSuccessBuilder().getRequestPutBuilder().setKey(ByteString.copyFromUtf8("paid/" + i)));
         assertThat(KVGrpc.newFutureStub(survivor.node().channel()).txn(paid.build()))
-                .succeedsWithin(Machines.PATIENCE);
+                .succeedsWithin(ManualExampleMachines.TIMEOUT);
         long seen = Long.parseLong(header(survivor, "revision"));
         assertThat(revisionAfterTheLog(former))
                 .as("set-up: the former leader's log has the most writes")
@@ -198,7 +198,7 @@ final class RecoverTest {
         long wanted = lastLogIndex(channel) + entries;
         List<Future<?>> puts = new ArrayList<>();
         await("the entries in the leader's log")
-                .atMost(Machines.PATIENCE)
+                .atMost(ManualExampleMachines.TIMEOUT)
                 .pollInSameThread()
                 .until(() -> {
                     puts.add(KVGrpc.newFutureStub(channel).put(put));
@@ -288,7 +288,7 @@ final class RecoverTest {
     }
 
     @Test
-    void member_hasStoppedBecauseItsDiskWasSetBack_provesNothing() throws Exception {
+    void member_hasStoppedBecauseItsDiskWasRolledBack_provesNothing() throws Exception {
         List<Machine> cluster = machines.cluster("10.0.0", 2);
         Machine n1 = cluster.get(0);
         Machine n2 = cluster.get(1);
@@ -420,7 +420,7 @@ final class RecoverTest {
         assertThat(local).doesNotExist();
         assertThat(done(kv.run("recover", "--archive", "archive", "--at", "latest", "--yes")))
                 .contains("Now start node1");
-        assertThat(ClusterFile.read(local).orElseThrow().initialCluster())
+        assertThat(LocalClusterFile.read(local).orElseThrow().initialCluster())
                 .isEqualTo(node.reachable("node1=http://10.0.0.1:2380"));
 
         Files.writeString(local.resolve("archive.url"), archive.toString());
@@ -428,7 +428,7 @@ final class RecoverTest {
     }
 
     private static void awaitArchived(Machine on, long revision, Path archive, Path key) {
-        await().atMost(Machines.PATIENCE)
+        await().atMost(ManualExampleMachines.TIMEOUT)
                 .pollInSameThread()
                 .until(() -> on.kv("archive", "status", archive.toString(), "--archive-key-file", key.toString())
                         .out()
@@ -539,7 +539,7 @@ final class RecoverTest {
         Files.writeString(settings, "quota-backend-bytes: 100000\n", StandardOpenOption.APPEND);
         List<String> warnings = new ArrayList<>();
 
-        new Restoration(
+        new BackupRestorer(
                         "n",
                         temp.resolve("spare"),
                         Map.of("n", HostPort.parse("", n1.reachable("http://10.0.0.1:2380"))),
@@ -554,7 +554,7 @@ final class RecoverTest {
         assertThat(warnings).hasSize(2).allMatch(text -> text.contains("--quota-backend-bytes is 100000"));
         n1.start();
         assertThat(n1.done("get", "large", "--print-value-only")).hasSize(600_001);
-        await().atMost(Machines.PATIENCE)
+        await().atMost(ManualExampleMachines.TIMEOUT)
                 .until(() -> n1.kv("put", "k", "v").err().contains("space exceeded"));
     }
 
@@ -585,7 +585,8 @@ final class RecoverTest {
         a.start();
         a.done("put", "k", "x");
         b.done("site", "follow", "10.0.0.1:2379");
-        await().atMost(Machines.PATIENCE).until(() -> b.kv("get", "k").out().equals("k\nx\n"));
+        await().atMost(ManualExampleMachines.TIMEOUT)
+                .until(() -> b.kv("get", "k").out().equals("k\nx\n"));
     }
 
     @Test

@@ -6,7 +6,7 @@ import static org.awaitility.Awaitility.await;
 import io.lockstep.api.AlarmRequest;
 import io.lockstep.api.AlarmType;
 import io.lockstep.api.MaintenanceGrpc;
-import io.lockstep.cli.Machines.Machine;
+import io.lockstep.cli.ManualExampleMachines.Machine;
 import io.lockstep.proto.file.DurableFiles;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
@@ -31,12 +31,12 @@ final class RecoveryPageTest {
     @TempDir
     Path temp;
 
-    private Machines machines;
+    private ManualExampleMachines machines;
     private PageCommands page;
 
     @BeforeEach
     void open() throws IOException {
-        machines = new Machines(temp);
+        machines = new ManualExampleMachines(temp);
         page = new PageCommands(Path.of("../docs/operate/recovery.md"), temp);
     }
 
@@ -182,7 +182,7 @@ final class RecoveryPageTest {
         List<Machine> cluster = machines.cluster("10.0.0", 3, "archive: " + archive, "archive-interval: 100ms");
         Machine n1 = cluster.get(0);
         n1.done("put", "k", "v");
-        await().atMost(Machines.PATIENCE)
+        await().atMost(ManualExampleMachines.TIMEOUT)
                 .pollInSameThread()
                 .until(() ->
                         n1.kv("archive", "status", archive.toString()).out().contains("(revision 2)"));
@@ -225,7 +225,7 @@ final class RecoveryPageTest {
         assertThat(n1.done("get", "app/", "--prefix")).isEqualTo("app/count\n41\napp/with space\ntwo\nlines\n\n");
 
         byte[] noise = new byte[150_000];
-        await().atMost(Machines.PATIENCE).pollInSameThread().until(() -> {
+        await().atMost(ManualExampleMachines.TIMEOUT).pollInSameThread().until(() -> {
             ThreadLocalRandom.current().nextBytes(noise);
             return n1.kv("put", "large", HexFormat.of().formatHex(noise)).err().contains("database space exceeded");
         });
@@ -302,7 +302,7 @@ final class RecoveryPageTest {
         a.done("del", "unsent");
         b.done("get", "unsent");
         a.powerOff();
-        await().atMost(Machines.PATIENCE)
+        await().atMost(ManualExampleMachines.TIMEOUT)
                 .until(() -> b.kv("site", "status").out().contains("does not answer"));
         assertThat(page.run("promote", b)).doesNotContain(" answers");
         a.start();

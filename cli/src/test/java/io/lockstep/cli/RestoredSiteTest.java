@@ -3,7 +3,7 @@ package io.lockstep.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.lockstep.cli.Machines.Machine;
+import io.lockstep.cli.ManualExampleMachines.Machine;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.stream.IntStream;
@@ -23,14 +23,14 @@ final class RestoredSiteTest {
     @TempDir
     Path temp;
 
-    private Machines machines;
+    private ManualExampleMachines machines;
     private Machine paris;
     private Machine tokyo;
     private String backup;
 
     @BeforeEach
     void share() throws IOException {
-        machines = new Machines(temp);
+        machines = new ManualExampleMachines(temp);
         paris = machines.cluster("10.0.0", 1).get(0);
         tokyo = machines.cluster("10.1.0", 1).get(0);
         backup = temp.resolve("backup.db").toString();
@@ -91,7 +91,7 @@ final class RestoredSiteTest {
     void source_recoveredFromAnOlderBackup_namesEachProblem_andItsStandbyCanTakeOver() throws IOException {
         Machine standby = machines.cluster("10.2.0", 1).get(0);
         standby.done("site", "follow", "10.0.0.1:2379");
-        await().atMost(Machines.PATIENCE)
+        await().atMost(ManualExampleMachines.TIMEOUT)
                 .until(() -> paris.kv("site", "status").out().contains(" follows "));
         paris.done("snapshot", "save", backup);
         paris.done("put", "later", "v");
@@ -100,14 +100,14 @@ final class RestoredSiteTest {
         paris.done("recover", "--config-file", paris.file(SETTINGS).toString(), backup, "--lost", "n1", "--yes");
         paris.start();
 
-        await().atMost(Machines.PATIENCE)
+        await().atMost(ManualExampleMachines.TIMEOUT)
                 .pollInSameThread()
                 .untilAsserted(() -> assertThat(paris.kv("site", "status").out())
                         .contains("may have changes that this site lacks", "kv site heal tokyo --endpoints")
                         .doesNotContain("kv site forget"));
 
         standby.done("site", "promote", "--force", "--yes");
-        await().atMost(Machines.PATIENCE)
+        await().atMost(ManualExampleMachines.TIMEOUT)
                 .pollInSameThread()
                 .untilAsserted(() -> assertThat(paris.kv("site", "status").out())
                         .contains("has taken over: \"kv recover --endpoints"));

@@ -3,7 +3,7 @@ package io.lockstep.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.lockstep.cli.Machines.Machine;
+import io.lockstep.cli.ManualExampleMachines.Machine;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -23,14 +23,14 @@ final class RestoredSourceTest {
     @TempDir
     Path temp;
 
-    private Machines machines;
+    private ManualExampleMachines machines;
     private Machine standby;
     private Machine source;
     private String backup;
 
     @BeforeEach
     void promoteAndBackUp() throws IOException {
-        machines = new Machines(temp);
+        machines = new ManualExampleMachines(temp);
         standby = machines.cluster("10.0.0", 1).get(0);
         source = machines.cluster("10.1.0", 1).get(0);
         backup = temp.resolve("backup.db").toString();
@@ -53,7 +53,7 @@ final class RestoredSourceTest {
     }
 
     private static void awaitStatus(Machine site, String text) {
-        await().atMost(Machines.PATIENCE)
+        await().atMost(ManualExampleMachines.TIMEOUT)
                 .pollInSameThread()
                 .untilAsserted(() -> assertThat(site.kv("site", "status").out()).contains(text));
     }
@@ -64,7 +64,7 @@ final class RestoredSourceTest {
 
     /** The revision before that change is one that the site has skipped to. */
     private static void assertFirstChangeCanBeUndone(Machine site) {
-        await().atMost(Machines.PATIENCE)
+        await().atMost(ManualExampleMachines.TIMEOUT)
                 .pollInSameThread()
                 .until(() -> site.kv("get", "first", "--at", "now").exitCode() == 0);
         String time = Instant.now().toString();

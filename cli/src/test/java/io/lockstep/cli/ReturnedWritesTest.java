@@ -3,7 +3,7 @@ package io.lockstep.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.lockstep.cli.Machines.Machine;
+import io.lockstep.cli.ManualExampleMachines.Machine;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -30,11 +30,11 @@ final class ReturnedWritesTest {
     @TempDir
     Path temp;
 
-    private Machines machines;
+    private ManualExampleMachines machines;
 
     @BeforeEach
     void open() {
-        machines = new Machines(temp);
+        machines = new ManualExampleMachines(temp);
     }
 
     @AfterEach
@@ -75,7 +75,7 @@ final class ReturnedWritesTest {
         String bump = "--bump-revision=" + (System.currentTimeMillis() * 1_000 + 10_000_000_000_000L);
         a.done("snapshot", "restore", backup, "--config-file", a.settingsFile(), bump, "--mark-compacted");
         a.start();
-        await().atMost(Machines.PATIENCE)
+        await().atMost(ManualExampleMachines.TIMEOUT)
                 .pollInSameThread()
                 .until(() -> a.kv("site", "status").out().contains("has taken over: \"kv recover"));
 

@@ -3,11 +3,11 @@ package io.lockstep.cli;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.lockstep.cli.command.Connection;
+import io.lockstep.cli.command.ConnectionOptions;
 import io.lockstep.cli.command.Console;
 import io.lockstep.cli.command.ShellSession;
-import io.lockstep.cli.usage.Bytes;
 import io.lockstep.cli.usage.CommandFailed;
+import io.lockstep.cli.usage.RawArgumentBytes;
 import io.lockstep.node.config.AuthSettings;
 import io.lockstep.node.embedded.EmbeddedCluster;
 import java.io.ByteArrayInputStream;
@@ -180,7 +180,7 @@ final class ScriptsTest {
             }
 
             assertThat(new String(shell.getErrorStream().readAllBytes(), UTF_8)).doesNotContain("kv: ");
-            assertThat(shell.waitFor()).isEqualTo(CommandFailed.UNREAD);
+            assertThat(shell.waitFor()).isEqualTo(CommandFailed.BROKEN_PIPE);
         } finally {
             shell.destroyForcibly();
         }
@@ -203,7 +203,7 @@ final class ScriptsTest {
         };
         Console console = new Console(typed, terminal, terminal, kv().environment(), folder, false);
 
-        try (ShellSession shell = new ShellSession(new Connection(), Optional.of(prompt -> ""))) {
+        try (ShellSession shell = new ShellSession(new ConnectionOptions(), Optional.of(prompt -> ""))) {
             Kv.run(new String[] {"put", "t"}, console.within(shell, typed));
         }
 
@@ -221,7 +221,8 @@ final class ScriptsTest {
             kv.runWithInput("\ufeffgrün\r\n", "user", "add", "root", "--interactive=false");
             assertThat(kv.run("auth", "enable").exitCode()).isZero();
 
-            assertThat(kv.run("get", "a", "--user", Bytes.ofText("root:grün")).exitCode())
+            assertThat(kv.run("get", "a", "--user", RawArgumentBytes.ofText("root:grün"))
+                            .exitCode())
                     .isZero();
             assertThat(kv.run("move-leader", "5", "--user", "root:wrong").err()).contains("authentication failed");
             KvRun.Result lag = kv.run("lag", "--count", "1", "--user", "root:wrong");

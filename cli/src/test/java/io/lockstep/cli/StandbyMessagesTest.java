@@ -3,7 +3,7 @@ package io.lockstep.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.lockstep.cli.Machines.Machine;
+import io.lockstep.cli.ManualExampleMachines.Machine;
 import java.io.IOException;
 import java.nio.file.Path;
 import org.junit.jupiter.api.AfterEach;
@@ -20,18 +20,18 @@ final class StandbyMessagesTest {
     @TempDir
     Path temp;
 
-    private Machines machines;
+    private ManualExampleMachines machines;
     private Machine source;
     private Machine standby;
 
     @BeforeEach
     void follow() throws IOException {
-        machines = new Machines(temp);
+        machines = new ManualExampleMachines(temp);
         source = machines.cluster("10.0.0", 1).get(0);
         standby = machines.cluster("10.1.0", 1).get(0);
         standby.done("site", "follow", "10.0.0.1:2379");
         source.done("put", "k", "v");
-        await().atMost(Machines.PATIENCE)
+        await().atMost(ManualExampleMachines.TIMEOUT)
                 .pollInSameThread()
                 .until(() -> standby.kv("get", "k").out().equals("k\nv\n"));
     }

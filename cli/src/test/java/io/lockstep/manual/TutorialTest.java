@@ -2,7 +2,7 @@ package io.lockstep.manual;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.lockstep.node.boot.ports.SparePorts;
+import io.lockstep.node.boot.ports.TestPortAllocator;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -73,8 +73,8 @@ final class TutorialTest {
 
     /** Returns client ports, each with a free peer port above it. */
     private static String freePorts(int count) {
-        return Stream.generate(SparePorts::take)
-                .filter(port -> SparePorts.claim(port + 1))
+        return Stream.generate(TestPortAllocator::take)
+                .filter(port -> TestPortAllocator.claim(port + 1))
                 .limit(count)
                 .map(String::valueOf)
                 .collect(Collectors.joining(","));

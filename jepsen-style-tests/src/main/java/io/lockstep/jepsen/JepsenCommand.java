@@ -1,22 +1,22 @@
 package io.lockstep.jepsen;
 
-import io.lockstep.harness.cluster.Capability;
+import io.lockstep.harness.cluster.MachineCapability;
 import io.lockstep.harness.process.UserNamespace;
 import io.lockstep.harness.server.EtcdServer;
 import io.lockstep.jepsen.check.CheckResult;
 import io.lockstep.jepsen.check.Verdict;
-import io.lockstep.jepsen.matrix.Matrix;
-import io.lockstep.jepsen.matrix.MatrixRun;
-import io.lockstep.jepsen.run.BulkRun;
+import io.lockstep.jepsen.matrix.FaultMatrix;
+import io.lockstep.jepsen.matrix.MatrixRunner;
+import io.lockstep.jepsen.run.BulkLoadRun;
+import io.lockstep.jepsen.run.CheckerRunner;
 import io.lockstep.jepsen.run.HistoryFile;
-import io.lockstep.jepsen.run.Judgement;
-import io.lockstep.jepsen.run.Outcomes;
-import io.lockstep.jepsen.run.Report;
+import io.lockstep.jepsen.run.RunResult;
 import io.lockstep.jepsen.run.TestOptions;
 import io.lockstep.jepsen.run.TestRun;
+import io.lockstep.jepsen.run.TextReport;
 import io.lockstep.jepsen.workload.Workload;
-import io.lockstep.jepsen.workload.Workloads;
-import io.lockstep.proto.failure.Reason;
+import io.lockstep.jepsen.workload.WorkloadCatalog;
+import io.lockstep.proto.failure.ExceptionMessages;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;
@@ -78,7 +78,7 @@ public final class JepsenCommand implements Runnable {
             description =
                     "Runs one test: starts a cluster, runs clients while it injects faults, and checks the results.",
             mixinStandardHelpOptions = true)
-    int test(@Mixin TestRequest request, @Mixin ServerOptions servers) {
+    int test(@Mixin TestCommandOptions request, @Mixin ServerOptions servers) {
         CommandLine test = subcommand("test");
         PrintWriter out = test.getOut();
         TestOptions options;
@@ -97,14 +97,14 @@ public final class JepsenCommand implements Runnable {
             if (inside.isPresent()) {
                 return inside.getAsInt();
             }
-            Outcomes outcomes = TestRun.run(options, line -> print(out, line));
-            print(out, Report.of(outcomes));
+            RunResult outcomes = TestRun.run(options, line -> print(out, line));
+            print(out, TextReport.of(outcomes));
             if (outcomes.verdict() != Verdict.VALID) {
                 print(out, "again: " + options.command());
             }
             return outcomes.verdict() == Verdict.VALID ? DONE : FAILED;
         } catch (IOException | IllegalStateException e) {
-            print(test.getErr(), "kv jepsen test: " + Reason.of(e));
+            print(test.getErr(), "kv jepsen test: " + ExceptionMessages.of(e));
             return FAILED;
         }
     }
@@ -135,15 +135,16 @@ public final class JepsenCommand implements Runnable {
         CommandLine bulk = subcommand("bulk");
         PrintWriter out = bulk.getOut();
         try {
-            BulkRun.Options options = new BulkRun.Options(servers.kind(), keys, valueBytes, away, servers.results);
-            List<String> problems = BulkRun.run(options, line -> print(out, line));
+            BulkLoadRun.Options options =
+                    new BulkLoadRun.Options(servers.kind(), keys, valueBytes, away, servers.results);
+            List<String> problems = BulkLoadRun.run(options, line -> print(out, line));
             problems.forEach(problem -> print(out, problem));
             print(out, problems.isEmpty() ? "VALID: no acknowledged write is lost" : "INVALID");
             return problems.isEmpty() ? DONE : FAILED;
         } catch (IllegalArgumentException e) {
             throw new ParameterException(bulk, e.getMessage());
         } catch (IOException | IllegalStateException e) {
-            print(bulk.getErr(), "kv jepsen bulk: " + Reason.of(e));
+            print(bulk.getErr(), "kv jepsen bulk: " + ExceptionMessages.of(e));
             return FAILED;
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
@@ -181,10 +182,12 @@ public final class JepsenCommand implements Runnable {
                         control, "no etcd found: give its path with --etcd or ETCD_BIN, or put it on the PATH"));
         Path folder = results != null ? results : Path.of("target", "jepsen");
         int plain = MatrixCommand.runAll(
-                new MatrixRun(new EtcdServer(etcd, List.of()), folder, line -> print(out, line)), Matrix.CONTROLS, out);
+                new MatrixRunner(new EtcdServer(etcd, List.of()), folder, line -> print(out, line)),
+                FaultMatrix.CONTROLS,
+                out);
         int unsafe = MatrixCommand.runAll(
-                new MatrixRun(new EtcdServer(etcd, List.of("--unsafe-no-fsync")), folder, line -> print(out, line)),
-                List.of(Matrix.WITHOUT_FSYNC),
+                new MatrixRunner(new EtcdServer(etcd, List.of("--unsafe-no-fsync")), folder, line -> print(out, line)),
+                List.of(FaultMatrix.WITHOUT_FSYNC),
                 out);
         return Math.max(plain, unsafe);
     }
@@ -203,7 +206,7 @@ public final class JepsenCommand implements Runnable {
         } catch (IOException noNamespace) {
             print(out, String.valueOf(noNamespace.getMessage()));
         }
-        List<Capability> found = Capability.probe();
+        List<MachineCapability> found = MachineCapability.probe();
         found.forEach(each ->
                 print(out, String.format("%-14s %-4s %s", each.name(), each.present() ? "yes" : "NO", each.detail())));
         print(
@@ -211,7 +214,7 @@ public final class JepsenCommand implements Runnable {
                 String.format(
                         "%-14s %s",
                         "etcd", EtcdServer.find().map(Path::toString).orElse("none (ETCD_BIN, PATH)")));
-        return found.stream().allMatch(Capability::present) ? DONE : FAILED;
+        return found.stream().allMatch(MachineCapability::present) ? DONE : FAILED;
     }
 
     @Command(
@@ -239,15 +242,16 @@ public final class JepsenCommand implements Runnable {
                 throw new IllegalArgumentException(
                         file + " is a history of " + name + ", not of " + named + ": leave --workload out");
             }
-            Workload workload = Workloads.create(name, 1, false);
-            List<CheckResult> results = Judgement.again(file, saved, workload);
-            print(check.getOut(), Report.verdicts(results));
+            Workload workload = WorkloadCatalog.create(name, 1, false);
+            List<CheckResult> results = CheckerRunner.recheck(file, saved, workload);
+            print(check.getOut(), TextReport.verdicts(results));
             return results.stream().allMatch(result -> result.verdict() == Verdict.VALID) ? DONE : FAILED;
         } catch (IllegalArgumentException e) {
             throw new ParameterException(check, e.getMessage());
         } catch (IOException e) {
-            String reason =
-                    Files.isRegularFile(file) ? Reason.of(e) : "no file " + file + ": name a run's history.jsonl";
+            String reason = Files.isRegularFile(file)
+                    ? ExceptionMessages.of(e)
+                    : "no file " + file + ": name a run's history.jsonl";
             print(check.getErr(), "kv jepsen check: " + reason);
             return FAILED;
         }

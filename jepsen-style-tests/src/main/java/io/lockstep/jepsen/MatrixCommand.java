@@ -1,11 +1,11 @@
 package io.lockstep.jepsen;
 
 import io.lockstep.harness.process.UserNamespace;
-import io.lockstep.jepsen.matrix.Cell;
-import io.lockstep.jepsen.matrix.Matrix;
-import io.lockstep.jepsen.matrix.MatrixRun;
-import io.lockstep.jepsen.matrix.Result;
-import io.lockstep.jepsen.matrix.Totals;
+import io.lockstep.jepsen.matrix.CellResult;
+import io.lockstep.jepsen.matrix.FaultMatrix;
+import io.lockstep.jepsen.matrix.MatrixCell;
+import io.lockstep.jepsen.matrix.MatrixRunner;
+import io.lockstep.jepsen.matrix.ResultSummary;
 import io.lockstep.jepsen.nemesis.FaultKind.Group;
 import io.lockstep.proto.time.GoDuration;
 import java.io.IOException;
@@ -46,7 +46,7 @@ final class MatrixCommand implements Callable<Integer> {
 
     @ArgGroup(multiplicity = "1")
     @Nullable
-    What what;
+    Mode what;
 
     @Option(
             names = "--groups",
@@ -60,7 +60,7 @@ final class MatrixCommand implements Callable<Integer> {
     ServerOptions servers = new ServerOptions();
 
     /** The modes of the command, of which exactly one is required. */
-    static final class What {
+    static final class Mode {
         @Option(names = "--smoke", description = "Runs most workloads and fault groups once, in under five minutes.")
         boolean smoke;
 
@@ -91,22 +91,24 @@ final class MatrixCommand implements Callable<Integer> {
             throw new ParameterException(spec.commandLine(), "--groups: " + e.getMessage());
         }
         if (what.sum) {
-            List<Result> results = Result.read(MatrixRun.fileIn(servers.results));
+            List<CellResult> results = CellResult.read(MatrixRunner.fileIn(servers.results));
             if (results.isEmpty()) {
                 throw new ParameterException(
                         spec.commandLine(), servers.results + " has no results: name a soak's folder with --results");
             }
-            JepsenCommand.print(out, Totals.of(results));
+            JepsenCommand.print(out, ResultSummary.of(results));
             return 0;
         }
         OptionalInt inside = UserNamespace.runAgain();
         if (inside.isPresent()) {
             return inside.getAsInt();
         }
-        MatrixRun run;
+        MatrixRunner run;
         try {
-            run = new MatrixRun(servers.kind(), servers.results, line -> JepsenCommand.print(out, line));
-            return what.soak == null ? runAll(run, Matrix.SMOKE, out) : soak(run, duration(what.soak), groups, out);
+            run = new MatrixRunner(servers.kind(), servers.results, line -> JepsenCommand.print(out, line));
+            return what.soak == null
+                    ? runAll(run, FaultMatrix.SMOKE, out)
+                    : soak(run, duration(what.soak), groups, out);
         } catch (IllegalArgumentException e) {
             throw new ParameterException(spec.commandLine(), e.getMessage());
         }
@@ -132,16 +134,16 @@ final class MatrixCommand implements Callable<Integer> {
     }
 
     /** Runs the tests, and returns 0 if each had the expected result. */
-    static int runAll(MatrixRun run, List<Cell> cells, PrintWriter out) throws IOException {
-        List<Result> results = new ArrayList<>();
+    static int runAll(MatrixRunner run, List<MatrixCell> cells, PrintWriter out) throws IOException {
+        List<CellResult> results = new ArrayList<>();
         int wrong = 0;
-        for (Cell cell : cells) {
-            MatrixRun.Ran ran = run.run(cell);
+        for (MatrixCell cell : cells) {
+            MatrixRunner.Ran ran = run.run(cell);
             results.add(ran.result());
             wrong += ran.asExpected() ? 0 : 1;
         }
-        int operations = results.stream().mapToInt(Result::operations).sum();
-        int faults = results.stream().mapToInt(Result::faults).sum();
+        int operations = results.stream().mapToInt(CellResult::operations).sum();
+        int faults = results.stream().mapToInt(CellResult::faults).sum();
         JepsenCommand.print(
                 out,
                 String.format(
@@ -150,14 +152,14 @@ final class MatrixCommand implements Callable<Integer> {
         return wrong == 0 ? 0 : 1;
     }
 
-    private int soak(MatrixRun run, Duration time, Set<Group> groups, PrintWriter out) throws IOException {
+    private int soak(MatrixRunner run, Duration time, Set<Group> groups, PrintWriter out) throws IOException {
         long endNanos = System.nanoTime() + time.toNanos();
         boolean allValid = true;
         while (System.nanoTime() - endNanos < 0) {
-            allValid &= run.run(Matrix.after(Result.read(MatrixRun.fileIn(run.results())), groups))
+            allValid &= run.run(FaultMatrix.nextAfter(CellResult.read(MatrixRunner.fileIn(run.results())), groups))
                     .asExpected();
         }
-        JepsenCommand.print(out, Totals.of(Result.read(MatrixRun.fileIn(run.results()))));
+        JepsenCommand.print(out, ResultSummary.of(CellResult.read(MatrixRunner.fileIn(run.results()))));
         return allValid ? 0 : 1;
     }
 }

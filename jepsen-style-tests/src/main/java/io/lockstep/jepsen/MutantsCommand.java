@@ -1,7 +1,7 @@
 package io.lockstep.jepsen;
 
 import io.lockstep.jepsen.mutant.Mutant;
-import io.lockstep.jepsen.mutant.MutantRun;
+import io.lockstep.jepsen.mutant.MutantRunner;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.net.URISyntaxException;
@@ -75,7 +75,7 @@ final class MutantsCommand implements Callable<Integer> {
         JepsenCommand.print(out, "| --- | --- | --- | --: | --: | --- |");
         int missed = 0;
         for (Mutant mutant : mutants) {
-            MutantRun.Findings findings = findings(new MutantRun(results), mutant);
+            MutantRunner.Findings findings = findings(new MutantRunner(results), mutant);
             missed += findings.found() < findings.runs() ? 1 : 0;
             JepsenCommand.print(
                     out,
@@ -94,11 +94,11 @@ final class MutantsCommand implements Callable<Integer> {
     }
 
     /** A bug that keeps the cluster from starting counts as not found, because no checker has seen it. */
-    private MutantRun.Findings findings(MutantRun run, Mutant mutant) {
+    private MutantRunner.Findings findings(MutantRunner run, Mutant mutant) {
         try {
             return run.run(mutant, firstSeed, seeds);
         } catch (IOException e) {
-            return new MutantRun.Findings(0, seeds, List.of(), "BROKEN: " + e.getMessage());
+            return new MutantRunner.Findings(0, seeds, List.of(), "BROKEN: " + e.getMessage());
         }
     }
 

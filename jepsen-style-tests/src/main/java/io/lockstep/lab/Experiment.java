@@ -6,7 +6,7 @@ import io.lockstep.api.Ack;
 import io.lockstep.api.KVGrpc;
 import io.lockstep.api.PutRequest;
 import io.lockstep.api.RangeRequest;
-import io.lockstep.harness.process.Pause;
+import io.lockstep.harness.process.Wait;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.EnumMap;
@@ -27,21 +27,22 @@ final class Experiment {
 
     private static final Duration LONGEST_WARM_UP = Duration.ofSeconds(30);
 
-    private final Stage stage;
-    private final Lab.Options options;
-    private final Progress progress;
-    private final Circumstances circumstances;
+    private final LabCluster labCluster;
+    private final LabRunner.Options options;
+    private final ProgressDisplay progress;
+    private final RunMetadataCollector metadata;
 
-    Experiment(Stage stage, Lab.Options options, Progress progress, Circumstances circumstances) {
-        this.stage = stage;
+    Experiment(
+            LabCluster labCluster, LabRunner.Options options, ProgressDisplay progress, RunMetadataCollector metadata) {
+        this.labCluster = labCluster;
         this.options = options;
         this.progress = progress;
-        this.circumstances = circumstances;
+        this.metadata = metadata;
     }
 
     /** @throws IOException if the cluster does not come up */
     void awaitReady() throws IOException {
-        String missing = stage.awaitReady(READY);
+        String missing = labCluster.awaitReady(READY);
         if (!missing.isEmpty()) {
             throw new IOException("the cluster did not start: " + missing);
         }
@@ -50,31 +51,31 @@ final class Experiment {
     Observations run() throws IOException, InterruptedException {
         everyMemberHas("lab/price");
         progress.phase("warming up");
-        try (Traffic traffic = Traffic.start(stage, options.seed())) {
+        try (OpenLoopLoadGenerator traffic = OpenLoopLoadGenerator.start(labCluster, options.seed())) {
             warmUp(traffic);
             progress.phase("the workload runs without a fault");
             long originNanos = System.nanoTime();
-            Faults faults = new Faults(stage, options.seconds(), progress, originNanos);
+            LabFaultInjector faults = new LabFaultInjector(labCluster, options.seconds(), progress, originNanos);
             try {
                 faults.run(options.seed());
             } catch (IOException | RuntimeException e) {
-                circumstances.missing("the rest of the workload", e);
+                metadata.missing("the rest of the workload", e);
             }
             long endedNanos = System.nanoTime();
-            List<Sample> samples = traffic.finish();
+            List<CallSample> samples = traffic.finish();
             progress.phase("reading back what was written");
             try {
                 everyMemberHas("lab/end");
             } catch (IOException e) {
-                circumstances.missing("whether all members caught up in the end", e);
+                metadata.missing("whether all members caught up in the end", e);
             }
             return new Observations(originNanos, endedNanos, faults.done(), samples, found(), traffic.latestNanos());
         }
     }
 
-    private static void warmUp(Traffic traffic) {
-        Pause.millis(WARM_UP.toMillis());
-        Pause.until(LONGEST_WARM_UP.minus(WARM_UP), 100, traffic::isFluent);
+    private static void warmUp(OpenLoopLoadGenerator traffic) {
+        Wait.millis(WARM_UP.toMillis());
+        Wait.until(LONGEST_WARM_UP.minus(WARM_UP), 100, traffic::isKeepingUp);
     }
 
     /** Repeats a put until every member has applied it, which proves that all members are up and have caught up. */
@@ -83,7 +84,7 @@ final class Experiment {
                 .setKey(ByteString.copyFromUtf8(key))
                 .setAck(Ack.ACK_ALL)
                 .build();
-        String problem = Pause.poll(READY, 100, () -> problemOf(request), String::isEmpty);
+        String problem = Wait.poll(READY, 100, () -> problemOf(request), String::isEmpty);
         if (!problem.isEmpty()) {
             throw new IOException("not all members are up to date: " + problem);
         }
@@ -98,10 +99,10 @@ final class Experiment {
         }
     }
 
-    private Map<Setting, Set<String>> found() {
-        Map<Setting, Set<String>> found = new EnumMap<>(Setting.class);
-        for (Setting setting : Setting.writes()) {
-            String prefix = Sample.prefix(setting);
+    private Map<ConsistencyOrAckLevel, Set<String>> found() {
+        Map<ConsistencyOrAckLevel, Set<String>> found = new EnumMap<>(ConsistencyOrAckLevel.class);
+        for (ConsistencyOrAckLevel level : ConsistencyOrAckLevel.writes()) {
+            String prefix = CallSample.prefix(level);
             String end = prefix.substring(0, prefix.length() - 1) + (char) ('/' + 1);
             RangeRequest all = RangeRequest.newBuilder()
                     .setKey(ByteString.copyFromUtf8(prefix))
@@ -114,15 +115,17 @@ final class Experiment {
                         .range(all)
                         .getKvsList()
                         .forEach(kv -> keys.add(kv.getKey().toStringUtf8()));
-                found.put(setting, keys);
+                found.put(level, keys);
             } catch (StatusRuntimeException e) {
-                circumstances.missing("which writes with " + setting.label() + " were lost", e);
+                metadata.missing("which writes with " + level.label() + " were lost", e);
             }
         }
         return found;
     }
 
     private KVGrpc.KVBlockingStub kv() {
-        return KVGrpc.newBlockingStub(stage.channel(1)).withDeadlineAfter(CALL).withMaxInboundMessageSize(256 << 20);
+        return KVGrpc.newBlockingStub(labCluster.channel(1))
+                .withDeadlineAfter(CALL)
+                .withMaxInboundMessageSize(256 << 20);
     }
 }

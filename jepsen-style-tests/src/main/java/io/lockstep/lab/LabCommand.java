@@ -1,7 +1,7 @@
 package io.lockstep.lab;
 
 import io.grpc.StatusRuntimeException;
-import io.lockstep.proto.failure.Reason;
+import io.lockstep.proto.failure.ExceptionMessages;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;
@@ -75,7 +75,7 @@ public final class LabCommand implements Callable<Integer> {
         try {
             return run(chosen, line);
         } catch (IOException | IllegalStateException | StatusRuntimeException e) {
-            line.getErr().println("kv lab: " + Reason.of(e).replace('\n', ' '));
+            line.getErr().println("kv lab: " + ExceptionMessages.of(e).replace('\n', ' '));
             return FAILED;
         }
     }
@@ -84,20 +84,21 @@ public final class LabCommand implements Callable<Integer> {
         Path page = out.toString().endsWith(".html") ? out : out.resolve(PAGE);
         String command = "kv lab --seconds " + seconds + " --seed " + chosen + (inProcess ? " --in-process" : "");
         boolean terminal = Boolean.getBoolean("kv.terminal") && System.getenv("NO_COLOR") == null;
-        LabRun run;
-        Duration expected = Duration.ofSeconds(seconds).plus(Lab.BESIDE);
-        try (Progress progress = new Progress(System.err, terminal, expected)) {
-            run = Lab.run(new Lab.Options(seconds, chosen, page, inProcess, STOCK_OF_EACH, command), progress);
+        LabResults run;
+        Duration expected = Duration.ofSeconds(seconds).plus(LabRunner.OVERHEAD);
+        try (ProgressDisplay progress = new ProgressDisplay(System.err, terminal, expected)) {
+            run = LabRunner.run(
+                    new LabRunner.Options(seconds, chosen, page, inProcess, STOCK_OF_EACH, command), progress);
         }
         PrintWriter table = line.getOut();
         if (run.circumstances().inProcess() && !inProcess) {
             table.println("The members ran in one process. \"kv jepsen probe\" says what network namespaces need.");
             table.println();
         }
-        table.println(LabTable.of(run, terminal && System.console() != null));
+        table.println(TerminalResultTable.of(run, terminal && System.console() != null));
         table.println();
         table.println("page: " + page);
         table.flush();
-        return Assessment.of(run).passed() ? DONE : FAILED;
+        return RunVerdict.of(run).passed() ? DONE : FAILED;
     }
 }

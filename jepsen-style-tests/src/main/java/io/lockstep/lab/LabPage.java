@@ -1,9 +1,9 @@
 package io.lockstep.lab;
 
-import io.lockstep.charts.Band;
-import io.lockstep.charts.Page;
-import io.lockstep.lab.LabRun.ReadFigures;
-import io.lockstep.lab.LabRun.WriteFigures;
+import io.lockstep.charts.HtmlPage;
+import io.lockstep.charts.ShadedBand;
+import io.lockstep.lab.LabResults.ReadFigures;
+import io.lockstep.lab.LabResults.WriteFigures;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -16,18 +16,18 @@ import java.util.stream.IntStream;
 
 /** Renders a run as a self-contained HTML page. */
 final class LabPage {
-    private final LabRun run;
-    private final Charts charts;
-    private final Captions captions;
-    private final Page page = new Page("Lockstep lab: replication against synchronisation");
+    private final LabResults run;
+    private final LabCharts charts;
+    private final ChartCaptions captions;
+    private final HtmlPage page = new HtmlPage("Lockstep lab: replication against synchronisation");
 
-    private LabPage(LabRun run) {
+    private LabPage(LabResults run) {
         this.run = run;
-        this.charts = new Charts(run);
-        this.captions = new Captions(run);
+        this.charts = new LabCharts(run);
+        this.captions = new ChartCaptions(run);
     }
 
-    static String of(LabRun run) {
+    static String of(LabResults run) {
         return new LabPage(run).write();
     }
 
@@ -48,12 +48,12 @@ final class LabPage {
 
     private void head() {
         page.headline("Replication against synchronisation");
-        page.paragraph(Guide.TRADE_OFF);
+        page.paragraph(PageExplanations.TRADE_OFF);
         page.paragraph(captions.overview());
     }
 
     private void notices() {
-        Assessment assessment = Assessment.of(run);
+        RunVerdict assessment = RunVerdict.of(run);
         if (!assessment.violations().isEmpty()) {
             page.notice("The cluster broke a guarantee: " + String.join("; ", assessment.violations()) + ".");
         }
@@ -68,33 +68,35 @@ final class LabPage {
     }
 
     private void tiles() {
-        List<Page.Tile> tiles = new ArrayList<>();
-        ReadFigures stale = run.read(Setting.STALE);
+        List<HtmlPage.Tile> tiles = new ArrayList<>();
+        ReadFigures stale = run.read(ConsistencyOrAckLevel.STALE);
         if (run.hasMinority()) {
-            tiles.add(new Page.Tile(
-                    Numbers.percent(stale.minority()) + " / "
-                            + Numbers.percent(run.read(Setting.LINEARIZABLE).minority()),
+            tiles.add(new HtmlPage.Tile(
+                    NumberFormatter.percent(stale.minority()) + " / "
+                            + NumberFormatter.percent(
+                                    run.read(ConsistencyOrAckLevel.LINEARIZABLE).minority()),
                     "of stale / linearizable reads answered in the minority"));
         }
         stale.stalestProven()
-                .ifPresent(stalest -> tiles.add(new Page.Tile(
-                        Numbers.millis(stalest.x()),
-                        "true staleness of the stalest proven read; it proved " + Numbers.millis(stalest.y()))));
+                .ifPresent(stalest -> tiles.add(new HtmlPage.Tile(
+                        NumberFormatter.millis(stalest.x()),
+                        "true staleness of the stalest proven read; it proved "
+                                + NumberFormatter.millis(stalest.y()))));
         if (run.proof().compared() > 0) {
-            tiles.add(new Page.Tile(
-                    Numbers.count(run.proof().violations()) + " of "
-                            + Numbers.count(run.proof().compared()),
+            tiles.add(new HtmlPage.Tile(
+                    NumberFormatter.count(run.proof().violations()) + " of "
+                            + NumberFormatter.count(run.proof().compared()),
                     "answers were staler than they had proven"));
         }
-        tiles.add(new Page.Tile(
-                Setting.writes().stream()
-                        .map(setting -> Numbers.count(run.write(setting).lost()))
+        tiles.add(new HtmlPage.Tile(
+                ConsistencyOrAckLevel.writes().stream()
+                        .map(level -> NumberFormatter.count(run.write(level).lost()))
                         .collect(Collectors.joining(" / ")),
                 "acknowledged writes lost: accepted / quorum / all"));
         if (run.hasShop()) {
-            tiles.add(new Page.Tile(
-                    Numbers.count(run.shop().staleReads().oversold()) + " / "
-                            + Numbers.count(run.shop().transactions().oversold()),
+            tiles.add(new HtmlPage.Tile(
+                    NumberFormatter.count(run.shop().staleReads().oversold()) + " / "
+                            + NumberFormatter.count(run.shop().transactions().oversold()),
                     "items oversold by stale reads / by transactions"));
         }
         page.tiles(tiles);
@@ -105,17 +107,17 @@ final class LabPage {
                 "What to choose",
                 "Keep the defaults unless a row describes your case. If a write depends on what you read, use a"
                         + " transaction, whatever the level of the read. The last three columns are from this run.");
-        page.texts("Reads", Guide.choices(run, Setting.reads()));
-        page.texts("Writes", Guide.choices(run, Setting.writes()));
-        page.terms(Guide.TERMS);
+        page.texts("Reads", PageExplanations.choices(run, ConsistencyOrAckLevel.reads()));
+        page.texts("Writes", PageExplanations.choices(run, ConsistencyOrAckLevel.writes()));
+        page.terms(PageExplanations.TERMS);
     }
 
     private void availability() {
         page.section(
                 "Which calls were answered",
-                "Each client calls one member, " + Traffic.CALLS_PER_SECOND
+                "Each client calls one member, " + OpenLoopLoadGenerator.CALLS_PER_SECOND
                         + " times a second at each level. A call fails if it is refused or takes more than a second.");
-        IntStream.rangeClosed(1, Stage.NODES)
+        IntStream.rangeClosed(1, LabCluster.NODES)
                 .boxed()
                 .sorted(Comparator.comparing(node -> node != run.cutOffNode()))
                 .forEach(node -> page.figure(charts.answers(node), captions.member(node)));
@@ -129,9 +131,10 @@ final class LabPage {
         page.figure("Latency of each level", charts.latencies(), "Each bar runs from the median to the p99.");
         page.figure(
                 "Reads over time",
-                charts.latencyOverTime(Setting.reads()),
+                charts.latencyOverTime(ConsistencyOrAckLevel.reads()),
                 "A line has a gap where no call was answered.");
-        page.figure("Writes over time", charts.latencyOverTime(Setting.writes()), captions.writesOverTime());
+        page.figure(
+                "Writes over time", charts.latencyOverTime(ConsistencyOrAckLevel.writes()), captions.writesOverTime());
     }
 
     private void staleness() {
@@ -144,7 +147,7 @@ final class LabPage {
     }
 
     private void writes() {
-        if (run.writes().stream().allMatch(write -> write.lost() == LabRun.UNKNOWN)) {
+        if (run.writes().stream().allMatch(write -> write.lost() == LabResults.UNKNOWN)) {
             return;
         }
         page.section(
@@ -179,16 +182,16 @@ final class LabPage {
         for (ReadFigures each : run.reads()) {
             reads.add(List.of(
                     each.setting().label(),
-                    Captions.of(each.all()),
-                    Numbers.percent(each.all()),
-                    Captions.of(each.minority()),
-                    Numbers.millis(each.healthy().medianMillis()),
-                    Numbers.millis(each.healthy().p99Millis()),
-                    Numbers.millis(each.faulty().medianMillis()),
-                    Numbers.millis(each.faulty().p99Millis()),
-                    Numbers.millis(each.maxTrueMillis()),
-                    Numbers.millis(each.maxProvenMillis()),
-                    Numbers.count(each.broken())));
+                    ChartCaptions.of(each.all()),
+                    NumberFormatter.percent(each.all()),
+                    ChartCaptions.of(each.minority()),
+                    NumberFormatter.millis(each.healthy().medianMillis()),
+                    NumberFormatter.millis(each.healthy().p99Millis()),
+                    NumberFormatter.millis(each.faulty().medianMillis()),
+                    NumberFormatter.millis(each.faulty().p99Millis()),
+                    NumberFormatter.millis(each.maxTrueMillis()),
+                    NumberFormatter.millis(each.maxProvenMillis()),
+                    NumberFormatter.count(each.broken())));
         }
         page.table("Reads", reads);
         List<List<String>> writes = new ArrayList<>();
@@ -207,28 +210,28 @@ final class LabPage {
         for (WriteFigures each : run.writes()) {
             writes.add(List.of(
                     each.setting().label(),
-                    Captions.of(each.all()),
-                    Numbers.percent(each.all()),
-                    Captions.of(each.minority()),
-                    Numbers.millis(each.healthy().medianMillis()),
-                    Numbers.millis(each.healthy().p99Millis()),
-                    Numbers.millis(each.faulty().medianMillis()),
-                    Numbers.millis(each.faulty().p99Millis()),
-                    Numbers.count(each.lost()),
-                    Numbers.count(each.unacknowledgedFound()),
-                    Numbers.count(each.namedMissing())));
+                    ChartCaptions.of(each.all()),
+                    NumberFormatter.percent(each.all()),
+                    ChartCaptions.of(each.minority()),
+                    NumberFormatter.millis(each.healthy().medianMillis()),
+                    NumberFormatter.millis(each.healthy().p99Millis()),
+                    NumberFormatter.millis(each.faulty().medianMillis()),
+                    NumberFormatter.millis(each.faulty().p99Millis()),
+                    NumberFormatter.count(each.lost()),
+                    NumberFormatter.count(each.unacknowledgedFound()),
+                    NumberFormatter.count(each.namedMissing())));
         }
         page.table("Writes", writes);
     }
 
     private void method() {
         page.section("How it was measured", "");
-        page.list(Guide.METHOD);
+        page.list(PageExplanations.METHOD);
         Map<String, String> facts = new LinkedHashMap<>();
         facts.put("command", run.circumstances().command());
         facts.putAll(run.circumstances().facts());
-        for (Incident fault : run.faults()) {
-            Optional<Band> band = run.bands().stream()
+        for (InjectedFault fault : run.faults()) {
+            Optional<ShadedBand> band = run.bands().stream()
                     .filter(each -> each.label().startsWith(fault.kind().label()))
                     .findFirst();
             band.ifPresent(each -> facts.put(

@@ -21,9 +21,9 @@ import java.util.Set;
 record Observations(
         long originNanos,
         long endedNanos,
-        List<Incident> faults,
-        List<Sample> samples,
-        Map<Setting, Set<String>> found,
+        List<InjectedFault> faults,
+        List<CallSample> samples,
+        Map<ConsistencyOrAckLevel, Set<String>> found,
         long latestNanos) {
 
     Observations {
@@ -41,7 +41,7 @@ record Observations(
         try (BufferedWriter out = Files.newBufferedWriter(file)) {
             out.write(
                     "setting,member,sequence,sent_s,ended_s,result,asked_revision,revision,proven_ms,served,missing\n");
-            for (Sample sample : samples) {
+            for (CallSample sample : samples) {
                 out.write(String.format(
                         Locale.ROOT,
                         "%s,n%d,%d,%.6f,%.6f,%s,%d,%d,%s,%s,%d%n",
@@ -53,7 +53,7 @@ record Observations(
                         sample.result(),
                         sample.askedRevision(),
                         sample.revision(),
-                        sample.provenMillis() == Sample.UNPROVEN ? "" : sample.provenMillis(),
+                        sample.provenMillis() == CallSample.UNPROVEN ? "" : sample.provenMillis(),
                         sample.served(),
                         sample.missing()));
             }

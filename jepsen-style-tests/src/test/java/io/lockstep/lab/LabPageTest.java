@@ -2,9 +2,9 @@ package io.lockstep.lab;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.lockstep.harness.cluster.Capability;
-import io.lockstep.harness.process.Browser;
-import io.lockstep.jepsen.run.Machine;
+import io.lockstep.harness.cluster.MachineCapability;
+import io.lockstep.harness.process.HeadlessBrowser;
+import io.lockstep.jepsen.run.MachineRequirements;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;
@@ -32,10 +32,10 @@ final class LabPageTest {
 
     @Test
     void run_withHosts_keepsEveryPromiseAndDrawsAll() throws IOException, InterruptedException {
-        Machine.require(Capability.HOSTS, Capability.LINKS);
+        MachineRequirements.require(MachineCapability.HOSTS, MachineCapability.LINKS);
         Path page = folder.resolve("lab.html");
 
-        LabRun run = run(page, false);
+        LabResults run = run(page, false);
 
         assertThat(run.circumstances().inProcess()).isFalse();
         check(run, page);
@@ -45,52 +45,54 @@ final class LabPageTest {
     void run_withoutHosts_saysSoAndDrawsAll() throws IOException, InterruptedException {
         Path page = folder.resolve("lab.html");
 
-        LabRun run = run(page, true);
+        LabResults run = run(page, true);
 
         assertThat(run.circumstances().inProcess()).isTrue();
         assertThat(Files.readString(page)).contains("ran in one process");
         check(run, page);
     }
 
-    private static LabRun run(Path page, boolean inProcess) throws IOException, InterruptedException {
+    private static LabResults run(Path page, boolean inProcess) throws IOException, InterruptedException {
         ByteArrayOutputStream told = new ByteArrayOutputStream();
-        Lab.Options options =
-                new Lab.Options(SECONDS, 5, page, inProcess, STOCK_OF_EACH, "kv lab --seconds " + SECONDS);
-        try (Progress progress =
-                new Progress(new PrintStream(told, true, StandardCharsets.UTF_8), false, Duration.ofSeconds(SECONDS))) {
-            LabRun run = Lab.run(options, progress);
+        LabRunner.Options options =
+                new LabRunner.Options(SECONDS, 5, page, inProcess, STOCK_OF_EACH, "kv lab --seconds " + SECONDS);
+        try (ProgressDisplay progress = new ProgressDisplay(
+                new PrintStream(told, true, StandardCharsets.UTF_8), false, Duration.ofSeconds(SECONDS))) {
+            LabResults run = LabRunner.run(options, progress);
             System.out.println(told.toString(StandardCharsets.UTF_8));
-            System.out.println(LabTable.of(run, false));
+            System.out.println(TerminalResultTable.of(run, false));
             return run;
         }
     }
 
-    private static void check(LabRun run, Path page) throws IOException, InterruptedException {
+    private static void check(LabResults run, Path page) throws IOException, InterruptedException {
         checkFigures(run);
-        assertThat(Assessment.of(run).violations()).isEmpty();
-        var browser = Browser.find();
+        assertThat(RunVerdict.of(run).violations()).isEmpty();
+        var browser = HeadlessBrowser.find();
         Assumptions.assumeTrue(browser.isPresent(), "no chromium on the PATH: the page was not opened");
         assertThat(browser.orElseThrow().drawnCharts(page)).hasSize(CHARTS);
     }
 
-    private static void checkFigures(LabRun run) {
+    private static void checkFigures(LabResults run) {
         assertThat(run.faults())
-                .extracting(Incident::kind)
-                .containsExactly(Incident.Kind.PARTITION, Incident.Kind.SLOW, Incident.Kind.CRASH);
+                .extracting(InjectedFault::kind)
+                .containsExactly(InjectedFault.Kind.PARTITION, InjectedFault.Kind.SLOW, InjectedFault.Kind.CRASH);
         assertThat(run.proof().compared()).as("answers with a proven bound").isPositive();
         assertThat(run.proof().violations()).as("answers staler than proven").isZero();
-        for (LabRun.ReadFigures read : run.reads()) {
+        for (LabResults.ReadFigures read : run.reads()) {
             assertThat(read.broken()).as("promises broken: " + read).isZero();
             assertThat(read.all().answered()).as("answered: " + read).isPositive();
         }
-        assertThat(run.read(Setting.LINEARIZABLE).minority().answered())
+        assertThat(run.read(ConsistencyOrAckLevel.LINEARIZABLE).minority().answered())
                 .as("linearizable reads answered in the minority")
                 .isZero();
-        assertThat(run.read(Setting.STALE).minority().failed())
+        assertThat(run.read(ConsistencyOrAckLevel.STALE).minority().failed())
                 .as("stale reads that failed in the minority")
                 .isZero();
-        assertThat(run.write(Setting.QUORUM).lost()).as("quorum writes lost").isZero();
-        assertThat(run.write(Setting.ALL).lost())
+        assertThat(run.write(ConsistencyOrAckLevel.QUORUM).lost())
+                .as("quorum writes lost")
+                .isZero();
+        assertThat(run.write(ConsistencyOrAckLevel.ALL).lost())
                 .as("writes on all members lost")
                 .isZero();
         assertThat(run.shop().transactions().sold()).isEqualTo(run.shop().stock());

@@ -7,7 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import com.google.common.util.concurrent.RateLimiter;
-import io.lockstep.harness.network.Relay;
+import io.lockstep.harness.network.TcpRelay;
 import io.lockstep.jepsen.archive.PrivateCa;
 import io.lockstep.jepsen.archive.S3Server;
 import io.lockstep.node.archive.store.Store;
@@ -44,7 +44,7 @@ import software.amazon.awssdk.services.s3.model.ObjectLockLegalHoldStatus;
 @Tag("full")
 @Timeout(value = 180, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 final class RealServerTest {
-    private static final Relay.Gate OPEN = bytes -> {};
+    private static final TcpRelay.Gate OPEN = bytes -> {};
     private static S3Server server;
 
     private final Map<String, String> variables = server.variables();
@@ -52,7 +52,7 @@ final class RealServerTest {
     private final List<String> tunnels = new CopyOnWriteArrayList<>();
     private final CountDownLatch end = new CountDownLatch(1);
     private String config = "";
-    private Duration silence = WatchedHttp.SILENCE;
+    private Duration silence = StallDetectingHttpClient.SILENCE;
 
     @BeforeAll
     static void start(@TempDir Path temp) throws Exception {
@@ -102,14 +102,14 @@ final class RealServerTest {
         return message;
     }
 
-    private int relay(Relay.Doorkeeper doorkeeper) throws IOException {
-        Relay relay = new Relay(new InetSocketAddress("127.0.0.1", 0), server.address, doorkeeper);
+    private int relay(TcpRelay.GateSelector gateSelector) throws IOException {
+        TcpRelay relay = new TcpRelay(new InetSocketAddress("127.0.0.1", 0), server.address, gateSelector);
         opened.add(relay);
         return relay.port();
     }
 
-    private Store behind(Relay.Gate up, Relay.Gate down) throws IOException {
-        int port = relay(accepted -> Optional.of(new Relay.Gates(up, down)));
+    private Store behind(TcpRelay.Gate up, TcpRelay.Gate down) throws IOException {
+        int port = relay(accepted -> Optional.of(new TcpRelay.Gates(up, down)));
         return open("s3://backups/link?region=test&endpoint=https://127.0.0.1:" + port);
     }
 
@@ -128,7 +128,7 @@ final class RealServerTest {
                                                             + "\r\nProxy-Authenticate: Basic realm=\"x\"\r\nConnection: close\r\nContent-Length: 0")
                                             + "\r\n\r\n")
                                     .getBytes(UTF_8));
-                    return isAllowed ? Optional.of(new Relay.Gates(OPEN, OPEN)) : Optional.empty();
+                    return isAllowed ? Optional.of(new TcpRelay.Gates(OPEN, OPEN)) : Optional.empty();
                 });
     }
 
@@ -267,7 +267,7 @@ final class RealServerTest {
     }
 
     /** Holds up the connection that carries the first megabyte, for good. */
-    private Relay.Gate stallingOnce(CountDownLatch stalled) {
+    private TcpRelay.Gate stallingOnce(CountDownLatch stalled) {
         AtomicLong passed = new AtomicLong();
         return bytes -> {
             if (passed.addAndGet(bytes) > 1 << 20 && stalled.getCount() > 0) {
@@ -305,7 +305,7 @@ final class RealServerTest {
     @Test
     void server_thatIsSilent_isNamed() throws IOException {
         silence = Duration.ofMillis(200);
-        int port = relay(accepted -> Optional.of(new Relay.Gates(OPEN, bytes -> end.await())));
+        int port = relay(accepted -> Optional.of(new TcpRelay.Gates(OPEN, bytes -> end.await())));
 
         assertThat(failureAt("s3://backups?endpoint=https://127.0.0.1:" + port))
                 .contains("127.0.0.1:" + port + " does not answer: the connection made no progress");

@@ -5,31 +5,31 @@ import com.google.protobuf.ByteString;
 import io.lockstep.api.DeleteRangeResponse;
 import io.lockstep.api.RangeRequest;
 import io.lockstep.api.ResponseHeader;
-import io.lockstep.client.internal.call.Caller;
-import io.lockstep.client.internal.call.Delivery;
+import io.lockstep.client.internal.backend.KeyPrefix;
+import io.lockstep.client.internal.backend.KeyspaceBackend;
 import io.lockstep.client.internal.call.Futures;
-import io.lockstep.client.internal.call.Writers;
+import io.lockstep.client.internal.call.NumberedWriteRouter;
+import io.lockstep.client.internal.call.ResultDelivery;
+import io.lockstep.client.internal.call.RpcCaller;
+import io.lockstep.client.internal.conflict.AutoMergeResolver;
 import io.lockstep.client.internal.conflict.ConflictCalls;
 import io.lockstep.client.internal.conflict.ConflictFeed;
-import io.lockstep.client.internal.conflict.Resolver;
-import io.lockstep.client.internal.keys.DirectPort;
-import io.lockstep.client.internal.keys.KeyHistory;
-import io.lockstep.client.internal.keys.PrefixedPort;
-import io.lockstep.client.internal.keys.ReplicaFeed;
-import io.lockstep.client.internal.keys.TimeLookup;
-import io.lockstep.client.internal.lock.Contest;
-import io.lockstep.client.internal.lock.KeptLease;
-import io.lockstep.client.internal.lock.LeaderFeed;
-import io.lockstep.client.internal.lock.QueuePlace;
-import io.lockstep.client.internal.once.Additions;
-import io.lockstep.client.internal.once.Committing;
-import io.lockstep.client.internal.once.MarkPlaces;
-import io.lockstep.client.internal.once.Updating;
-import io.lockstep.client.internal.port.Port;
-import io.lockstep.client.internal.port.Prefix;
-import io.lockstep.client.internal.stream.WatchEvents;
+import io.lockstep.client.internal.keys.DirectKeyspaceBackend;
+import io.lockstep.client.internal.keys.KeyHistoryReader;
+import io.lockstep.client.internal.keys.LocalReplicaUpdater;
+import io.lockstep.client.internal.keys.PrefixedKeyspaceBackend;
+import io.lockstep.client.internal.keys.RevisionAtTimeLookup;
+import io.lockstep.client.internal.lock.AcquireRequest;
+import io.lockstep.client.internal.lock.ElectionLeaderObserver;
+import io.lockstep.client.internal.lock.KeptAliveLease;
+import io.lockstep.client.internal.lock.LockQueueEntry;
+import io.lockstep.client.internal.once.CounterAddBatcher;
+import io.lockstep.client.internal.once.ExactlyOnceCommit;
+import io.lockstep.client.internal.once.IdempotencyKeyPrefixes;
+import io.lockstep.client.internal.once.ReadModifyWrite;
+import io.lockstep.client.internal.stream.ResumableWatch;
+import io.lockstep.client.internal.stream.WatchEventDispatcher;
 import io.lockstep.client.internal.stream.WatchPublisher;
-import io.lockstep.client.internal.stream.WatchStream;
 import io.lockstep.proto.write.AddRequest;
 import io.lockstep.proto.write.AddResponse;
 import java.time.Duration;
@@ -54,34 +54,34 @@ import java.util.function.Function;
 public final class AsyncKeyspace {
     private static final Codec<String> TEXT = Codec.ofText(text -> text, text -> text);
 
-    private final Parts parts;
-    private final Caller caller;
-    private final Port port;
-    private final Delivery delivery;
+    private final ClientComponents parts;
+    private final RpcCaller caller;
+    private final KeyspaceBackend backend;
+    private final ResultDelivery delivery;
 
-    AsyncKeyspace(Parts parts, Port port, Delivery delivery) {
+    AsyncKeyspace(ClientComponents parts, KeyspaceBackend backend, ResultDelivery delivery) {
         this.parts = parts;
         this.caller = parts.caller();
-        this.port = port;
+        this.backend = backend;
         this.delivery = delivery;
     }
 
     /** Returns the blocking view of the same keys. */
     public Keyspace blocking() {
-        return new Keyspace(parts, port);
+        return new Keyspace(parts, backend);
     }
 
     /** See {@link Keyspace#withPrefix(String)}. */
     @CheckReturnValue
     public AsyncKeyspace withPrefix(String prefix) {
-        return new AsyncKeyspace(parts, PrefixedPort.of(port, Prefix.NONE.then(prefix)), delivery);
+        return new AsyncKeyspace(parts, PrefixedKeyspaceBackend.of(backend, KeyPrefix.NONE.then(prefix)), delivery);
     }
 
     /** See {@link Keyspace#withTimeout(Duration)}. */
     @CheckReturnValue
     public AsyncKeyspace withTimeout(Duration timeout) {
-        Parts changed = parts.withTimeout(KvClientBuilder.checkTimeout(timeout));
-        return new AsyncKeyspace(changed, port.with(changed.caller()), delivery);
+        ClientComponents changed = parts.withTimeout(KvClientBuilder.checkTimeout(timeout));
+        return new AsyncKeyspace(changed, backend.with(changed.caller()), delivery);
     }
 
     /** See {@link Keyspace#get(String)}. */
@@ -119,7 +119,7 @@ public final class AsyncKeyspace {
     }
 
     private <A> CompletableFuture<A> read(RangeRequest request, Function<Found, A> form) {
-        return delivery.of(port.range(request), answer -> form.apply(Found.of(answer)));
+        return delivery.of(backend.range(request), answer -> form.apply(Found.of(answer)));
     }
 
     /** See {@link Keyspace#list(String)}. */
@@ -137,7 +137,7 @@ public final class AsyncKeyspace {
         RangeRequest request = options.toRequest(ByteString.copyFromUtf8(key));
         return delivery.run(wanted -> {
             ResponseHeader.Builder header = ResponseHeader.newBuilder();
-            port.scan(request, chunk -> {
+            backend.scan(request, chunk -> {
                 wanted.run();
                 header.mergeFrom(chunk.getHeader());
                 Found.of(chunk).forEach(action);
@@ -155,8 +155,8 @@ public final class AsyncKeyspace {
     /** See {@link Keyspace#history(KeyRange, long, long, Consumer)}. The action runs on a thread that it may block. */
     public CompletableFuture<Long> history(
             KeyRange range, long fromRevision, long toRevision, Consumer<Change> action) {
-        return delivery.run(wanted -> new KeyHistory(caller, port, range, wanted, event -> {
-                    if (!MarkPlaces.isMark(event.getKv().getKey())) {
+        return delivery.run(wanted -> new KeyHistoryReader(caller, backend, range, wanted, event -> {
+                    if (!IdempotencyKeyPrefixes.isIdempotencyKey(event.getKv().getKey())) {
                         action.accept(Change.of(event));
                     }
                 })
@@ -165,7 +165,7 @@ public final class AsyncKeyspace {
 
     /** See {@link Keyspace#revisionAt}. */
     public CompletableFuture<Long> revisionAt(Instant time) {
-        return delivery.of(TimeLookup.revisionAt(caller, time), revision -> revision);
+        return delivery.of(RevisionAtTimeLookup.revisionAt(caller, time), revision -> revision);
     }
 
     /** See {@link Keyspace#put(String, String)}. */
@@ -185,7 +185,7 @@ public final class AsyncKeyspace {
 
     /** See {@link Keyspace#put(ByteString, ByteString, PutOptions)}. */
     public CompletableFuture<Acked> put(ByteString key, ByteString value, PutOptions options) {
-        return delivery.of(port.put(options.toRequest(key, value)), Acked::of);
+        return delivery.of(backend.put(options.toRequest(key, value)), Acked::of);
     }
 
     /** See {@link Keyspace#put(String, Object, Codec)}. */
@@ -227,31 +227,33 @@ public final class AsyncKeyspace {
     }
 
     private <A> CompletableFuture<A> add(String key, AddRequest.Builder addition, Function<AddResponse, A> form) {
-        Additions.Place place = new Additions.Place(port.prefix().added(ByteString.copyFromUtf8(key)), key, null);
-        return delivery.of(parts.additions().add(parts.once(), place, addition, Writers.Need.NUMBERS), sum -> {
-            port.saw(sum.getHeader().getRevision());
-            return form.apply(sum);
-        });
+        CounterAddBatcher.CounterLocation location =
+                new CounterAddBatcher.CounterLocation(backend.prefix().addTo(ByteString.copyFromUtf8(key)), key, null);
+        return delivery.of(
+                parts.additions().add(parts.once(), location, addition, NumberedWriteRouter.Need.NUMBERS), sum -> {
+                    backend.observeRevision(sum.getHeader().getRevision());
+                    return form.apply(sum);
+                });
     }
 
     /** See {@link Keyspace#delete(String)}. */
     public CompletableFuture<Boolean> delete(String key) {
-        return delivery.of(port.delete(KeyRange.single(key).toDeletion()), answer -> answer.getDeleted() > 0);
+        return delivery.of(backend.delete(KeyRange.single(key).toDeletion()), answer -> answer.getDeleted() > 0);
     }
 
     /** See {@link Keyspace#delete(KeyRange)}. */
     public CompletableFuture<Long> delete(KeyRange range) {
-        return delivery.of(port.delete(range.toDeletion()), DeleteRangeResponse::getDeleted);
+        return delivery.of(backend.delete(range.toDeletion()), DeleteRangeResponse::getDeleted);
     }
 
     /** See {@link Keyspace#commit(Txn)}. */
     public CompletableFuture<TxnResult> commit(Txn txn) {
-        return delivery.of(port.txn(txn::toRequest), TxnResult::of);
+        return delivery.of(backend.txn(txn::toRequest), TxnResult::of);
     }
 
     /** See {@link Keyspace#commitOnce(Txn)}. */
     public CompletableFuture<TxnResult> commitOnce(Txn txn) {
-        return delivery.of(Committing.start(parts.once(), port, txn.in(port.prefix())), result -> result);
+        return delivery.of(ExactlyOnceCommit.start(parts.once(), backend, txn.in(backend.prefix())), result -> result);
     }
 
     /** See {@link Keyspace#update(String, Function)}. The function runs on the callback executor. */
@@ -263,8 +265,8 @@ public final class AsyncKeyspace {
     /** See {@link Keyspace#update(String, Codec, Function)}. The function runs on the callback executor. */
     public <V> CompletableFuture<Optional<V>> update(
             String key, Codec<V> codec, Function<Optional<V>, Optional<V>> function) {
-        Updating.Order<V> order = new Updating.Order<>(key, codec, function);
-        return delivery.of(Updating.start(parts.once(), port, delivery.results(), order), value -> value);
+        ReadModifyWrite.Arguments<V> arguments = new ReadModifyWrite.Arguments<>(key, codec, function);
+        return delivery.of(ReadModifyWrite.start(parts.once(), backend, delivery.results(), arguments), value -> value);
     }
 
     /**
@@ -272,7 +274,7 @@ public final class AsyncKeyspace {
      * refuses the watch or does not answer within the client's timeout, the future fails and the watch is closed.
      */
     public CompletableFuture<Watch> watch(String prefix, Consumer<WatchEvent> listener) {
-        return watch(WatchOptions.prefix(prefix), listener, WatchEvents::report);
+        return watch(WatchOptions.prefix(prefix), listener, WatchEventDispatcher::report);
     }
 
     /**
@@ -281,7 +283,7 @@ public final class AsyncKeyspace {
      */
     public CompletableFuture<Watch> watch(
             WatchOptions options, Consumer<WatchEvent> listener, Consumer<ClientException> ended) {
-        return delivery.of(stream(options, listener, ended).startedOrClosed(), Watch::new, WatchStream::close);
+        return delivery.of(stream(options, listener, ended).startedOrClosed(), Watch::new, ResumableWatch::close);
     }
 
     /**
@@ -294,25 +296,28 @@ public final class AsyncKeyspace {
 
     Flow.Publisher<WatchEvent> events(WatchOptions options, boolean waits) {
         return new WatchPublisher(
-                (listener, ended) -> stream(options, listener, ended), caller.channels(), caller.listening(), waits);
+                (listener, ended) -> stream(options, listener, ended),
+                caller.balancer(),
+                caller.listenerExecutor(),
+                waits);
     }
 
-    WatchStream stream(WatchOptions options, Consumer<WatchEvent> listener, Consumer<ClientException> ended) {
+    ResumableWatch stream(WatchOptions options, Consumer<WatchEvent> listener, Consumer<ClientException> ended) {
         Objects.requireNonNull(listener, "listener");
         Objects.requireNonNull(ended, "ended");
         Consumer<WatchEvent> noting = event -> {
-            port.saw(event.revision());
-            if (!MarkPlaces.isMark(event.keyValue().keyBytes())) {
+            backend.observeRevision(event.revision());
+            if (!IdempotencyKeyPrefixes.isIdempotencyKey(event.keyValue().keyBytes())) {
                 listener.accept(event);
             }
         };
-        return new WatchEvents(caller, options.progress(), noting, ended)
-                .start(events -> port.watch(options.toRequest(), events));
+        return new WatchEventDispatcher(caller, options.progress(), noting, ended)
+                .start(events -> backend.watch(options.toRequest(), events));
     }
 
     /** See {@link Keyspace#replica(String)}. */
     public CompletableFuture<Replica> replica(String prefix) {
-        return delivery.of(feed(prefix).start(), Replica::new, ReplicaFeed::close);
+        return delivery.of(feed(prefix).start(), Replica::new, LocalReplicaUpdater::close);
     }
 
     /** See {@link Keyspace#replicaInBackground(String)}. */
@@ -320,20 +325,20 @@ public final class AsyncKeyspace {
         return new Replica(feed(prefix).startInBackground());
     }
 
-    private ReplicaFeed feed(String prefix) {
-        Port linearizable = PrefixedPort.of(new DirectPort(caller), port.prefix());
-        return new ReplicaFeed(caller, linearizable, prefix);
+    private LocalReplicaUpdater feed(String prefix) {
+        KeyspaceBackend linearizable = PrefixedKeyspaceBackend.of(new DirectKeyspaceBackend(caller), backend.prefix());
+        return new LocalReplicaUpdater(caller, linearizable, prefix);
     }
 
     /** See {@link Keyspace#openLease(Duration)}. */
     public CompletableFuture<Lease> openLease(Duration ttl) {
-        return delivery.of(KeptLease.open(caller, parts.keepAliver(), ttl), Lease::new, KeptLease::revoke);
+        return delivery.of(KeptAliveLease.open(caller, parts.keepAliveLoop(), ttl), Lease::new, KeptAliveLease::revoke);
     }
 
     /** See {@link Keyspace#mutex(String)}. The methods of the mutex block. */
     @CheckReturnValue
     public Mutex mutex(String name) {
-        return new Mutex(parts, port, name);
+        return new Mutex(parts, backend, name);
     }
 
     /** See {@link Keyspace#latch(String)}. */
@@ -345,7 +350,7 @@ public final class AsyncKeyspace {
     /** See {@link Keyspace#latch(String, String)}. */
     @CheckReturnValue
     public LeaderLatch latch(String name, String value) {
-        return new LeaderLatch(parts, port, name, value);
+        return new LeaderLatch(parts, backend, name, value);
     }
 
     /**
@@ -353,7 +358,9 @@ public final class AsyncKeyspace {
      * earlier callers have released the lock.
      */
     public CompletableFuture<Lock> lock(String name, Lease lease, Duration timeout) {
-        return take(Contest.exclusive(port.prefix().name(name), lease.kept(), ByteString.EMPTY, owner()), timeout);
+        return take(
+                AcquireRequest.exclusive(backend.prefix().name(name), lease.kept(), ByteString.EMPTY, owner()),
+                timeout);
     }
 
     /** Returns the owner of a lock: the thread for a blocking call, and a new object for an asynchronous call. */
@@ -363,72 +370,72 @@ public final class AsyncKeyspace {
 
     /** See {@link Keyspace#readLock(String, Lease, Duration)}. */
     public CompletableFuture<Lock> readLock(String name, Lease lease, Duration timeout) {
-        return take(Contest.read(port.prefix().name(name), lease.kept()), timeout);
+        return take(AcquireRequest.read(backend.prefix().name(name), lease.kept()), timeout);
     }
 
     /** See {@link Keyspace#writeLock(String, Lease, Duration)}. */
     public CompletableFuture<Lock> writeLock(String name, Lease lease, Duration timeout) {
-        return take(Contest.write(port.prefix().name(name), lease.kept()), timeout);
+        return take(AcquireRequest.write(backend.prefix().name(name), lease.kept()), timeout);
     }
 
     /** See {@link Keyspace#permit(String, int, Lease, Duration)}. */
     public CompletableFuture<Lock> permit(String name, int permits, Lease lease, Duration timeout) {
-        return take(Contest.permit(port.prefix().name(name), permits, lease.kept()), timeout);
+        return take(AcquireRequest.permit(backend.prefix().name(name), permits, lease.kept()), timeout);
     }
 
-    CompletableFuture<Lock> take(Contest contest, Duration timeout) {
+    CompletableFuture<Lock> take(AcquireRequest acquireRequest, Duration timeout) {
         return delivery.of(
-                contest.enter(caller, timeout),
+                acquireRequest.enter(caller, timeout),
                 place -> {
-                    port.saw(place.seen().revision());
-                    return new Lock(place, port.prefix());
+                    backend.observeRevision(place.seen().revision());
+                    return new Lock(place, backend.prefix());
                 },
-                QueuePlace::leave);
+                LockQueueEntry::leave);
     }
 
     /**
      * See {@link Keyspace#campaign(String, String, Lease, Duration)}. In this form, each call is a separate candidate.
      */
     public CompletableFuture<Leadership> campaign(String name, String value, Lease lease, Duration timeout) {
-        ByteString stored = port.prefix().name(name);
+        ByteString stored = backend.prefix().name(name);
         return new Elections(caller)
                 .campaign(
                         delivery,
                         stored,
-                        Contest.exclusive(stored, lease.kept(), ByteString.copyFromUtf8(value), owner()),
+                        AcquireRequest.exclusive(stored, lease.kept(), ByteString.copyFromUtf8(value), owner()),
                         timeout);
     }
 
     /** See {@link Keyspace#leader(String)}. */
     public CompletableFuture<Optional<KeyValue>> leader(String name) {
-        return delivery.of(new LeaderFeed(caller, port, name).find(), leader -> leader);
+        return delivery.of(new ElectionLeaderObserver(caller, backend, name).find(), leader -> leader);
     }
 
     /** See {@link Keyspace#observeLeader(String, Consumer)}. */
     public Observer observeLeader(String name, Consumer<Optional<KeyValue>> listener) {
-        return observeLeader(name, listener, WatchEvents::report);
+        return observeLeader(name, listener, WatchEventDispatcher::report);
     }
 
     /** See {@link Keyspace#observeLeader(String, Consumer, Consumer)}. */
     public Observer observeLeader(String name, Consumer<Optional<KeyValue>> listener, Consumer<ClientException> ended) {
         Objects.requireNonNull(listener, "listener");
-        return new Observer(new LeaderFeed(caller, port, name).follow(listener, ended));
+        return new Observer(new ElectionLeaderObserver(caller, backend, name).follow(listener, ended));
     }
 
     /** See {@link Keyspace#barrier(String, int)}. */
     @CheckReturnValue
     public Barrier barrier(String name, int parties) {
-        return new Barrier(caller, port.prefix().name(name), parties, port::saw);
+        return new Barrier(caller, backend.prefix().name(name), parties, backend::observeRevision);
     }
 
     /** See {@link Keyspace#counter(String)}. */
     public Counter counter(String name) {
-        return new Counter(parts, port, name);
+        return new Counter(parts, backend, name);
     }
 
     /** See {@link Keyspace#queue(String)}. */
     public WorkQueue queue(String name) {
-        return new WorkQueue(parts, port, name);
+        return new WorkQueue(parts, backend, name);
     }
 
     /** See {@link Keyspace#conflicts(String)}. */
@@ -484,10 +491,10 @@ public final class AsyncKeyspace {
 
     /** See {@link Keyspace#mergeConflicts(String, Codec, Function)}. */
     public <V> Registration mergeConflicts(String prefix, Codec<V> codec, Function<Conflict, Optional<V>> merge) {
-        return Resolver.start(conflictCalls(), KeyRange.prefix(prefix), codec, merge);
+        return AutoMergeResolver.start(conflictCalls(), KeyRange.prefix(prefix), codec, merge);
     }
 
     private ConflictCalls conflictCalls() {
-        return new ConflictCalls(caller, port);
+        return new ConflictCalls(caller, backend);
     }
 }

@@ -37,7 +37,7 @@ import io.lockstep.api.AuthUserRevokeRoleRequest;
 import io.lockstep.api.AuthUserRevokeRoleResponse;
 import io.lockstep.api.auth.Permission;
 import io.lockstep.api.auth.UserAddOptions;
-import io.lockstep.client.internal.call.Caller;
+import io.lockstep.client.internal.call.RpcCaller;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -46,9 +46,9 @@ import java.util.concurrent.CompletableFuture;
  * change that may have happened, so check the result after an {@link UnknownOutcome}.
  */
 public final class Auth {
-    private final Caller caller;
+    private final RpcCaller caller;
 
-    Auth(Caller caller) {
+    Auth(RpcCaller caller) {
         this.caller = caller;
     }
 
@@ -188,10 +188,10 @@ public final class Auth {
     }
 
     private <Q extends Message, A> CompletableFuture<A> change(MethodDescriptor<Q, A> method, Q request) {
-        return caller.outer(caller.write(method, request));
+        return caller.forUser(caller.write(method, request));
     }
 
     private <Q extends Message, A> CompletableFuture<A> look(MethodDescriptor<Q, A> method, Q request) {
-        return caller.outer(caller.read(method, request));
+        return caller.forUser(caller.read(method, request));
     }
 }

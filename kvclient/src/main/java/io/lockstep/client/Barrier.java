@@ -1,16 +1,16 @@
 package io.lockstep.client;
 
 import com.google.protobuf.ByteString;
-import io.lockstep.client.internal.call.Blocking;
-import io.lockstep.client.internal.call.Caller;
+import io.lockstep.client.internal.call.BlockingCallAdapter;
 import io.lockstep.client.internal.call.Futures;
-import io.lockstep.client.internal.call.RepeatedTxn;
-import io.lockstep.client.internal.lock.Assembly;
-import io.lockstep.client.internal.lock.Contest;
-import io.lockstep.client.internal.lock.Entrants;
-import io.lockstep.client.internal.lock.QueuePlace;
-import io.lockstep.client.internal.lock.Rivals;
-import io.lockstep.client.internal.lock.TurnWait;
+import io.lockstep.client.internal.call.IdempotentTxnRetrier;
+import io.lockstep.client.internal.call.RpcCaller;
+import io.lockstep.client.internal.lock.AcquireRequest;
+import io.lockstep.client.internal.lock.AcquireWaitLoop;
+import io.lockstep.client.internal.lock.BarrierRule;
+import io.lockstep.client.internal.lock.LockQueueEntry;
+import io.lockstep.client.internal.lock.MutualExclusionRule;
+import io.lockstep.client.internal.lock.WaiterKeyLayout;
 import java.time.Duration;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
@@ -29,26 +29,26 @@ import org.jspecify.annotations.Nullable;
  * of parties: a party that finds others waiting for another number is refused.
  */
 public final class Barrier {
-    private final Caller caller;
-    private final Assembly assembly;
+    private final RpcCaller caller;
+    private final BarrierRule barrierRule;
     private final LongConsumer saw;
 
     /** Null while this party is neither waiting nor inside. Guarded by this. */
     private @Nullable Party party;
 
     /** @param entered completes when the party enters */
-    private record Party(QueuePlace place, CompletableFuture<Barrier> entered) {
+    private record Party(LockQueueEntry place, CompletableFuture<Barrier> entered) {
         boolean isInside() {
             return entered.isDone() && !entered.isCompletedExceptionally();
         }
     }
 
-    Barrier(Caller caller, ByteString name, int parties, LongConsumer saw) {
+    Barrier(RpcCaller caller, ByteString name, int parties, LongConsumer saw) {
         if (parties < 1) {
             throw new IllegalArgumentException("a barrier needs at least one party, not " + parties);
         }
         this.caller = caller;
-        this.assembly = new Assembly(new Entrants(name), parties);
+        this.barrierRule = new BarrierRule(new WaiterKeyLayout(name), parties);
         this.saw = saw;
     }
 
@@ -61,14 +61,14 @@ public final class Barrier {
      * @throws IllegalStateException if this party is already waiting or inside
      */
     public void enter(Lease lease, Duration timeout) {
-        Blocking.refuseEventLoop();
+        BlockingCallAdapter.refuseEventLoop();
         Party arrived = arrive(lease, timeout);
         try {
-            var unused = Blocking.await(arrived::entered);
+            var unused = BlockingCallAdapter.await(arrived::entered);
         } catch (ClientException failure) {
             // Wait until this party's key is deleted, so that the other parties don't count it twice if the caller
             // retries.
-            Blocking.awaitRelease(arrived.place().givenUp());
+            BlockingCallAdapter.awaitRelease(arrived.place().givenUp());
             throw failure;
         } catch (CancellationException interrupted) {
             arrived.entered().cancel(false);
@@ -84,7 +84,7 @@ public final class Barrier {
      * @throws IllegalStateException if this party is not inside
      */
     public void leave(Duration timeout) {
-        var unused = Blocking.await(() -> leaveInner(timeout));
+        var unused = BlockingCallAdapter.await(() -> leaveInner(timeout));
     }
 
     /**
@@ -96,7 +96,7 @@ public final class Barrier {
 
     /** Like {@link #leave}, but returns a future that completes with this barrier. */
     public CompletableFuture<Barrier> leaveAsync(Duration timeout) {
-        return caller.outer(leaveInner(timeout));
+        return caller.forUser(leaveInner(timeout));
     }
 
     private synchronized Party arrive(Lease lease, Duration timeout) {
@@ -105,7 +105,7 @@ public final class Barrier {
                     "this party is already waiting at the barrier or has entered it: leave first, or use a"
                             + " separate Barrier for each party");
         }
-        QueuePlace place = new QueuePlace(caller, Contest.party(assembly, lease.kept()));
+        LockQueueEntry place = new LockQueueEntry(caller, AcquireRequest.party(barrierRule, lease.kept()));
         Party arrived = new Party(place, Futures.map(place.take(timeout), entered -> {
             saw.accept(entered.seen().revision());
             return this;
@@ -136,18 +136,18 @@ public final class Barrier {
         if (was == null) {
             throw new IllegalStateException("this party is not inside the barrier");
         }
-        TurnWait<Barrier> others = new TurnWait<>(
+        AcquireWaitLoop<Barrier> others = new AcquireWaitLoop<>(
                 caller,
-                new RepeatedTxn(caller),
-                Rivals.of(assembly.entrants(), "others were still inside", Entrants.Kind.PARTY),
+                new IdempotentTxnRetrier(caller),
+                MutualExclusionRule.of(barrierRule.layout(), "others were still inside", WaiterKeyLayout.Kind.PARTY),
                 () -> true,
-                look -> {
-                    saw.accept(look.revision());
+                queueState -> {
+                    saw.accept(queueState.revision());
                     return this;
                 });
         CompletableFuture<Barrier> left = others.limitedTo(timeout);
-        long newest = Assembly.newestInside(was.place().seen());
-        was.place().leave().thenRun(() -> others.look(newest + 1));
+        long newest = BarrierRule.newestInside(was.place().seen());
+        was.place().leave().thenRun(() -> others.readQueue(newest + 1));
         return left;
     }
 }

@@ -1,6 +1,6 @@
 package io.lockstep.client;
 
-import io.lockstep.client.internal.call.Failure;
+import io.lockstep.client.internal.call.AttemptFailure;
 
 /**
  * A wait for a lock, a permit, an election or a barrier has timed out because of other callers. The client throws this
@@ -11,7 +11,7 @@ public final class Busy extends DefiniteFailure {
     private static final long serialVersionUID = 1L;
 
     /** Internal: only the client creates this exception. */
-    public Busy(Failure failure, Attempts made) {
+    public Busy(AttemptFailure failure, Attempts made) {
         super(failure, made, null);
     }
 }

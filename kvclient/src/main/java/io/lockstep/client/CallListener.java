@@ -1,7 +1,7 @@
 package io.lockstep.client;
 
 import io.grpc.Metadata;
-import io.lockstep.client.internal.call.TwoListeners;
+import io.lockstep.client.internal.call.CompositeCallListener;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -37,6 +37,6 @@ public interface CallListener {
 
     /** Returns a listener that notifies this one and then the other. */
     default CallListener and(CallListener other) {
-        return new TwoListeners(this, other);
+        return new CompositeCallListener(this, other);
     }
 }

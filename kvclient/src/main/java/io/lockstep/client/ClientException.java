@@ -2,7 +2,7 @@ package io.lockstep.client;
 
 import io.grpc.Status;
 import io.lockstep.client.internal.call.Asked;
-import io.lockstep.client.internal.call.Failure;
+import io.lockstep.client.internal.call.AttemptFailure;
 import io.lockstep.client.internal.call.FailureText;
 import java.io.Serializable;
 import java.time.Duration;
@@ -42,7 +42,7 @@ public abstract sealed class ClientException extends RuntimeException permits De
     /**
      * @param asked null if the failure does not belong to a single call
      */
-    ClientException(Failure failure, Attempts made, @Nullable Asked asked) {
+    ClientException(AttemptFailure failure, Attempts made, @Nullable Asked asked) {
         super(FailureText.message(failure, made, asked), failure.cause());
         this.code = failure.code();
         this.made = made;

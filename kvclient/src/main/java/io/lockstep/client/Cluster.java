@@ -12,21 +12,21 @@ import io.lockstep.api.MemberRemoveResponse;
 import io.lockstep.api.MemberUpdateRequest;
 import io.lockstep.api.MemberUpdateResponse;
 import io.lockstep.api.RangeRequest;
-import io.lockstep.client.internal.call.Caller;
+import io.lockstep.client.internal.call.RpcCaller;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /** Lists and changes the members of the cluster. Thread safe; nothing blocks. */
 public final class Cluster {
-    private final Caller caller;
+    private final RpcCaller caller;
 
-    Cluster(Caller caller) {
+    Cluster(RpcCaller caller) {
         this.caller = caller;
     }
 
     /** Lists the members. A linearizable read asks a majority; a stale one returns what the answering member knows. */
     public CompletableFuture<MemberListResponse> members(Consistency consistency) {
-        return caller.outer(membersInner(consistency));
+        return caller.forUser(membersInner(consistency));
     }
 
     CompletableFuture<MemberListResponse> membersInner(Consistency consistency) {
@@ -52,14 +52,14 @@ public final class Cluster {
                 .addAllPeerURLs(peerUrls)
                 .setIsLearner(learner)
                 .build();
-        return caller.outer(caller.write(ClusterGrpc.getMemberAddMethod(), request));
+        return caller.forUser(caller.write(ClusterGrpc.getMemberAddMethod(), request));
     }
 
     /** Removes a member, which then stops. The future completes when the member has left the cluster. */
     public CompletableFuture<MemberRemoveResponse> remove(long memberId) {
         MemberRemoveRequest request =
                 MemberRemoveRequest.newBuilder().setID(memberId).build();
-        return caller.outer(caller.write(ClusterGrpc.getMemberRemoveMethod(), request));
+        return caller.forUser(caller.write(ClusterGrpc.getMemberRemoveMethod(), request));
     }
 
     /** Corrects the peer address of a member that has not started yet. */
@@ -68,13 +68,13 @@ public final class Cluster {
                 .setID(memberId)
                 .addAllPeerURLs(peerUrls)
                 .build();
-        return caller.outer(caller.write(ClusterGrpc.getMemberUpdateMethod(), request));
+        return caller.forUser(caller.write(ClusterGrpc.getMemberUpdateMethod(), request));
     }
 
     /** Makes a learner a voter. The cluster refuses this until the learner has caught up. */
     public CompletableFuture<MemberPromoteResponse> promote(long memberId) {
         MemberPromoteRequest request =
                 MemberPromoteRequest.newBuilder().setID(memberId).build();
-        return caller.outer(caller.write(ClusterGrpc.getMemberPromoteMethod(), request));
+        return caller.forUser(caller.write(ClusterGrpc.getMemberPromoteMethod(), request));
     }
 }

@@ -1,7 +1,7 @@
 package io.lockstep.client;
 
 import com.google.protobuf.UnsafeByteOperations;
-import io.lockstep.client.internal.call.Misuse;
+import io.lockstep.client.internal.call.ApiMisuseWarning;
 import java.nio.charset.StandardCharsets;
 import java.util.function.Function;
 
@@ -34,7 +34,7 @@ public interface Codec<V> {
 
             @Override
             public V decode(byte[] bytes) {
-                return read.apply(Misuse.text(UnsafeByteOperations.unsafeWrap(bytes)));
+                return read.apply(ApiMisuseWarning.text(UnsafeByteOperations.unsafeWrap(bytes)));
             }
         };
     }

@@ -4,7 +4,7 @@ import com.google.errorprone.annotations.CheckReturnValue;
 import com.google.protobuf.ByteString;
 import io.lockstep.api.Compare.CompareResult;
 import io.lockstep.api.Compare.CompareTarget;
-import io.lockstep.client.internal.port.Prefix;
+import io.lockstep.client.internal.backend.KeyPrefix;
 import java.util.List;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
@@ -134,12 +134,12 @@ public final class Compare {
     }
 
     /** Returns the condition with this prefix added to its key. No keyspace adds a further prefix. */
-    Compare in(Prefix prefix) {
+    Compare in(KeyPrefix prefix) {
         return new Compare(toMessages(prefix), true);
     }
 
-    List<io.lockstep.api.Compare> toMessages(Prefix prefix) {
-        return whole ? messages : messages.stream().map(prefix::added).toList();
+    List<io.lockstep.api.Compare> toMessages(KeyPrefix prefix) {
+        return whole ? messages : messages.stream().map(prefix::addTo).toList();
     }
 
     /** The left side of a comparison of values. The order is that of unsigned bytes. */

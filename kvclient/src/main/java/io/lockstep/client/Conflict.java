@@ -1,7 +1,7 @@
 package io.lockstep.client;
 
 import com.google.protobuf.ByteString;
-import io.lockstep.client.internal.call.Misuse;
+import io.lockstep.client.internal.call.ApiMisuseWarning;
 import java.time.Instant;
 import java.util.List;
 import java.util.stream.Stream;
@@ -30,7 +30,7 @@ public record Conflict(ByteString keyBytes, List<Version> versions) {
     public record Version(String site, Instant time, boolean deleted, ByteString valueBytes, long origin, long number) {
         /** Returns the value as text. */
         public String value() {
-            return Misuse.text(valueBytes);
+            return ApiMisuseWarning.text(valueBytes);
         }
 
         /** Returns the value as one of your own types. Check {@link #deleted} first. */
@@ -47,12 +47,12 @@ public record Conflict(ByteString keyBytes, List<Version> versions) {
 
     /** Returns the key as text. */
     public String key() {
-        return Misuse.text(keyBytes);
+        return ApiMisuseWarning.text(keyBytes);
     }
 
     /** Returns the distinct values as text, newest first. Deletions are left out. */
     public List<String> values() {
-        return distinct().map(Misuse::text).toList();
+        return distinct().map(ApiMisuseWarning::text).toList();
     }
 
     /** Like {@link #values()}, for values of one of your own types. */

@@ -1,7 +1,7 @@
 package io.lockstep.client;
 
 import io.lockstep.api.RangeRequest;
-import io.lockstep.client.internal.call.Durations;
+import io.lockstep.client.internal.call.DurationClamp;
 import java.time.Duration;
 
 /**
@@ -73,7 +73,7 @@ public sealed interface Consistency {
         @Override
         public void applyTo(RangeRequest.Builder request) {
             request.setSerializable(false)
-                    .setMaxStalenessMillis(Durations.bounded(staleness).toMillis());
+                    .setMaxStalenessMillis(DurationClamp.bounded(staleness).toMillis());
         }
     }
 

@@ -1,10 +1,10 @@
 package io.lockstep.client;
 
 import com.google.protobuf.ByteString;
-import io.lockstep.client.internal.call.Blocking;
-import io.lockstep.client.internal.call.Writers;
-import io.lockstep.client.internal.once.Additions;
-import io.lockstep.client.internal.port.Port;
+import io.lockstep.client.internal.backend.KeyspaceBackend;
+import io.lockstep.client.internal.call.BlockingCallAdapter;
+import io.lockstep.client.internal.call.NumberedWriteRouter;
+import io.lockstep.client.internal.once.CounterAddBatcher;
 import io.lockstep.proto.write.AddRequest;
 import io.lockstep.proto.write.AddResponse;
 
@@ -15,18 +15,18 @@ import io.lockstep.proto.write.AddResponse;
  */
 public final class Counter {
     private final Keyspace keys;
-    private final Parts parts;
-    private final Port port;
-    private final Additions.Place place;
+    private final ClientComponents parts;
+    private final KeyspaceBackend backend;
+    private final CounterAddBatcher.CounterLocation location;
 
-    Counter(Parts parts, Port port, String name) {
-        this.keys = new Keyspace(parts, port);
+    Counter(ClientComponents parts, KeyspaceBackend backend, String name) {
+        this.keys = new Keyspace(parts, backend);
         this.parts = parts;
-        this.port = port;
-        this.place = new Additions.Place(
-                port.prefix().added(ByteString.copyFromUtf8(name)),
+        this.backend = backend;
+        this.location = new CounterAddBatcher.CounterLocation(
+                backend.prefix().addTo(ByteString.copyFromUtf8(name)),
                 name,
-                port.prefix().name(name + ".counter/"));
+                backend.prefix().name(name + ".counter/"));
     }
 
     /**
@@ -38,17 +38,21 @@ public final class Counter {
      * @throws UnknownOutcome if the cluster may have received the addition, and was then unreachable for minutes
      */
     public long add(long delta) {
-        AddResponse sum = Blocking.await(() -> parts.additions()
-                .add(parts.once(), place, AddRequest.newBuilder().setDelta(delta), Writers.Need.OUTCOME));
-        port.saw(sum.getHeader().getRevision());
+        AddResponse sum = BlockingCallAdapter.await(() -> parts.additions()
+                .add(
+                        parts.once(),
+                        location,
+                        AddRequest.newBuilder().setDelta(delta),
+                        NumberedWriteRouter.Need.OUTCOME));
+        backend.observeRevision(sum.getHeader().getRevision());
         return sum.getValue();
     }
 
     /** Reads the number, linearizably. It is 0 if nobody has added to it. */
     public long get() {
-        return keys.read(place.name())
+        return keys.read(location.name())
                 .first()
-                .map(found -> place.number(parts.caller(), found.valueBytes()))
+                .map(found -> location.number(parts.caller(), found.valueBytes()))
                 .orElse(0L);
     }
 }

@@ -1,7 +1,7 @@
 package io.lockstep.client;
 
 import io.lockstep.client.internal.call.Asked;
-import io.lockstep.client.internal.call.Failure;
+import io.lockstep.client.internal.call.AttemptFailure;
 import org.jspecify.annotations.Nullable;
 
 /** Nothing has happened and nothing will: it is safe to repeat the call. */
@@ -9,7 +9,7 @@ public sealed class DefiniteFailure extends ClientException permits Busy {
     private static final long serialVersionUID = 1L;
 
     /** Internal: only the client creates this exception. */
-    public DefiniteFailure(Failure failure, Attempts made, @Nullable Asked asked) {
+    public DefiniteFailure(AttemptFailure failure, Attempts made, @Nullable Asked asked) {
         super(failure, made, asked);
     }
 }

@@ -8,11 +8,11 @@ import io.lockstep.api.election.LeaderResponse;
 import io.lockstep.api.election.ProclaimRequest;
 import io.lockstep.api.election.ProclaimResponse;
 import io.lockstep.api.mvcc.KeyValue;
-import io.lockstep.client.internal.call.Caller;
-import io.lockstep.client.internal.call.Delivery;
-import io.lockstep.client.internal.lock.Contest;
-import io.lockstep.client.internal.lock.QueuePlace;
-import io.lockstep.client.internal.stream.ElectionStream;
+import io.lockstep.client.internal.call.ResultDelivery;
+import io.lockstep.client.internal.call.RpcCaller;
+import io.lockstep.client.internal.lock.AcquireRequest;
+import io.lockstep.client.internal.lock.LockQueueEntry;
+import io.lockstep.client.internal.stream.ElectionObserveStream;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -28,9 +28,9 @@ import org.jspecify.annotations.Nullable;
 public final class Elections {
     private static final String NOBODY = "election: no leader";
 
-    private final Caller caller;
+    private final RpcCaller caller;
 
-    Elections(Caller caller) {
+    Elections(RpcCaller caller) {
         this.caller = caller;
     }
 
@@ -41,18 +41,21 @@ public final class Elections {
      */
     @Deprecated(since = "0.3.0")
     public CompletableFuture<Leadership> campaign(ByteString name, ByteString value, Lease lease, Duration timeout) {
-        Contest contest = Contest.exclusive(name, lease.kept(), value, Thread.currentThread());
-        return campaign(caller.callbacks().delivery(), name, contest, timeout);
+        AcquireRequest acquireRequest = AcquireRequest.exclusive(name, lease.kept(), value, Thread.currentThread());
+        return campaign(caller.callbacks().delivery(), name, acquireRequest, timeout);
     }
 
-    CompletableFuture<Leadership> campaign(Delivery delivery, ByteString name, Contest contest, Duration timeout) {
+    CompletableFuture<Leadership> campaign(
+            ResultDelivery delivery, ByteString name, AcquireRequest acquireRequest, Duration timeout) {
         return delivery.of(
-                contest.enter(caller, timeout), place -> new Leadership(place, name, this), QueuePlace::leave);
+                acquireRequest.enter(caller, timeout),
+                place -> new Leadership(place, name, this),
+                LockQueueEntry::leave);
     }
 
     /** Returns the key and the value of the leader. It is empty if nobody leads. */
     public CompletableFuture<Optional<KeyValue>> leader(ByteString name) {
-        return caller.outer(leaderInner(name));
+        return caller.forUser(leaderInner(name));
     }
 
     CompletableFuture<Optional<KeyValue>> leaderInner(ByteString name) {
@@ -88,7 +91,7 @@ public final class Elections {
      */
     public Observer observe(ByteString name, Consumer<LeaderResponse> listener, @Nullable Consumer<String> refused) {
         LeaderRequest request = LeaderRequest.newBuilder().setName(name).build();
-        ElectionStream observer = new ElectionStream(caller, request, listener, refused);
+        ElectionObserveStream observer = new ElectionObserveStream(caller, request, listener, refused);
         observer.start();
         return new Observer(observer::close);
     }
@@ -97,7 +100,7 @@ public final class Elections {
      * Changes the value that others see of this leader. Fails with "election: not leader" if its leadership has ended.
      */
     public CompletableFuture<ProclaimResponse> proclaim(LeaderKey leader, ByteString value) {
-        return caller.outer(proclaimInner(leader, value));
+        return caller.forUser(proclaimInner(leader, value));
     }
 
     CompletableFuture<ProclaimResponse> proclaimInner(LeaderKey leader, ByteString value) {

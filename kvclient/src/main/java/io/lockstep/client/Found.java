@@ -2,7 +2,7 @@ package io.lockstep.client;
 
 import io.lockstep.api.RangeResponse;
 import io.lockstep.api.ResponseHeader;
-import io.lockstep.client.internal.once.MarkPlaces;
+import io.lockstep.client.internal.once.IdempotencyKeyPrefixes;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
@@ -27,7 +27,7 @@ public record Found(List<KeyValue> keyValues, long count, Served served) impleme
 
     static Found of(RangeResponse answer, ResponseHeader header) {
         List<KeyValue> shown = answer.getKvsList().stream()
-                .filter(each -> !MarkPlaces.isMark(each.getKey()))
+                .filter(each -> !IdempotencyKeyPrefixes.isIdempotencyKey(each.getKey()))
                 .map(KeyValue::of)
                 .toList();
         return new Found(shown, answer.getCount() - (answer.getKvsCount() - shown.size()), Served.of(header));

@@ -1,7 +1,7 @@
 package io.lockstep.client;
 
 import com.google.protobuf.ByteString;
-import io.lockstep.client.internal.call.Misuse;
+import io.lockstep.client.internal.call.ApiMisuseWarning;
 
 /**
  * A key with its value, as of one revision. {@link #key} and {@link #value} decode them as UTF-8. Other
@@ -31,12 +31,12 @@ public record KeyValue(
 
     /** Returns the key as text. */
     public String key() {
-        return Misuse.text(keyBytes);
+        return ApiMisuseWarning.text(keyBytes);
     }
 
     /** Returns the value as text. */
     public String value() {
-        return Misuse.text(valueBytes);
+        return ApiMisuseWarning.text(valueBytes);
     }
 
     /** Returns the value as one of your own types. */

@@ -2,9 +2,9 @@ package io.lockstep.client;
 
 import com.google.errorprone.annotations.CheckReturnValue;
 import com.google.protobuf.ByteString;
-import io.lockstep.client.internal.call.Blocking;
-import io.lockstep.client.internal.port.Port;
-import io.lockstep.client.internal.stream.WatchEvents;
+import io.lockstep.client.internal.backend.KeyspaceBackend;
+import io.lockstep.client.internal.call.BlockingCallAdapter;
+import io.lockstep.client.internal.stream.WatchEventDispatcher;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -30,21 +30,21 @@ import java.util.function.Function;
  * the caller's thread.
  */
 public final class Keyspace {
-    private final Parts parts;
-    private final Port port;
+    private final ClientComponents parts;
+    private final KeyspaceBackend backend;
 
-    Keyspace(Parts parts, Port port) {
+    Keyspace(ClientComponents parts, KeyspaceBackend backend) {
         this.parts = parts;
-        this.port = port;
+        this.backend = backend;
     }
 
     /** Returns the asynchronous view of the same keys, whose calls return futures. */
     public AsyncKeyspace async() {
-        return new AsyncKeyspace(parts, port, parts.caller().callbacks().delivery());
+        return new AsyncKeyspace(parts, backend, parts.caller().callbacks().delivery());
     }
 
     private <A> A await(Function<AsyncKeyspace, CompletableFuture<A>> call) {
-        return Blocking.call(delivery -> call.apply(new AsyncKeyspace(parts, port, delivery)));
+        return BlockingCallAdapter.call(delivery -> call.apply(new AsyncKeyspace(parts, backend, delivery)));
     }
 
     /**
@@ -261,7 +261,7 @@ public final class Keyspace {
      * handler, which prints it by default. {@link #watch(WatchOptions, Consumer, Consumer)} passes it to you.
      */
     public Watch watch(String prefix, Consumer<WatchEvent> listener) {
-        return watch(WatchOptions.prefix(prefix), listener, WatchEvents::report);
+        return watch(WatchOptions.prefix(prefix), listener, WatchEventDispatcher::report);
     }
 
     /**

@@ -15,10 +15,10 @@ import io.lockstep.api.StatusResponse;
 import io.lockstep.api.TxnRequest;
 import io.lockstep.api.TxnResponse;
 import io.lockstep.api.WatchCreateRequest;
-import io.lockstep.client.internal.call.Blocking;
-import io.lockstep.client.internal.call.Caller;
+import io.lockstep.client.internal.call.BlockingCallAdapter;
 import io.lockstep.client.internal.call.Futures;
-import io.lockstep.client.internal.keys.DirectPort;
+import io.lockstep.client.internal.call.RpcCaller;
+import io.lockstep.client.internal.keys.DirectKeyspaceBackend;
 import io.lockstep.client.internal.stream.ConnectionMonitor;
 import java.time.Duration;
 import java.util.List;
@@ -41,17 +41,20 @@ import java.util.function.Supplier;
  * }</pre>
  */
 public final class KvClient implements AutoCloseable {
-    private final Parts parts;
+    private final ClientComponents parts;
     private final List<Endpoint> endpoints;
     private final ConnectionMonitor connection;
     private final Supplier<KvClientBuilder> siblings;
 
-    KvClient(Parts parts, List<Endpoint> endpoints, Supplier<KvClientBuilder> siblings) {
+    KvClient(ClientComponents parts, List<Endpoint> endpoints, Supplier<KvClientBuilder> siblings) {
         this(parts, endpoints, new ConnectionMonitor(parts.caller()), siblings);
     }
 
     private KvClient(
-            Parts parts, List<Endpoint> endpoints, ConnectionMonitor connection, Supplier<KvClientBuilder> siblings) {
+            ClientComponents parts,
+            List<Endpoint> endpoints,
+            ConnectionMonitor connection,
+            Supplier<KvClientBuilder> siblings) {
         this.siblings = siblings;
         this.connection = connection;
         this.parts = parts;
@@ -65,7 +68,7 @@ public final class KvClient implements AutoCloseable {
 
     /** Returns all keys of the cluster, with watches, locks and queues. */
     public Keyspace keys() {
-        return new Keyspace(parts, new DirectPort(caller()));
+        return new Keyspace(parts, new DirectKeyspaceBackend(caller()));
     }
 
     /** Starts a session. Its reads see its writes and never go back in time, on any member. */
@@ -148,7 +151,7 @@ public final class KvClient implements AutoCloseable {
      * known at once. Otherwise this blocks to ask the cluster, for up to 6 s if the cluster is down.
      */
     public ConnectionState connectionState() {
-        return Blocking.await(connection::state);
+        return BlockingCallAdapter.await(connection::state);
     }
 
     /** Returns a view of this client with another timeout for each call. Closing either closes both. */
@@ -172,7 +175,7 @@ public final class KvClient implements AutoCloseable {
         return siblings.get().endpoints(site).timeout(caller().timeout()).build();
     }
 
-    Caller caller() {
+    RpcCaller caller() {
         return parts.caller();
     }
 

@@ -2,16 +2,16 @@ package io.lockstep.client;
 
 import io.grpc.Channel;
 import io.grpc.ClientInterceptor;
-import io.lockstep.client.internal.call.Call;
-import io.lockstep.client.internal.call.Callbacks;
-import io.lockstep.client.internal.call.Caller;
-import io.lockstep.client.internal.call.Channels;
-import io.lockstep.client.internal.call.Connector;
-import io.lockstep.client.internal.call.Durations;
+import io.lockstep.client.internal.call.CallbackExecutors;
+import io.lockstep.client.internal.call.DurationClamp;
+import io.lockstep.client.internal.call.EndpointBalancer;
+import io.lockstep.client.internal.call.EndpointChannel;
 import io.lockstep.client.internal.call.EventLoop;
-import io.lockstep.client.internal.call.LogIn;
-import io.lockstep.client.internal.call.Slot;
-import io.lockstep.client.internal.call.Writers;
+import io.lockstep.client.internal.call.GrpcChannelFactory;
+import io.lockstep.client.internal.call.NumberedWriteRouter;
+import io.lockstep.client.internal.call.RetryingCall;
+import io.lockstep.client.internal.call.RpcCaller;
+import io.lockstep.client.internal.call.TokenAuthenticator;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -44,7 +44,7 @@ public final class KvClientBuilder {
     private @Nullable CallListener listener;
     private @Nullable Boolean numberedWrites;
     private @Nullable ClientTls tls;
-    private @Nullable LogIn logIn;
+    private @Nullable TokenAuthenticator authenticator;
     private @Nullable Executor callbackExecutor;
 
     KvClientBuilder() {}
@@ -148,7 +148,7 @@ public final class KvClientBuilder {
             throw new IllegalArgumentException("keepAlive is " + keepAlive + "; it must be at least " + MIN_KEEP_ALIVE
                     + ", or zero to send no pings");
         }
-        this.keepAlive = Durations.bounded(keepAlive);
+        this.keepAlive = DurationClamp.bounded(keepAlive);
         return this;
     }
 
@@ -206,19 +206,21 @@ public final class KvClientBuilder {
                             ? "a client needs at least one endpoint, such as localhost:2379"
                             : "both endpoints and channels are set: give only one of them");
         }
-        Callbacks callbacks = new Callbacks(callbackExecutor);
+        CallbackExecutors callbacks = new CallbackExecutors(callbackExecutor);
         EventLoop eventLoop = EventLoop.start(ioThreads, nativeTransport);
         try {
-            Connector connector = new Connector(eventLoop, callbacks.blocking(), keepAlive, tls);
+            GrpcChannelFactory channelFactory = new GrpcChannelFactory(eventLoop, callbacks.blocking(), keepAlive, tls);
             // The next client of this builder may have other endpoints, so each client logs in by itself.
-            LogIn own = logIn == null ? null : logIn.withoutToken();
-            List<Slot> slots = slots(connector, own);
-            Channels all = new Channels(slots, connector, eventLoop, limits, own);
-            Writers writers = new Writers(all, numberedWrites == null ? interceptors.isEmpty() : numberedWrites);
-            Caller caller = new Caller(new Call.Setting(all, retries, listener, writers), callbacks, timeout);
+            TokenAuthenticator own = authenticator == null ? null : authenticator.withoutToken();
+            List<EndpointChannel> slots = slots(channelFactory, own);
+            EndpointBalancer all = new EndpointBalancer(slots, channelFactory, eventLoop, limits, own);
+            NumberedWriteRouter writers =
+                    new NumberedWriteRouter(all, numberedWrites == null ? interceptors.isEmpty() : numberedWrites);
+            RpcCaller caller =
+                    new RpcCaller(new RetryingCall.ClientContext(all, retries, listener, writers), callbacks, timeout);
             return new KvClient(
-                    Parts.of(caller, leaseTtl),
-                    slots.stream().map(Slot::endpoint).toList(),
+                    ClientComponents.of(caller, leaseTtl),
+                    slots.stream().map(EndpointChannel::endpoint).toList(),
                     sameIdentity()::sameIdentity);
         } catch (IllegalArgumentException badTls) {
             eventLoop.close();
@@ -235,7 +237,7 @@ public final class KvClientBuilder {
         if (user.isEmpty()) {
             throw new IllegalArgumentException("the user's name is empty");
         }
-        this.logIn = new LogIn(user, password);
+        this.authenticator = new TokenAuthenticator(user, password);
         return this;
     }
 
@@ -243,24 +245,24 @@ public final class KvClientBuilder {
     private KvClientBuilder sameIdentity() {
         KvClientBuilder copy = new KvClientBuilder();
         copy.tls = tls;
-        copy.logIn = logIn == null ? null : logIn.withoutToken();
+        copy.authenticator = authenticator == null ? null : authenticator.withoutToken();
         copy.interceptors = interceptors;
         copy.nativeTransport = nativeTransport;
         return copy;
     }
 
-    private List<Slot> slots(Connector connector, @Nullable LogIn own) {
+    private List<EndpointChannel> slots(GrpcChannelFactory channelFactory, @Nullable TokenAuthenticator own) {
         List<ClientInterceptor> all = new ArrayList<>(interceptors);
         if (own != null) {
             all.add(own);
         }
         if (channels.isEmpty()) {
             return endpoints.stream()
-                    .map(endpoint -> new Slot(endpoint, connector, all))
+                    .map(endpoint -> new EndpointChannel(endpoint, channelFactory, all))
                     .toList();
         }
         return IntStream.range(0, channels.size())
-                .mapToObj(at -> new Slot(new Endpoint("channel", at + 1, false), channels.get(at), all))
+                .mapToObj(at -> new EndpointChannel(new Endpoint("channel", at + 1, false), channels.get(at), all))
                 .toList();
     }
 
@@ -268,6 +270,6 @@ public final class KvClientBuilder {
         if (timeout.isZero() || timeout.isNegative()) {
             throw new IllegalArgumentException("the timeout is " + timeout + "; it must be above 0");
         }
-        return Durations.bounded(timeout);
+        return DurationClamp.bounded(timeout);
     }
 }

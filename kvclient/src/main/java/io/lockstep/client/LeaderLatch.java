@@ -1,11 +1,11 @@
 package io.lockstep.client;
 
 import com.google.protobuf.ByteString;
-import io.lockstep.client.internal.call.Blocking;
-import io.lockstep.client.internal.lock.Candidate;
-import io.lockstep.client.internal.lock.Claim;
-import io.lockstep.client.internal.lock.QueuePlace;
-import io.lockstep.client.internal.port.Port;
+import io.lockstep.client.internal.backend.KeyspaceBackend;
+import io.lockstep.client.internal.call.BlockingCallAdapter;
+import io.lockstep.client.internal.lock.ElectionCandidate;
+import io.lockstep.client.internal.lock.LockQueueEntry;
+import io.lockstep.client.internal.lock.ManagedLockAcquisition;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.function.Consumer;
@@ -26,13 +26,14 @@ import java.util.function.Consumer;
  * stops the latch. Thread safe.
  */
 public final class LeaderLatch implements AutoCloseable {
-    private final Candidate candidate;
+    private final ElectionCandidate candidate;
     private final Compare never;
 
-    LeaderLatch(Parts parts, Port port, String name, String value) {
-        ByteString stored = port.prefix().nonEmptyName(name);
-        Claim claim = new Claim(parts.caller(), parts.managedLease(), stored, ByteString.copyFromUtf8(value));
-        this.candidate = new Candidate(claim, port::saw);
+    LeaderLatch(ClientComponents parts, KeyspaceBackend backend, String name, String value) {
+        ByteString stored = backend.prefix().nonEmptyName(name);
+        ManagedLockAcquisition acquisition = new ManagedLockAcquisition(
+                parts.caller(), parts.managedLease(), stored, ByteString.copyFromUtf8(value));
+        this.candidate = new ElectionCandidate(acquisition, backend::observeRevision);
         // A condition that is never true. It names a key that candidates are permitted to read.
         this.never = Compare.whole(Compare.createRevision(stored.concat(ByteString.copyFromUtf8("/")))
                 .lessThan(0));
@@ -52,7 +53,7 @@ public final class LeaderLatch implements AutoCloseable {
      * at most; the client then keeps trying to resign until the lease ends.
      */
     public void stop() {
-        Blocking.awaitRelease(candidate.stop());
+        BlockingCallAdapter.awaitRelease(candidate.stop());
     }
 
     /** The same as {@link #stop}. */
@@ -79,13 +80,13 @@ public final class LeaderLatch implements AutoCloseable {
      * condition is never true. It works in the transactions of every keyspace.
      */
     public Compare leads() {
-        QueuePlace place = candidate.leading();
+        LockQueueEntry place = candidate.leading();
         return place == null ? never : Compare.whole(place.held());
     }
 
     /** Waits until this latch leads. Returns false after the timeout, or if the latch is stopped meanwhile. */
     public boolean await(Duration timeout) throws InterruptedException {
-        Blocking.refuseEventLoop();
+        BlockingCallAdapter.refuseEventLoop();
         return candidate.await(timeout);
     }
 

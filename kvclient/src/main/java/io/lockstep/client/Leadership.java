@@ -3,8 +3,8 @@ package io.lockstep.client;
 import com.google.protobuf.ByteString;
 import io.lockstep.api.election.LeaderKey;
 import io.lockstep.api.election.ProclaimResponse;
-import io.lockstep.client.internal.call.Blocking;
-import io.lockstep.client.internal.lock.QueuePlace;
+import io.lockstep.client.internal.call.BlockingCallAdapter;
+import io.lockstep.client.internal.lock.LockQueueEntry;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -13,11 +13,11 @@ import java.util.concurrent.CompletableFuture;
  * {@link LeaderLatch}. Thread safe.
  */
 public final class Leadership implements AutoCloseable {
-    private final QueuePlace place;
+    private final LockQueueEntry place;
     private final LeaderKey leader;
     private final Elections elections;
 
-    Leadership(QueuePlace place, ByteString name, Elections elections) {
+    Leadership(LockQueueEntry place, ByteString name, Elections elections) {
         this.place = place.guard();
         this.leader = LeaderKey.newBuilder()
                 .setName(name)
@@ -62,7 +62,7 @@ public final class Leadership implements AutoCloseable {
      * @throws DefiniteFailure with "election: not leader" if the leadership has ended
      */
     public void proclaim(String value) {
-        var unused = Blocking.await(() -> elections.proclaimInner(leader, ByteString.copyFromUtf8(value)));
+        var unused = BlockingCallAdapter.await(() -> elections.proclaimInner(leader, ByteString.copyFromUtf8(value)));
     }
 
     /** @deprecated use {@link #proclaim(String)}, or {@link Elections#proclaim} for bytes and a future */
@@ -74,6 +74,6 @@ public final class Leadership implements AutoCloseable {
     /** Resigns. Blocks for a few seconds at most; the client then keeps trying until the lease ends. */
     @Override
     public void close() {
-        Blocking.awaitRelease(place.leave());
+        BlockingCallAdapter.awaitRelease(place.leave());
     }
 }

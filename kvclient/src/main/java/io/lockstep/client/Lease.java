@@ -1,7 +1,7 @@
 package io.lockstep.client;
 
-import io.lockstep.client.internal.call.Blocking;
-import io.lockstep.client.internal.lock.KeptLease;
+import io.lockstep.client.internal.call.BlockingCallAdapter;
+import io.lockstep.client.internal.lock.KeptAliveLease;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 
@@ -10,9 +10,9 @@ import java.util.concurrent.CompletableFuture;
  * not answer, until it is closed or lost. Closing the client revokes it. Thread safe.
  */
 public final class Lease implements AutoCloseable {
-    private final KeptLease kept;
+    private final KeptAliveLease kept;
 
-    Lease(KeptLease kept) {
+    Lease(KeptAliveLease kept) {
         this.kept = kept;
     }
 
@@ -57,10 +57,10 @@ public final class Lease implements AutoCloseable {
      */
     @Override
     public void close() {
-        Blocking.awaitRelease(kept.revoke());
+        BlockingCallAdapter.awaitRelease(kept.revoke());
     }
 
-    KeptLease kept() {
+    KeptAliveLease kept() {
         return kept;
     }
 }

@@ -5,7 +5,7 @@ import io.lockstep.api.LeaseKeepAliveResponse;
 import io.lockstep.api.LeaseLeasesResponse;
 import io.lockstep.api.LeaseRevokeResponse;
 import io.lockstep.api.LeaseTimeToLiveResponse;
-import io.lockstep.client.internal.call.Caller;
+import io.lockstep.client.internal.call.RpcCaller;
 import io.lockstep.client.internal.lock.LeaseCalls;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -15,11 +15,11 @@ import java.util.concurrent.CompletableFuture;
  * {@link Keyspace#openLease}, which keeps a lease alive. Thread safe; nothing blocks.
  */
 public final class Leases {
-    private final Caller caller;
+    private final RpcCaller caller;
     private final LeaseCalls calls;
     private final AsyncKeyspace keys;
 
-    Leases(Caller caller, AsyncKeyspace keys) {
+    Leases(RpcCaller caller, AsyncKeyspace keys) {
         this.caller = caller;
         this.calls = new LeaseCalls(caller);
         this.keys = keys;
@@ -32,12 +32,12 @@ public final class Leases {
      * @param id the id of the lease, or 0 to let the cluster choose
      */
     public CompletableFuture<LeaseGrantResponse> grant(long ttlSeconds, long id) {
-        return caller.outer(calls.grant(ttlSeconds, id));
+        return caller.forUser(calls.grant(ttlSeconds, id));
     }
 
     /** Ends the lease and deletes its keys, all in one revision. */
     public CompletableFuture<LeaseRevokeResponse> revoke(long id) {
-        return caller.outer(calls.revoke(id));
+        return caller.forUser(calls.revoke(id));
     }
 
     /**
@@ -46,17 +46,17 @@ public final class Leases {
      * @param keys whether to list its keys too
      */
     public CompletableFuture<LeaseTimeToLiveResponse> timeToLive(long id, boolean keys) {
-        return caller.outer(calls.timeToLive(id, keys));
+        return caller.forUser(calls.timeToLive(id, keys));
     }
 
     /** Lists all leases in the order in which they expire. */
     public CompletableFuture<LeaseLeasesResponse> list() {
-        return caller.outer(calls.list());
+        return caller.forUser(calls.list());
     }
 
     /** Renews a lease once. The TTL is 0 if the lease does not exist. It is safe to repeat this after a failure. */
     public CompletableFuture<LeaseKeepAliveResponse> keepAliveOnce(long id) {
-        return caller.outer(calls.keepAliveOnce(id));
+        return caller.forUser(calls.keepAliveOnce(id));
     }
 
     /** @deprecated use {@link AsyncKeyspace#openLease} */

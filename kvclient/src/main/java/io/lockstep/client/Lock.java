@@ -1,9 +1,9 @@
 package io.lockstep.client;
 
 import com.google.protobuf.ByteString;
-import io.lockstep.client.internal.call.Blocking;
-import io.lockstep.client.internal.lock.QueuePlace;
-import io.lockstep.client.internal.port.Prefix;
+import io.lockstep.client.internal.backend.KeyPrefix;
+import io.lockstep.client.internal.call.BlockingCallAdapter;
+import io.lockstep.client.internal.lock.LockQueueEntry;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -12,17 +12,17 @@ import java.util.concurrent.CompletableFuture;
  * may use and close it.
  */
 public final class Lock implements AutoCloseable {
-    private final QueuePlace place;
-    private final Prefix prefix;
+    private final LockQueueEntry place;
+    private final KeyPrefix prefix;
 
-    Lock(QueuePlace place, Prefix prefix) {
+    Lock(LockQueueEntry place, KeyPrefix prefix) {
         this.place = place.guard();
         this.prefix = prefix;
     }
 
     /** Returns the key that exists as long as the lock is held, without the prefix of its {@link Keyspace}. */
     public ByteString key() {
-        return prefix.removed(place.key());
+        return prefix.removeFrom(place.key());
     }
 
     /**
@@ -55,6 +55,6 @@ public final class Lock implements AutoCloseable {
     /** Releases the lock. Blocks for a few seconds at most; the client then keeps trying until the lease ends. */
     @Override
     public void close() {
-        Blocking.awaitRelease(place.leave());
+        BlockingCallAdapter.awaitRelease(place.leave());
     }
 }

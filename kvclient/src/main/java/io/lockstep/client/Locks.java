@@ -1,7 +1,7 @@
 package io.lockstep.client;
 
 import com.google.protobuf.ByteString;
-import io.lockstep.client.internal.lock.Contest;
+import io.lockstep.client.internal.lock.AcquireRequest;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 
@@ -23,7 +23,8 @@ public final class Locks {
      * together.
      */
     public CompletableFuture<Lock> acquire(ByteString name, Lease lease, Duration timeout) {
-        return keys.take(Contest.exclusive(name, lease.kept(), ByteString.EMPTY, Thread.currentThread()), timeout);
+        return keys.take(
+                AcquireRequest.exclusive(name, lease.kept(), ByteString.EMPTY, Thread.currentThread()), timeout);
     }
 
     /** See {@link #acquire(ByteString, Lease, Duration)}. */

@@ -21,8 +21,8 @@ import io.lockstep.api.SnapshotRequest;
 import io.lockstep.api.SnapshotResponse;
 import io.lockstep.api.StatusRequest;
 import io.lockstep.api.StatusResponse;
-import io.lockstep.client.internal.call.Call;
-import io.lockstep.client.internal.call.Caller;
+import io.lockstep.client.internal.call.RetryingCall;
+import io.lockstep.client.internal.call.RpcCaller;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.util.Iterator;
@@ -33,15 +33,15 @@ import java.util.function.LongConsumer;
 public final class Maintenance {
     private static final int MAX_REFUSED_TOKENS = 3;
 
-    private final Caller caller;
+    private final RpcCaller caller;
 
-    Maintenance(Caller caller) {
+    Maintenance(RpcCaller caller) {
         this.caller = caller;
     }
 
     /** Lists the raised alarms, linearizably. */
     public CompletableFuture<AlarmResponse> alarms() {
-        return caller.outer(caller.read(MaintenanceGrpc.getAlarmMethod(), AlarmRequest.getDefaultInstance()));
+        return caller.forUser(caller.read(MaintenanceGrpc.getAlarmMethod(), AlarmRequest.getDefaultInstance()));
     }
 
     /** Clears an alarm. The answer contains the alarm if it had been raised before this call. */
@@ -51,7 +51,7 @@ public final class Maintenance {
                 .setMemberID(alarm.getMemberID())
                 .setAlarm(alarm.getAlarm())
                 .build();
-        return caller.outer(caller.write(MaintenanceGrpc.getAlarmMethod(), request));
+        return caller.forUser(caller.write(MaintenanceGrpc.getAlarmMethod(), request));
     }
 
     /**
@@ -59,11 +59,11 @@ public final class Maintenance {
      * once.
      */
     public CompletableFuture<DefragmentResponse> defragment(Endpoint member) {
-        return caller.outer(caller.at(
+        return caller.forUser(caller.at(
                 member,
                 MaintenanceGrpc.getDefragmentMethod(),
                 DefragmentRequest.getDefaultInstance(),
-                Call.Kind.WRITE));
+                RetryingCall.Kind.WRITE));
     }
 
     /**
@@ -75,12 +75,13 @@ public final class Maintenance {
     public CompletableFuture<MoveLeaderResponse> moveLeader(Endpoint leader, long target) {
         MoveLeaderRequest request =
                 MoveLeaderRequest.newBuilder().setTargetID(target).build();
-        return caller.outer(caller.at(leader, MaintenanceGrpc.getMoveLeaderMethod(), request, Call.Kind.WRITE));
+        return caller.forUser(
+                caller.at(leader, MaintenanceGrpc.getMoveLeaderMethod(), request, RetryingCall.Kind.WRITE));
     }
 
     /** Asks a member for its status. The call is tried once. */
     public CompletableFuture<StatusResponse> status(Endpoint member) {
-        return caller.outer(statusInner(member));
+        return caller.forUser(statusInner(member));
     }
 
     CompletableFuture<StatusResponse> statusInner(Endpoint member) {
@@ -94,7 +95,7 @@ public final class Maintenance {
      * @param revision the last revision to include, or 0 for the newest
      */
     public CompletableFuture<HashKVResponse> hashKv(Endpoint member, long revision) {
-        return caller.outer(hashKvInner(member, revision));
+        return caller.forUser(hashKvInner(member, revision));
     }
 
     CompletableFuture<HashKVResponse> hashKvInner(Endpoint member, long revision) {
@@ -108,7 +109,7 @@ public final class Maintenance {
      * @param physical whether to complete only after the space is released
      */
     public CompletableFuture<CompactionResponse> compact(long revision, boolean physical) {
-        return caller.outer(compactInner(revision, physical));
+        return caller.forUser(compactInner(revision, physical));
     }
 
     CompletableFuture<CompactionResponse> compactInner(long revision, boolean physical) {
@@ -164,7 +165,7 @@ public final class Maintenance {
                 var unused = pieces.hasNext();
                 return pieces;
             } catch (StatusRuntimeException failed) {
-                if (!caller.channels().dropsToken(failed.getStatus().getDescription())
+                if (!caller.balancer().dropsToken(failed.getStatus().getDescription())
                         || refused == MAX_REFUSED_TOKENS) {
                     throw failed;
                 }

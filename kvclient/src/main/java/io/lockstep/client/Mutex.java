@@ -1,14 +1,14 @@
 package io.lockstep.client;
 
 import com.google.protobuf.ByteString;
-import io.lockstep.client.internal.call.Blocking;
-import io.lockstep.client.internal.call.Durations;
+import io.lockstep.client.internal.backend.KeyspaceBackend;
+import io.lockstep.client.internal.call.ApiMisuseWarning;
+import io.lockstep.client.internal.call.BlockingCallAdapter;
+import io.lockstep.client.internal.call.DurationClamp;
 import io.lockstep.client.internal.call.Futures;
-import io.lockstep.client.internal.call.Misuse;
-import io.lockstep.client.internal.lock.Claim;
-import io.lockstep.client.internal.lock.Gates;
-import io.lockstep.client.internal.lock.QueuePlace;
-import io.lockstep.client.internal.port.Port;
+import io.lockstep.client.internal.lock.InProcessMutexTable;
+import io.lockstep.client.internal.lock.LockQueueEntry;
+import io.lockstep.client.internal.lock.ManagedLockAcquisition;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -37,16 +37,16 @@ import java.util.concurrent.locks.Condition;
  * closed, and {@link LockLost} if this thread has lost the lock and not unlocked it yet. Thread safe.
  */
 public final class Mutex implements java.util.concurrent.locks.Lock {
-    private final Parts parts;
-    private final Port port;
+    private final ClientComponents parts;
+    private final KeyspaceBackend backend;
     private final String name;
     private final ByteString stored;
 
-    Mutex(Parts parts, Port port, String name) {
+    Mutex(ClientComponents parts, KeyspaceBackend backend, String name) {
         this.parts = parts;
-        this.port = port;
+        this.backend = backend;
         this.name = name;
-        this.stored = port.prefix().nonEmptyName(name);
+        this.stored = backend.prefix().nonEmptyName(name);
     }
 
     /**
@@ -55,13 +55,13 @@ public final class Mutex implements java.util.concurrent.locks.Lock {
      */
     @Override
     public void lock() {
-        var unused = acquireUninterruptibly(Durations.FOREVER);
+        var unused = acquireUninterruptibly(DurationClamp.FOREVER);
     }
 
     /** Like {@link #lock}, but an interrupt ends the wait. */
     @Override
     public void lockInterruptibly() throws InterruptedException {
-        var unused = tryLock(Durations.FOREVER);
+        var unused = tryLock(DurationClamp.FOREVER);
     }
 
     /**
@@ -101,9 +101,9 @@ public final class Mutex implements java.util.concurrent.locks.Lock {
     }
 
     private boolean acquire(Duration timeout, boolean interruptible) throws InterruptedException {
-        Blocking.refuseEventLoop();
-        long endNanos = System.nanoTime() + Durations.nanos(timeout);
-        Gates.Gate own = parts.gates().ofThisThread(stored);
+        BlockingCallAdapter.refuseEventLoop();
+        long endNanos = System.nanoTime() + DurationClamp.nanos(timeout);
+        InProcessMutexTable.Gate own = parts.gates().ofThisThread(stored);
         if (own != null) {
             if (!own.place().isHeld()) {
                 throw new LockLost(name, own.place().whyLost());
@@ -111,7 +111,7 @@ public final class Mutex implements java.util.concurrent.locks.Lock {
             own.reenter();
             return true;
         }
-        Gates.Gate gate = parts.gates().pass(stored, Durations.nanos(timeout), interruptible);
+        InProcessMutexTable.Gate gate = parts.gates().pass(stored, DurationClamp.nanos(timeout), interruptible);
         if (gate == null) {
             if (parts.gates().isClosed()) {
                 throw parts.caller().closed();
@@ -120,8 +120,8 @@ public final class Mutex implements java.util.concurrent.locks.Lock {
             return false;
         }
         try {
-            QueuePlace place = claim(Duration.ofNanos(endNanos - System.nanoTime()), interruptible);
-            port.saw(place.seen().revision());
+            LockQueueEntry place = claim(Duration.ofNanos(endNanos - System.nanoTime()), interruptible);
+            backend.observeRevision(place.seen().revision());
             gate.hold(place);
             warnIfAbandoned(place, Thread.currentThread());
             return true;
@@ -135,11 +135,11 @@ public final class Mutex implements java.util.concurrent.locks.Lock {
     }
 
     /** The mutex stays held: a main thread may lock it for the whole process, and then end. */
-    private void warnIfAbandoned(QueuePlace place, Thread holder) {
+    private void warnIfAbandoned(LockQueueEntry place, Thread holder) {
         place.whileHeld(() -> {
             if (!holder.isAlive() && place.isHeld()) {
                 place.whileHeld(() -> {});
-                Misuse.HOLDER_ENDED.report(() ->
+                ApiMisuseWarning.HOLDER_ENDED.report(() ->
                         "the thread \"" + holder.getName() + "\" has ended without unlocking" + " the mutex \"" + name
                                 + "\", which stays held until the client is closed: unlock it in a finally block");
             }
@@ -158,15 +158,16 @@ public final class Mutex implements java.util.concurrent.locks.Lock {
         }
     }
 
-    private QueuePlace claim(Duration timeout, boolean interruptible) throws InterruptedException {
-        CompletableFuture<QueuePlace> claim =
-                new Claim(parts.caller(), parts.managedLease(), stored, ByteString.EMPTY).start(timeout);
+    private LockQueueEntry claim(Duration timeout, boolean interruptible) throws InterruptedException {
+        CompletableFuture<LockQueueEntry> claim = new ManagedLockAcquisition(
+                        parts.caller(), parts.managedLease(), stored, ByteString.EMPTY)
+                .start(timeout);
         if (interruptible) {
             try {
                 return claim.get();
             } catch (InterruptedException interrupted) {
                 claim.cancel(false);
-                claim.thenAccept(QueuePlace::leave);
+                claim.thenAccept(LockQueueEntry::leave);
                 throw interrupted;
             } catch (ExecutionException failed) {
                 // join() below rethrows the failure with its own type.
@@ -192,17 +193,17 @@ public final class Mutex implements java.util.concurrent.locks.Lock {
      */
     @Override
     public void unlock() {
-        Gates.Gate gate = own();
+        InProcessMutexTable.Gate gate = own();
         if (gate.isReentered()) {
             gate.exit();
             return;
         }
-        QueuePlace place = gate.place();
+        LockQueueEntry place = gate.place();
         boolean held = place.isHeld();
         CompletableFuture<Void> released = place.leave();
         gate.exit();
         if (held) {
-            Blocking.awaitRelease(released);
+            BlockingCallAdapter.awaitRelease(released);
         }
         if (!held || place.wasDeleted()) {
             throw new LockLost(name, place.whyLost());
@@ -215,7 +216,7 @@ public final class Mutex implements java.util.concurrent.locks.Lock {
      * lease.
      */
     public boolean isHeld() {
-        Gates.Gate gate = parts.gates().ofThisThread(stored);
+        InProcessMutexTable.Gate gate = parts.gates().ofThisThread(stored);
         return gate != null && gate.place().isHeld();
     }
 
@@ -238,8 +239,8 @@ public final class Mutex implements java.util.concurrent.locks.Lock {
         return own().place().seen().revision();
     }
 
-    private Gates.Gate own() {
-        Gates.Gate gate = parts.gates().ofThisThread(stored);
+    private InProcessMutexTable.Gate own() {
+        InProcessMutexTable.Gate gate = parts.gates().ofThisThread(stored);
         if (gate == null) {
             throw new IllegalMonitorStateException("this thread has not locked the mutex \"" + name + "\"");
         }

@@ -6,16 +6,16 @@ import io.lockstep.api.DeleteRangeRequest;
 import io.lockstep.api.PutRequest;
 import io.lockstep.api.RangeRequest;
 import io.lockstep.api.RequestOp;
-import io.lockstep.client.internal.port.Prefix;
+import io.lockstep.client.internal.backend.KeyPrefix;
 import java.util.function.Function;
 
 /** One operation of a transaction, also called a step. */
 @CheckReturnValue
 public final class Op {
     /** Builds the operation for a keyspace with the given prefix. */
-    private final Function<Prefix, RequestOp> message;
+    private final Function<KeyPrefix, RequestOp> message;
 
-    private Op(Function<Prefix, RequestOp> message) {
+    private Op(Function<KeyPrefix, RequestOp> message) {
         this.message = message;
     }
 
@@ -32,7 +32,7 @@ public final class Op {
                     "a put in a transaction can't have a TTL: grant a lease, and attach the key to it");
         }
         return new Op(prefix ->
-                RequestOp.newBuilder().setRequestPut(prefix.added(request)).build());
+                RequestOp.newBuilder().setRequestPut(prefix.addTo(request)).build());
     }
 
     /** Writes the key. */
@@ -52,7 +52,7 @@ public final class Op {
     public static Op get(ByteString key, GetOptions options) {
         RangeRequest request = options.toRequest(key);
         return new Op(prefix ->
-                RequestOp.newBuilder().setRequestRange(prefix.added(request)).build());
+                RequestOp.newBuilder().setRequestRange(prefix.addTo(request)).build());
     }
 
     /** Reads the key. */
@@ -87,7 +87,7 @@ public final class Op {
     public static Op delete(KeyRange range) {
         DeleteRangeRequest request = range.toDeletion();
         return new Op(prefix -> RequestOp.newBuilder()
-                .setRequestDeleteRange(prefix.added(request))
+                .setRequestDeleteRange(prefix.addTo(request))
                 .build());
     }
 
@@ -98,12 +98,12 @@ public final class Op {
     }
 
     /** Returns the operation with this prefix added to its keys. No keyspace adds a further prefix. */
-    Op in(Prefix prefix) {
+    Op in(KeyPrefix prefix) {
         RequestOp stored = toMessage(prefix);
         return new Op(other -> stored);
     }
 
-    RequestOp toMessage(Prefix prefix) {
+    RequestOp toMessage(KeyPrefix prefix) {
         return message.apply(prefix);
     }
 }

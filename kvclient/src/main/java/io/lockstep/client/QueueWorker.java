@@ -1,6 +1,6 @@
 package io.lockstep.client;
 
-import io.lockstep.client.internal.queue.Worker;
+import io.lockstep.client.internal.queue.WorkerPool;
 
 /**
  * Takes the items of a {@link WorkQueue} and passes them to a handler, on daemon threads of its own. It retries items
@@ -12,9 +12,9 @@ import io.lockstep.client.internal.queue.Worker;
  * }</pre>
  */
 public final class QueueWorker implements AutoCloseable {
-    private final Worker worker;
+    private final WorkerPool worker;
 
-    QueueWorker(Worker worker) {
+    QueueWorker(WorkerPool worker) {
         this.worker = worker;
     }
 

@@ -9,12 +9,12 @@ import io.lockstep.api.RangeResponse;
 import io.lockstep.api.TxnRequest;
 import io.lockstep.api.TxnResponse;
 import io.lockstep.api.WatchCreateRequest;
-import io.lockstep.client.internal.call.Caller;
-import io.lockstep.client.internal.conflict.Resolutions;
-import io.lockstep.client.internal.keys.RangeScan;
-import io.lockstep.client.internal.keys.TimeLookup;
+import io.lockstep.client.internal.call.RpcCaller;
+import io.lockstep.client.internal.conflict.ResolveRequestSender;
+import io.lockstep.client.internal.keys.ChunkedRangeScan;
+import io.lockstep.client.internal.keys.RevisionAtTimeLookup;
 import io.lockstep.client.internal.once.TtlPut;
-import io.lockstep.client.internal.stream.WatchStream;
+import io.lockstep.client.internal.stream.ResumableWatch;
 import io.lockstep.proto.history.RevisionAtRequest;
 import io.lockstep.proto.history.RevisionAtResponse;
 import io.lockstep.proto.share.ConflictsRequest;
@@ -30,20 +30,20 @@ import java.util.function.Consumer;
  * Retries, failures and futures work as in an {@link AsyncKeyspace}. Thread safe.
  */
 public final class RawCalls {
-    private final Caller caller;
+    private final RpcCaller caller;
 
-    RawCalls(Caller caller) {
+    RawCalls(RpcCaller caller) {
         this.caller = caller;
     }
 
     /** Reads keys. */
     public CompletableFuture<RangeResponse> range(RangeRequest request) {
-        return caller.outer(caller.range(request));
+        return caller.forUser(caller.range(request));
     }
 
     /** Reads keys from this member only. The call is tried once. */
     public CompletableFuture<RangeResponse> range(Endpoint member, RangeRequest request) {
-        return caller.outer(caller.range(member, request));
+        return caller.forUser(caller.range(member, request));
     }
 
     /**
@@ -52,37 +52,37 @@ public final class RawCalls {
      * and {@code more} of the whole response.
      */
     public void scan(RangeRequest request, Consumer<RangeResponse> chunks) {
-        RangeScan.run(caller, caller::range, request, chunks);
+        ChunkedRangeScan.run(caller, caller::range, request, chunks);
     }
 
     /** Writes a key. */
     public CompletableFuture<PutResponse> put(PutRequest request) {
-        return caller.outer(TtlPut.send(caller, request));
+        return caller.forUser(TtlPut.send(caller, request));
     }
 
     /** Deletes keys. */
     public CompletableFuture<DeleteRangeResponse> delete(DeleteRangeRequest request) {
-        return caller.outer(caller.delete(request));
+        return caller.forUser(caller.delete(request));
     }
 
     /** Runs a transaction. */
     public CompletableFuture<TxnResponse> txn(TxnRequest request) {
-        return caller.outer(caller.txn(request));
+        return caller.forUser(caller.txn(request));
     }
 
     /** Finds a time in the history, as {@link Keyspace#revisionAt} does. The response has a revision, or candidates. */
     public CompletableFuture<RevisionAtResponse> revisionAt(RevisionAtRequest request) {
-        return caller.outer(TimeLookup.send(caller, request));
+        return caller.forUser(RevisionAtTimeLookup.send(caller, request));
     }
 
     /** Reads one page of the open conflicts of shared keys. */
     public CompletableFuture<ConflictsResponse> conflicts(ConflictsRequest request) {
-        return caller.outer(caller.read(SharesGrpc.getConflictsMethod(), request));
+        return caller.forUser(caller.read(SharesGrpc.getConflictsMethod(), request));
     }
 
     /** Replaces all versions of a shared key with one new version. */
     public CompletableFuture<ResolveResponse> resolve(ResolveRequest request) {
-        return caller.outer(Resolutions.send(caller, request));
+        return caller.forUser(ResolveRequestSender.send(caller, request));
     }
 
     /**
@@ -92,6 +92,6 @@ public final class RawCalls {
      * @param request the keys and the start revision; revision 0 starts with the next write
      */
     public Watch watch(WatchCreateRequest request, WatchListener listener) {
-        return new Watch(WatchStream.start(caller, request, listener).awaitStart());
+        return new Watch(ResumableWatch.start(caller, request, listener).awaitStart());
     }
 }

@@ -1,6 +1,6 @@
 package io.lockstep.client;
 
-import io.lockstep.client.internal.keys.ReplicaFeed;
+import io.lockstep.client.internal.keys.LocalReplicaUpdater;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -14,9 +14,9 @@ import java.util.function.Consumer;
  * <p>Thread safe. Each replica costs one small linearizable read a second, which proves its age.
  */
 public final class Replica implements AutoCloseable {
-    private final ReplicaFeed feed;
+    private final LocalReplicaUpdater feed;
 
-    Replica(ReplicaFeed feed) {
+    Replica(LocalReplicaUpdater feed) {
         this.feed = feed;
     }
 

@@ -5,7 +5,7 @@ import io.lockstep.api.DeleteRangeResponse;
 import io.lockstep.api.PutResponse;
 import io.lockstep.api.RangeResponse;
 import io.lockstep.api.TxnResponse;
-import io.lockstep.client.internal.keys.SessionPort;
+import io.lockstep.client.internal.keys.SessionKeyspaceBackend;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -24,8 +24,8 @@ import java.util.concurrent.CompletableFuture;
  * }</pre>
  */
 public final class Session {
-    private final Parts parts;
-    private final SessionPort port;
+    private final ClientComponents parts;
+    private final SessionKeyspaceBackend port;
 
     /**
      * The newest revision that a session has seen. Pass it to another session or process to continue there.
@@ -60,9 +60,9 @@ public final class Session {
         }
     }
 
-    Session(Parts parts) {
+    Session(ClientComponents parts) {
         this.parts = parts;
-        this.port = new SessionPort(parts.caller());
+        this.port = new SessionKeyspaceBackend(parts.caller());
     }
 
     /**
@@ -98,7 +98,7 @@ public final class Session {
     /** @deprecated use {@link #keys} */
     @Deprecated(since = "0.3.0")
     public CompletableFuture<RangeResponse> get(ByteString key, GetOptions options) {
-        return parts.caller().outer(port.range(options.toRequest(key)));
+        return parts.caller().forUser(port.range(options.toRequest(key)));
     }
 
     /** @deprecated use {@link #keys} */
@@ -122,7 +122,7 @@ public final class Session {
     /** @deprecated use {@link #keys} */
     @Deprecated(since = "0.3.0")
     public CompletableFuture<PutResponse> put(ByteString key, ByteString value, PutOptions options) {
-        return parts.caller().outer(port.put(options.toRequest(key, value)));
+        return parts.caller().forUser(port.put(options.toRequest(key, value)));
     }
 
     /** @deprecated use {@link #keys} */
@@ -134,12 +134,12 @@ public final class Session {
     /** @deprecated use {@link #keys} */
     @Deprecated(since = "0.3.0")
     public CompletableFuture<DeleteRangeResponse> delete(KeyRange range) {
-        return parts.caller().outer(port.delete(range.toDeletion()));
+        return parts.caller().forUser(port.delete(range.toDeletion()));
     }
 
     /** @deprecated use {@link #keys} */
     @Deprecated(since = "0.3.0")
     public CompletableFuture<TxnResponse> commit(Txn txn) {
-        return parts.caller().outer(port.txn(txn::toRequest));
+        return parts.caller().forUser(port.txn(txn::toRequest));
     }
 }

@@ -3,7 +3,7 @@ package io.lockstep.client;
 import com.google.errorprone.annotations.CheckReturnValue;
 import com.google.protobuf.ByteString;
 import io.lockstep.client.SharedPrefix.Rule;
-import io.lockstep.client.internal.share.Wish;
+import io.lockstep.client.internal.share.ShareSetupRequest;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.Consumer;
@@ -102,14 +102,15 @@ public final class ShareOptions {
         return saver;
     }
 
-    Wish wish(ByteString prefix) {
-        return new Wish(
+    ShareSetupRequest wish(ByteString prefix) {
+        return new ShareSetupRequest(
                 prefix,
                 rule == null ? null : rule.wire(),
                 retention == null ? 0 : retention.toMillis(),
                 existingKeys,
-                new Wish.Side(name, endpoints.stream().map(Endpoint::url).toList()),
-                new Wish.Side(
+                new ShareSetupRequest.Side(
+                        name, endpoints.stream().map(Endpoint::url).toList()),
+                new ShareSetupRequest.Side(
                         theirName, theirEndpoints.stream().map(Endpoint::url).toList()),
                 timeout);
     }

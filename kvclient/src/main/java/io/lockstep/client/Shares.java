@@ -1,9 +1,9 @@
 package io.lockstep.client;
 
 import com.google.protobuf.ByteString;
-import io.lockstep.client.internal.call.Caller;
 import io.lockstep.client.internal.call.Futures;
-import io.lockstep.client.internal.share.ShareSetup;
+import io.lockstep.client.internal.call.RpcCaller;
+import io.lockstep.client.internal.share.SharedPrefixSetup;
 import io.lockstep.proto.share.ChangeShareRequest;
 import io.lockstep.proto.share.Leave;
 import io.lockstep.proto.share.SetLinks;
@@ -21,7 +21,7 @@ import java.util.concurrent.CompletableFuture;
  */
 public final class Shares {
     private final KvClient client;
-    private final Caller caller;
+    private final RpcCaller caller;
 
     Shares(KvClient client) {
         this.client = client;
@@ -41,7 +41,7 @@ public final class Shares {
     private CompletableFuture<List<SharedPrefix>> status(boolean stale) {
         ShareStatusRequest request =
                 ShareStatusRequest.newBuilder().setSerializable(stale).build();
-        return caller.outer(
+        return caller.forUser(
                 caller.localRead(SharesGrpc.getStatusMethod(), request).thenApply(Shares::prefixes));
     }
 
@@ -58,8 +58,8 @@ public final class Shares {
      *     otherwise with an {@link UnknownOutcome}, which names the problem of a link that does not work
      */
     public CompletableFuture<SharedPrefix> share(String prefix, KvClient other, ShareOptions options) {
-        ShareSetup setup = new ShareSetup(options.wish(ByteString.copyFromUtf8(prefix)), entry());
-        return caller.outer(Futures.map(setup.connect(other.shares().entry(), options.saver()), SharedPrefix::of));
+        SharedPrefixSetup setup = new SharedPrefixSetup(options.wish(ByteString.copyFromUtf8(prefix)), entry());
+        return caller.forUser(Futures.map(setup.connect(other.shares().entry(), options.saver()), SharedPrefix::of));
     }
 
     /**
@@ -69,14 +69,14 @@ public final class Shares {
      * restarts.
      */
     public CompletableFuture<SharedPrefix> change(String prefix, ShareOptions options) {
-        ShareSetup setup = new ShareSetup(options.wish(ByteString.copyFromUtf8(prefix)), entry());
-        return caller.outer(Futures.map(setup.changeTerms(), SharedPrefix::of));
+        SharedPrefixSetup setup = new SharedPrefixSetup(options.wish(ByteString.copyFromUtf8(prefix)), entry());
+        return caller.forUser(Futures.map(setup.changeSettings(), SharedPrefix::of));
     }
 
-    private ShareSetup.Entry entry() {
-        return new ShareSetup.Entry(caller, endpoints -> {
+    private SharedPrefixSetup.Entry entry() {
+        return new SharedPrefixSetup.Entry(caller, endpoints -> {
             KvClient peer = client.sibling(endpoints);
-            return new ShareSetup.Visit(peer.caller(), peer::close);
+            return new SharedPrefixSetup.PeerConnection(peer.caller(), peer::close);
         });
     }
 
@@ -123,7 +123,7 @@ public final class Shares {
     }
 
     private CompletableFuture<List<SharedPrefix>> change(ChangeShareRequest.Builder request) {
-        return caller.outer(
+        return caller.forUser(
                 caller.write(SharesGrpc.getChangeMethod(), request.build()).thenApply(Shares::prefixes));
     }
 

@@ -4,7 +4,7 @@ import io.lockstep.proto.site.SiteRecord;
 import io.lockstep.proto.site.SiteStatusResponse;
 import io.lockstep.proto.site.SourceLink;
 import io.lockstep.proto.site.Timeline;
-import io.lockstep.proto.timeline.Timelines;
+import io.lockstep.proto.timeline.TimelineLists;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -210,7 +210,7 @@ public record SiteStatus(
                         .filter(site -> site.getEndpointsCount() > 0)
                         .map(Site::of)
                         .toList(),
-                Timelines.newestId(record.getTimelinesList()),
+                TimelineLists.newestId(record.getTimelinesList()),
                 isDetached(record),
                 wire.getWarningsList());
     }

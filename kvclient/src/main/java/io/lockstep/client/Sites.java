@@ -1,12 +1,12 @@
 package io.lockstep.client;
 
 import io.grpc.Status;
-import io.lockstep.client.internal.call.Caller;
-import io.lockstep.client.internal.call.Failure;
+import io.lockstep.client.internal.call.AttemptFailure;
 import io.lockstep.client.internal.call.Futures;
-import io.lockstep.client.internal.site.SiteCalls;
-import io.lockstep.client.internal.site.SiteSwitch;
-import io.lockstep.client.internal.site.SwitchAbort;
+import io.lockstep.client.internal.call.RpcCaller;
+import io.lockstep.client.internal.site.PlannedSwitchover;
+import io.lockstep.client.internal.site.SiteRoleCalls;
+import io.lockstep.client.internal.site.SwitchoverAbort;
 import io.lockstep.proto.site.DetachSiteRequest;
 import io.lockstep.proto.site.FinishUpgradeRequest;
 import io.lockstep.proto.site.FollowSiteRequest;
@@ -16,7 +16,7 @@ import io.lockstep.proto.site.RegisterSiteRequest;
 import io.lockstep.proto.site.SiteStatusRequest;
 import io.lockstep.proto.site.SiteStatusResponse;
 import io.lockstep.proto.site.SitesGrpc;
-import io.lockstep.proto.timeline.Relation;
+import io.lockstep.proto.timeline.SiteHistoryRelation;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -30,8 +30,8 @@ import java.util.concurrent.CompletableFuture;
  * nothing blocks.
  */
 public final class Sites {
-    private final Caller caller;
-    private final SiteCalls calls;
+    private final RpcCaller caller;
+    private final SiteRoleCalls calls;
 
     /** How a site begins to follow another one. */
     public enum FollowOption {
@@ -74,7 +74,7 @@ public final class Sites {
         }
 
         static Comparison of(SiteStatusResponse here, SiteStatusResponse there) {
-            Relation relation = Relation.of(
+            SiteHistoryRelation relation = SiteHistoryRelation.of(
                     here.getRecord(),
                     here.getHeader().getRevision(),
                     there.getRecord(),
@@ -121,14 +121,14 @@ public final class Sites {
         }
     }
 
-    Sites(Caller caller) {
+    Sites(RpcCaller caller) {
         this.caller = caller;
-        this.calls = new SiteCalls(caller, SiteStatus::of, Site::wire);
+        this.calls = new SiteRoleCalls(caller, SiteStatus::of, Site::wire);
     }
 
     /** Returns the status of this site, as the member that answers knows it. */
     public CompletableFuture<SiteStatus> status() {
-        return caller.outer(statusInner());
+        return caller.forUser(statusInner());
     }
 
     CompletableFuture<SiteStatus> statusInner() {
@@ -142,13 +142,13 @@ public final class Sites {
      */
     public CompletableFuture<Comparison> compare(KvClient other) {
         // Ask this site first, so that a standby that advances meanwhile does not seem ahead of its source.
-        return caller.outer(calls.current()
+        return caller.forUser(calls.current()
                 .thenCompose(here -> other.sites().calls.current().thenApply(there -> Comparison.of(here, there))));
     }
 
     /** Returns the status of this site, as this member knows it. The call is tried once. */
     public CompletableFuture<SiteStatus> status(Endpoint member) {
-        return caller.outer(statusInner(member));
+        return caller.forUser(statusInner(member));
     }
 
     CompletableFuture<SiteStatus> statusInner(Endpoint member) {
@@ -163,7 +163,7 @@ public final class Sites {
      * @param force follow even if this site has its own keys; keys that the source lacks are deleted
      */
     public CompletableFuture<SiteStatus> follow(List<Endpoint> source, boolean force) {
-        return caller.outer(followInner(source, force));
+        return caller.forUser(followInner(source, force));
     }
 
     CompletableFuture<SiteStatus> followInner(List<Endpoint> source, boolean force) {
@@ -172,7 +172,7 @@ public final class Sites {
 
     /** As {@link #follow(List, boolean)}, with more options. */
     public CompletableFuture<SiteStatus> follow(List<Endpoint> source, Set<FollowOption> options) {
-        return caller.outer(followInner(source, options));
+        return caller.forUser(followInner(source, options));
     }
 
     private CompletableFuture<SiteStatus> followInner(List<Endpoint> source, Set<FollowOption> options) {
@@ -206,11 +206,11 @@ public final class Sites {
      *     with an {@link UnknownOutcome}
      */
     public CompletableFuture<Switched> takeOver(KvClient from, Duration timeout) {
-        return caller.outer(takeOverInner(from, timeout));
+        return caller.forUser(takeOverInner(from, timeout));
     }
 
     CompletableFuture<Switched> takeOverInner(KvClient from, Duration timeout) {
-        return new SiteSwitch(from.sites().calls, calls, timeout).start();
+        return new PlannedSwitchover(from.sites().calls, calls, timeout).start();
     }
 
     /**
@@ -221,7 +221,7 @@ public final class Sites {
      * @return the status of the site that leads again
      */
     public CompletableFuture<SiteStatus> abortSwitch(KvClient other) {
-        return caller.outer(SwitchAbort.between(calls, other.sites().calls));
+        return caller.forUser(SwitchoverAbort.between(calls, other.sites().calls));
     }
 
     /**
@@ -229,7 +229,7 @@ public final class Sites {
      * Nothing is merged later. Does nothing at a site that leads.
      */
     public CompletableFuture<SiteStatus> detach() {
-        return caller.outer(caller.write(SitesGrpc.getDetachMethod(), DetachSiteRequest.getDefaultInstance())
+        return caller.forUser(caller.write(SitesGrpc.getDetachMethod(), DetachSiteRequest.getDefaultInstance())
                 .thenApply(SiteStatus::of));
     }
 
@@ -238,8 +238,9 @@ public final class Sites {
      * older release afterwards. The call is refused until all members are upgraded.
      */
     public CompletableFuture<SiteStatus> finishUpgrade() {
-        return caller.outer(caller.write(SitesGrpc.getFinishUpgradeMethod(), FinishUpgradeRequest.getDefaultInstance())
-                .thenApply(SiteStatus::of));
+        return caller.forUser(
+                caller.write(SitesGrpc.getFinishUpgradeMethod(), FinishUpgradeRequest.getDefaultInstance())
+                        .thenApply(SiteStatus::of));
     }
 
     /**
@@ -251,7 +252,7 @@ public final class Sites {
      *     incomplete copy is undone first
      */
     public CompletableFuture<Promoted> promote(boolean force) {
-        return caller.outer(promoteInner(force));
+        return caller.forUser(promoteInner(force));
     }
 
     CompletableFuture<Promoted> promoteInner(boolean force) {
@@ -262,7 +263,7 @@ public final class Sites {
         return calls.lead(request)
                 .thenApply(Promoted::of)
                 .exceptionallyCompose(failure -> Futures.cause(failure) instanceof ClientException known
-                                && known.reason().startsWith(Failure.SITE_NOT_READY + ": the promotion waits")
+                                && known.reason().startsWith(AttemptFailure.SITE_NOT_READY + ": the promotion waits")
                         ? promoteInner(force)
                         : CompletableFuture.failedFuture(Futures.cause(failure)));
     }
@@ -276,7 +277,7 @@ public final class Sites {
      * @param returned a client of the other site
      */
     public CompletableFuture<Void> overtake(KvClient returned) {
-        return caller.outer(returned.sites().calls.current().thenCompose(there -> {
+        return caller.forUser(returned.sites().calls.current().thenCompose(there -> {
             long revision = there.getHeader().getRevision();
             LeadSiteRequest request = LeadSiteRequest.newBuilder()
                     .setOvertaken(new Site(there.getHeader().getClusterId(), returned.endpoints()).wire())
@@ -303,6 +304,7 @@ public final class Sites {
         RegisterSiteRequest request = RegisterSiteRequest.newBuilder()
                 .setStandby(new Site(clusterId, List.of()).wire())
                 .build();
-        return caller.outer(caller.write(SitesGrpc.getRegisterMethod(), request).thenApply(SiteStatus::of));
+        return caller.forUser(
+                caller.write(SitesGrpc.getRegisterMethod(), request).thenApply(SiteStatus::of));
     }
 }

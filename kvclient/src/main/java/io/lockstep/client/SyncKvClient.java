@@ -19,7 +19,7 @@ import io.lockstep.api.StatusResponse;
 import io.lockstep.api.TxnRequest;
 import io.lockstep.api.TxnResponse;
 import io.lockstep.api.mvcc.KeyValue;
-import io.lockstep.client.internal.call.Blocking;
+import io.lockstep.client.internal.call.BlockingCallAdapter;
 import io.lockstep.client.internal.lock.LeaseCalls;
 import java.time.Duration;
 import java.util.List;
@@ -86,12 +86,12 @@ public final class SyncKvClient {
 
     /** See {@link RawCalls#range(RangeRequest)}. */
     public RangeResponse range(RangeRequest request) {
-        return Blocking.await(() -> client.caller().range(request));
+        return BlockingCallAdapter.await(() -> client.caller().range(request));
     }
 
     /** See {@link RawCalls#range(Endpoint, RangeRequest)}. */
     public RangeResponse range(Endpoint member, RangeRequest request) {
-        return Blocking.await(() -> client.caller().range(member, request));
+        return BlockingCallAdapter.await(() -> client.caller().range(member, request));
     }
 
     /** Writes the key. */
@@ -111,7 +111,7 @@ public final class SyncKvClient {
 
     /** See {@link RawCalls#put}. */
     public PutResponse put(PutRequest request) {
-        return Blocking.await(() -> client.caller().put(request));
+        return BlockingCallAdapter.await(() -> client.caller().put(request));
     }
 
     /** Deletes the key, if it exists. */
@@ -129,7 +129,7 @@ public final class SyncKvClient {
 
     /** See {@link RawCalls#delete}. */
     public DeleteRangeResponse delete(DeleteRangeRequest request) {
-        return Blocking.await(() -> client.caller().delete(request));
+        return BlockingCallAdapter.await(() -> client.caller().delete(request));
     }
 
     /** Runs the transaction. The response says whether its conditions held. */
@@ -139,27 +139,27 @@ public final class SyncKvClient {
 
     /** See {@link RawCalls#txn}. */
     public TxnResponse txn(TxnRequest request) {
-        return Blocking.await(() -> client.caller().txn(request));
+        return BlockingCallAdapter.await(() -> client.caller().txn(request));
     }
 
     /** See {@link Maintenance#compact}. */
     public CompactionResponse compact(long revision, boolean physical) {
-        return Blocking.await(() -> client.maintenance().compactInner(revision, physical));
+        return BlockingCallAdapter.await(() -> client.maintenance().compactInner(revision, physical));
     }
 
     /** See {@link Maintenance#status}. */
     public StatusResponse status(Endpoint member) {
-        return Blocking.await(() -> client.maintenance().statusInner(member));
+        return BlockingCallAdapter.await(() -> client.maintenance().statusInner(member));
     }
 
     /** See {@link Maintenance#hashKv}. */
     public HashKVResponse hashKv(Endpoint member, long revision) {
-        return Blocking.await(() -> client.maintenance().hashKvInner(member, revision));
+        return BlockingCallAdapter.await(() -> client.maintenance().hashKvInner(member, revision));
     }
 
     /** See {@link Cluster#members}. */
     public MemberListResponse memberList(Consistency consistency) {
-        return Blocking.await(() -> client.cluster().membersInner(consistency));
+        return BlockingCallAdapter.await(() -> client.cluster().membersInner(consistency));
     }
 
     /** See {@link Keyspace#replica}. */
@@ -174,27 +174,27 @@ public final class SyncKvClient {
 
     /** See {@link Leases#grant}. */
     public LeaseGrantResponse grantLease(long ttlSeconds, long id) {
-        return Blocking.await(() -> new LeaseCalls(client.caller()).grant(ttlSeconds, id));
+        return BlockingCallAdapter.await(() -> new LeaseCalls(client.caller()).grant(ttlSeconds, id));
     }
 
     /** See {@link Leases#revoke}. */
     public LeaseRevokeResponse revokeLease(long id) {
-        return Blocking.await(() -> new LeaseCalls(client.caller()).revoke(id));
+        return BlockingCallAdapter.await(() -> new LeaseCalls(client.caller()).revoke(id));
     }
 
     /** See {@link Leases#timeToLive}. */
     public LeaseTimeToLiveResponse leaseTimeToLive(long id, boolean keys) {
-        return Blocking.await(() -> new LeaseCalls(client.caller()).timeToLive(id, keys));
+        return BlockingCallAdapter.await(() -> new LeaseCalls(client.caller()).timeToLive(id, keys));
     }
 
     /** See {@link Leases#list}. */
     public LeaseLeasesResponse listLeases() {
-        return Blocking.await(() -> new LeaseCalls(client.caller()).list());
+        return BlockingCallAdapter.await(() -> new LeaseCalls(client.caller()).list());
     }
 
     /** See {@link Leases#keepAliveOnce}. */
     public LeaseKeepAliveResponse keepAliveOnce(long id) {
-        return Blocking.await(() -> new LeaseCalls(client.caller()).keepAliveOnce(id));
+        return BlockingCallAdapter.await(() -> new LeaseCalls(client.caller()).keepAliveOnce(id));
     }
 
     /** See {@link Keyspace#lock}. */
@@ -239,31 +239,31 @@ public final class SyncKvClient {
 
     /** See {@link Keyspace#leader}. */
     public Optional<KeyValue> electedLeader(String name) {
-        return Blocking.await(() -> client.elections().leaderInner(ByteString.copyFromUtf8(name)));
+        return BlockingCallAdapter.await(() -> client.elections().leaderInner(ByteString.copyFromUtf8(name)));
     }
 
     /** See {@link Sites#status()}. */
     public SiteStatus siteStatus() {
-        return Blocking.await(() -> client.sites().statusInner());
+        return BlockingCallAdapter.await(() -> client.sites().statusInner());
     }
 
     /** See {@link Sites#status(Endpoint)}. */
     public SiteStatus siteStatus(Endpoint member) {
-        return Blocking.await(() -> client.sites().statusInner(member));
+        return BlockingCallAdapter.await(() -> client.sites().statusInner(member));
     }
 
     /** See {@link Sites#follow}. */
     public SiteStatus followSite(List<Endpoint> source, boolean force) {
-        return Blocking.await(() -> client.sites().followInner(source, force));
+        return BlockingCallAdapter.await(() -> client.sites().followInner(source, force));
     }
 
     /** See {@link Sites#takeOver}. */
     public Sites.Switched takeOver(KvClient from, Duration timeout) {
-        return Blocking.await(() -> client.sites().takeOverInner(from, timeout));
+        return BlockingCallAdapter.await(() -> client.sites().takeOverInner(from, timeout));
     }
 
     /** See {@link Sites#promote}. */
     public Sites.Promoted promote(boolean force) {
-        return Blocking.await(() -> client.sites().promoteInner(force));
+        return BlockingCallAdapter.await(() -> client.sites().promoteInner(force));
     }
 }

@@ -3,8 +3,8 @@ package io.lockstep.client;
 import com.google.errorprone.annotations.CheckReturnValue;
 import io.lockstep.api.RangeRequest;
 import io.lockstep.api.TxnRequest;
-import io.lockstep.client.internal.call.Misuse;
-import io.lockstep.client.internal.port.Prefix;
+import io.lockstep.client.internal.backend.KeyPrefix;
+import io.lockstep.client.internal.call.ApiMisuseWarning;
 import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -71,7 +71,7 @@ public final class Txn {
         used = true;
         Txn copy = extended;
         if (copy != null && !copy.used) {
-            Misuse.STEPS_DROPPED.report(() -> "a transaction runs without the steps that were added to it:"
+            ApiMisuseWarning.STEPS_DROPPED.report(() -> "a transaction runs without the steps that were added to it:"
                     + " then() and otherwise() return a new Txn, so write txn = txn.then(...)");
         }
     }
@@ -104,10 +104,10 @@ public final class Txn {
 
     /** Returns etcd's message, for {@link RawCalls#txn}. */
     public TxnRequest toRequest() {
-        return toRequest(Prefix.NONE);
+        return toRequest(KeyPrefix.NONE);
     }
 
-    TxnRequest toRequest(Prefix prefix) {
+    TxnRequest toRequest(KeyPrefix prefix) {
         use();
         TxnRequest.Builder request = settings.toBuilder();
         conditions.forEach(condition -> request.addAllCompare(condition.toMessages(prefix)));
@@ -117,7 +117,7 @@ public final class Txn {
     }
 
     /** Returns the transaction with this prefix added to its keys. No keyspace adds a further prefix. */
-    Txn in(Prefix prefix) {
+    Txn in(KeyPrefix prefix) {
         use();
         return new Txn(
                 conditions.stream().map(condition -> condition.in(prefix)).toList(),

@@ -1,7 +1,7 @@
 package io.lockstep.client;
 
 import io.lockstep.client.internal.call.Asked;
-import io.lockstep.client.internal.call.Failure;
+import io.lockstep.client.internal.call.AttemptFailure;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -13,7 +13,7 @@ public final class UnknownOutcome extends ClientException {
     private static final long serialVersionUID = 1L;
 
     /** Internal: only the client creates this exception. */
-    public UnknownOutcome(Failure failure, Attempts made, @Nullable Asked asked) {
+    public UnknownOutcome(AttemptFailure failure, Attempts made, @Nullable Asked asked) {
         super(failure, made, asked);
     }
 }

@@ -1,15 +1,15 @@
 package io.lockstep.client;
 
-import io.lockstep.client.internal.stream.WatchStream;
+import io.lockstep.client.internal.stream.ResumableWatch;
 
 /**
  * A running watch. Its listener gets each change once and in order, even when the watch has to continue at another
  * member. Only a compaction of changes that it has missed, a refusal and {@link #close} end it. Thread safe.
  */
 public final class Watch implements AutoCloseable {
-    private final WatchStream stream;
+    private final ResumableWatch stream;
 
-    Watch(WatchStream stream) {
+    Watch(ResumableWatch stream) {
         this.stream = stream;
     }
 

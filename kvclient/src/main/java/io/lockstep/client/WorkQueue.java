@@ -3,21 +3,21 @@ package io.lockstep.client;
 import com.google.errorprone.annotations.CheckReturnValue;
 import com.google.protobuf.ByteString;
 import io.grpc.Status;
-import io.lockstep.client.internal.call.Blocking;
-import io.lockstep.client.internal.call.Caller;
-import io.lockstep.client.internal.call.Misuse;
-import io.lockstep.client.internal.once.Mark;
-import io.lockstep.client.internal.once.OnceTxn;
-import io.lockstep.client.internal.once.Outcome;
-import io.lockstep.client.internal.once.TimerLease;
-import io.lockstep.client.internal.port.Port;
-import io.lockstep.client.internal.port.Prefix;
-import io.lockstep.client.internal.queue.Hold;
-import io.lockstep.client.internal.queue.QueueKeys;
-import io.lockstep.client.internal.queue.Taken;
-import io.lockstep.client.internal.queue.Taking;
-import io.lockstep.client.internal.queue.Worker;
-import io.lockstep.client.internal.queue.WorkerRules;
+import io.lockstep.client.internal.backend.KeyPrefix;
+import io.lockstep.client.internal.backend.KeyspaceBackend;
+import io.lockstep.client.internal.call.ApiMisuseWarning;
+import io.lockstep.client.internal.call.BlockingCallAdapter;
+import io.lockstep.client.internal.call.RpcCaller;
+import io.lockstep.client.internal.once.ExactlyOnceTxn;
+import io.lockstep.client.internal.once.ExpiryTimerLease;
+import io.lockstep.client.internal.once.IdempotencyKey;
+import io.lockstep.client.internal.once.TxnOutcome;
+import io.lockstep.client.internal.queue.ClaimedItem;
+import io.lockstep.client.internal.queue.DequeueCall;
+import io.lockstep.client.internal.queue.ItemClaim;
+import io.lockstep.client.internal.queue.QueueKeyLayout;
+import io.lockstep.client.internal.queue.WorkerPool;
+import io.lockstep.client.internal.queue.WorkerSettings;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.Optional;
@@ -38,22 +38,22 @@ public final class WorkQueue {
     private static final ByteString DONE = ByteString.copyFromUtf8("done");
     private static final ByteString KEPT = ByteString.copyFromUtf8("kept");
 
-    private final Parts parts;
-    private final Caller caller;
-    private final Port port;
-    private final QueueKeys keys;
-    private final Taking.Source source;
+    private final ClientComponents parts;
+    private final RpcCaller caller;
+    private final KeyspaceBackend backend;
+    private final QueueKeyLayout keys;
+    private final DequeueCall.Source source;
 
-    WorkQueue(Parts parts, Port port, String name) {
-        this(parts, port, QueueKeys.of(port.prefix(), name));
+    WorkQueue(ClientComponents parts, KeyspaceBackend backend, String name) {
+        this(parts, backend, QueueKeyLayout.of(backend.prefix(), name));
     }
 
-    private WorkQueue(Parts parts, Port port, QueueKeys keys) {
+    private WorkQueue(ClientComponents parts, KeyspaceBackend backend, QueueKeyLayout keys) {
         this.parts = parts;
         this.caller = parts.caller();
-        this.port = port;
+        this.backend = backend;
         this.keys = keys;
-        this.source = new Taking.Source(parts.once(), keys);
+        this.source = new DequeueCall.Source(parts.once(), keys);
     }
 
     /**
@@ -67,18 +67,18 @@ public final class WorkQueue {
 
     /** An item that a consumer has taken. */
     public final class Item {
-        private final Taken taken;
-        private final Hold hold;
+        private final ClaimedItem taken;
+        private final ItemClaim itemClaim;
 
-        private Item(Taken taken) {
+        private Item(ClaimedItem taken) {
             this.taken = taken;
-            this.hold = taken.hold();
-            port.saw(hold.claimed());
+            this.itemClaim = taken.itemClaim();
+            backend.observeRevision(itemClaim.claimed());
         }
 
         /** Returns the value as text. */
         public String value() {
-            return Misuse.text(taken.value());
+            return ApiMisuseWarning.text(taken.value());
         }
 
         /** Returns the value as bytes. */
@@ -109,7 +109,7 @@ public final class WorkQueue {
          * every keyspace.
          */
         public Compare held() {
-            return Compare.whole(hold.isHeld());
+            return Compare.whole(itemClaim.isHeld());
         }
 
         /**
@@ -131,8 +131,9 @@ public final class WorkQueue {
          */
         public boolean done(Txn own) {
             taken.noteUnfinished("item.done(txn) failed, and the handler returned normally");
-            Txn stored = own.in(port.prefix());
-            Outcome outcome = write(mark -> OnceTxn.withAckOf(stored, finish(stored, mark)));
+            Txn stored = own.in(backend.prefix());
+            TxnOutcome outcome =
+                    write(idempotencyKey -> ExactlyOnceTxn.withAckOf(stored, finish(stored, idempotencyKey)));
             if (!outcome.happened()) {
                 throw caller.refusal(
                         Status.Code.FAILED_PRECONDITION,
@@ -146,9 +147,11 @@ public final class WorkQueue {
             return true;
         }
 
-        private Txn finish(Txn own, Mark mark) {
-            Txn both = own.then(hold.removal()).then(mark.change(DONE)).otherwise(mark.change(KEPT));
-            return Txn.when(mark.isUnchanged(), hold.isHeld()).then(Op.txn(both));
+        private Txn finish(Txn own, IdempotencyKey idempotencyKey) {
+            Txn both = own.then(itemClaim.removal())
+                    .then(idempotencyKey.change(DONE))
+                    .otherwise(idempotencyKey.change(KEPT));
+            return Txn.when(idempotencyKey.isUnchanged(), itemClaim.isHeld()).then(Op.txn(both));
         }
 
         /**
@@ -166,7 +169,7 @@ public final class WorkQueue {
          * background.
          */
         public void release(Duration delay) {
-            Blocking.awaitRelease(taken.release(WorkerRules.checkDelay(delay)));
+            BlockingCallAdapter.awaitRelease(taken.release(WorkerSettings.checkDelay(delay)));
         }
     }
 
@@ -208,18 +211,18 @@ public final class WorkQueue {
      *     the cluster's shortest lease
      */
     public void add(ByteString value, Duration delay) {
-        boolean waits = !WorkerRules.checkDelay(delay).isZero();
+        boolean waits = !WorkerSettings.checkDelay(delay).isZero();
         ByteString id = newId();
         Op put = keys.adding(id, value);
         if (!waits) {
             commit(put);
             return;
         }
-        long timer = Blocking.await(() -> TimerLease.grant(caller, delay));
+        long timer = BlockingCallAdapter.await(() -> ExpiryTimerLease.grant(caller, delay));
         try {
-            commit(put, Hold.delay(keys, id, timer));
+            commit(put, ItemClaim.delay(keys, id, timer));
         } catch (DefiniteFailure failure) {
-            if (!OnceTxn.isNoLease(failure)) {
+            if (!ExactlyOnceTxn.isNoLease(failure)) {
                 throw failure;
             }
             commit(put); // the delay has already passed
@@ -227,7 +230,8 @@ public final class WorkQueue {
     }
 
     private void commit(Op... steps) {
-        var unused = write(mark -> Txn.when(mark.isUnchanged()).then(steps).then(mark.change(ByteString.EMPTY)));
+        var unused = write(idempotencyKey ->
+                Txn.when(idempotencyKey.isUnchanged()).then(steps).then(idempotencyKey.change(ByteString.EMPTY)));
     }
 
     /** Returns a transaction operation that adds text; see {@link #adding(ByteString)}. */
@@ -252,23 +256,24 @@ public final class WorkQueue {
      */
     @CheckReturnValue
     public Op adding(ByteString value) {
-        return keys.adding(newId(), value).in(Prefix.NONE);
+        return keys.adding(newId(), value).in(KeyPrefix.NONE);
     }
 
     private ByteString newId() {
         GetOptions nothing = GetOptions.DEFAULT.countOnly();
-        return QueueKeys.newId(Blocking.await(() -> caller.range(nothing.toRequest(keys.marks())))
-                .getHeader()
-                .getRevision());
+        return QueueKeyLayout.newId(
+                BlockingCallAdapter.await(() -> caller.range(nothing.toRequest(keys.idempotencyKeys())))
+                        .getHeader()
+                        .getRevision());
     }
 
-    private Outcome write(Function<Mark, Txn> form) {
-        Outcome outcome = Blocking.await(() -> {
-            CompletableFuture<Outcome> write = parts.once().run(keys.marks(), form, () -> false);
-            OnceTxn.endWithClient(caller, write);
+    private TxnOutcome write(Function<IdempotencyKey, Txn> form) {
+        TxnOutcome outcome = BlockingCallAdapter.await(() -> {
+            CompletableFuture<TxnOutcome> write = parts.once().run(keys.idempotencyKeys(), form, () -> false);
+            ExactlyOnceTxn.endWithClient(caller, write);
             return write;
         });
-        port.saw(outcome.revision());
+        backend.observeRevision(outcome.revision());
         return outcome;
     }
 
@@ -279,9 +284,9 @@ public final class WorkQueue {
     @CheckReturnValue
     public QueueWorker worker(WorkerOptions options, QueueWorker.Handler handler) {
         Objects.requireNonNull(handler, "handler");
-        Worker.Job job =
-                new Worker.Job(source, parts.managedLease(), options.rules(), taken -> handler.handle(new Item(taken)));
-        return new QueueWorker(new Worker(keys.name(), job));
+        WorkerPool.Job job = new WorkerPool.Job(
+                source, parts.managedLease(), options.rules(), taken -> handler.handle(new Item(taken)));
+        return new QueueWorker(new WorkerPool(keys.name(), job));
     }
 
     /**
@@ -293,7 +298,8 @@ public final class WorkQueue {
      * @return empty if no item came in time
      */
     public Optional<Item> take(Lease lease, Duration timeout) {
-        return Blocking.await(() -> Taking.start(source, lease.kept(), timeout)).map(Item::new);
+        return BlockingCallAdapter.await(() -> DequeueCall.start(source, lease.kept(), timeout))
+                .map(Item::new);
     }
 
     /**
@@ -301,7 +307,7 @@ public final class WorkQueue {
      * request.
      */
     public WorkQueue deadLetters() {
-        return new WorkQueue(parts, port, keys.deadLetters());
+        return new WorkQueue(parts, backend, keys.deadLetters());
     }
 
     /**
@@ -312,13 +318,13 @@ public final class WorkQueue {
         WorkQueue dead = deadLetters();
         long moved = 0;
         // Use a lease of its own. If the move fails, closing that lease releases the item that was being moved.
-        try (Lease lease = new Keyspace(parts, port).openLease(Duration.ofSeconds(30))) {
+        try (Lease lease = new Keyspace(parts, backend).openLease(Duration.ofSeconds(30))) {
             for (long length = dead.length(); moved < length; moved++) {
                 Optional<Item> item = dead.take(lease, Duration.ZERO);
                 if (item.isEmpty()) {
                     break;
                 }
-                Op back = Op.put(keys.item(newId()), item.get().bytes()).in(Prefix.NONE);
+                Op back = Op.put(keys.item(newId()), item.get().bytes()).in(KeyPrefix.NONE);
                 var unused = item.get().done(Txn.of(back));
             }
         }
@@ -336,6 +342,6 @@ public final class WorkQueue {
     }
 
     private Found read(GetOptions options) {
-        return new Keyspace(parts, port).read(port.prefix().removed(keys.items()), options.withPrefix());
+        return new Keyspace(parts, backend).read(backend.prefix().removeFrom(keys.items()), options.withPrefix());
     }
 }

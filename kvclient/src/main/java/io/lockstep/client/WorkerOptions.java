@@ -1,7 +1,7 @@
 package io.lockstep.client;
 
 import com.google.errorprone.annotations.CheckReturnValue;
-import io.lockstep.client.internal.queue.WorkerRules;
+import io.lockstep.client.internal.queue.WorkerSettings;
 import java.time.Duration;
 
 /** The settings of a {@link QueueWorker}. Immutable: each method returns a changed copy. */
@@ -9,18 +9,18 @@ import java.time.Duration;
 public final class WorkerOptions {
     /** One thread, 10 attempts, delays from 1 second to 5 minutes, and 10 seconds to stop. */
     public static final WorkerOptions DEFAULT = new WorkerOptions(
-            new WorkerRules(1, 10, Duration.ofSeconds(1), Duration.ofMinutes(5), Duration.ofSeconds(10)));
+            new WorkerSettings(1, 10, Duration.ofSeconds(1), Duration.ofMinutes(5), Duration.ofSeconds(10)));
 
-    private final WorkerRules rules;
+    private final WorkerSettings rules;
 
-    private WorkerOptions(WorkerRules rules) {
+    private WorkerOptions(WorkerSettings rules) {
         this.rules = rules;
     }
 
     /** Sets how many items are handled at the same time, from 1 to 1,000. Each has a thread of its own. */
     public WorkerOptions threads(int threads) {
-        return new WorkerOptions(
-                new WorkerRules(threads, rules.attempts(), rules.firstDelay(), rules.maxDelay(), rules.stopTimeout()));
+        return new WorkerOptions(new WorkerSettings(
+                threads, rules.attempts(), rules.firstDelay(), rules.maxDelay(), rules.stopTimeout()));
     }
 
     /**
@@ -28,8 +28,8 @@ public final class WorkerOptions {
      * dead letter}.
      */
     public WorkerOptions attempts(int attempts) {
-        return new WorkerOptions(
-                new WorkerRules(rules.threads(), attempts, rules.firstDelay(), rules.maxDelay(), rules.stopTimeout()));
+        return new WorkerOptions(new WorkerSettings(
+                rules.threads(), attempts, rules.firstDelay(), rules.maxDelay(), rules.stopTimeout()));
     }
 
     /**
@@ -39,16 +39,16 @@ public final class WorkerOptions {
      */
     public WorkerOptions delays(Duration first, Duration longest) {
         return new WorkerOptions(
-                new WorkerRules(rules.threads(), rules.attempts(), first, longest, rules.stopTimeout()));
+                new WorkerSettings(rules.threads(), rules.attempts(), first, longest, rules.stopTimeout()));
     }
 
     /** Sets how long {@link QueueWorker#stop} waits for running handlers before it interrupts them. */
     public WorkerOptions stopTimeout(Duration timeout) {
         return new WorkerOptions(
-                new WorkerRules(rules.threads(), rules.attempts(), rules.firstDelay(), rules.maxDelay(), timeout));
+                new WorkerSettings(rules.threads(), rules.attempts(), rules.firstDelay(), rules.maxDelay(), timeout));
     }
 
-    WorkerRules rules() {
+    WorkerSettings rules() {
         return rules;
     }
 }

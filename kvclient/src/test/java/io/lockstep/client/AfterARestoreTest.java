@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.lockstep.node.KvNode;
-import io.lockstep.node.boot.ports.SparePorts;
+import io.lockstep.node.boot.ports.TestPortAllocator;
 import io.lockstep.node.config.HostPort;
 import io.lockstep.node.config.NodeConfig;
-import io.lockstep.node.datadir.restore.Restoration;
+import io.lockstep.node.datadir.restore.BackupRestorer;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Files;
@@ -38,8 +38,8 @@ final class AfterARestoreTest {
 
     @BeforeEach
     void start() throws IOException {
-        url = "http://127.0.0.1:" + SparePorts.take();
-        peers = Map.of("n", "http://127.0.0.1:" + SparePorts.take());
+        url = "http://127.0.0.1:" + TestPortAllocator.take();
+        peers = Map.of("n", "http://127.0.0.1:" + TestPortAllocator.take());
         startNode("before");
         client = KvClient.builder().endpoints(url).timeout(TIMEOUT).build();
         keys = client.keys();
@@ -68,7 +68,7 @@ final class AfterARestoreTest {
         for (int i = 0; i < 50; i++) {
             keys.put("lost", "by the restore");
         }
-        var unused = new Restoration(
+        var unused = new BackupRestorer(
                         "n",
                         folder.resolve("after"),
                         Map.of("n", HostPort.parse("peer", peers.get("n"))),

@@ -9,7 +9,7 @@ import static org.awaitility.Awaitility.await;
 
 import com.google.protobuf.ByteString;
 import io.grpc.Status;
-import io.lockstep.client.internal.call.Turnstile;
+import io.lockstep.client.internal.call.InFlightLimiter;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -216,13 +216,13 @@ final class BackPressureTest {
             for (int i = 0; i < 64; i++) {
                 member.next(before(TOO_MANY));
             }
-            Turnstile turnstile = client.caller().channels().turnstile();
+            InFlightLimiter limiter = client.caller().balancer().limiter();
             List<CompletableFuture<?>> puts = new ArrayList<>();
             for (int i = 0; i < 64; i++) {
                 puts.add(client.put(KEY, KEY));
             }
             CompletableFuture.allOf(puts.toArray(CompletableFuture[]::new)).join();
-            assertThat(turnstile.allowed())
+            assertThat(limiter.allowed())
                     .as("halved, and raised by one for each round of answers")
                     .isLessThan(48);
 
@@ -231,7 +231,7 @@ final class BackPressureTest {
                                 .mapToObj(i -> client.get(KEY))
                                 .toArray(CompletableFuture[]::new))
                         .join();
-                assertThat(turnstile.allowed()).isEqualTo(64);
+                assertThat(limiter.allowed()).isEqualTo(64);
             });
         }
     }

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 /** Read-write locks, semaphores and barriers on three real nodes. */
 @Tag("cluster")
 class ClientRecipesTest extends OnThreeNodes {
-    private static final Duration PATIENCE = Duration.ofSeconds(30);
+    private static final Duration TIMEOUT = Duration.ofSeconds(30);
     private static final Duration SHORT = Duration.ofMillis(300);
     private static final Duration TTL = Duration.ofSeconds(60);
 
@@ -39,10 +39,10 @@ class ClientRecipesTest extends OnThreeNodes {
     void readLocks_areHeldTogether_andExcludeWriters() {
         try (Lease lease = kv.openLease(TTL);
                 Lease other = kv.openLease(TTL)) {
-            Lock one = kv.readLock("rw", lease, PATIENCE);
-            Lock two = kv.readLock("rw", other, PATIENCE);
-            CompletableFuture<Lock> writer = client.locks().writeLock("rw", other, PATIENCE);
-            await().atMost(PATIENCE).until(() -> keys("rw/") == 3);
+            Lock one = kv.readLock("rw", lease, TIMEOUT);
+            Lock two = kv.readLock("rw", other, TIMEOUT);
+            CompletableFuture<Lock> writer = client.locks().writeLock("rw", other, TIMEOUT);
+            await().atMost(TIMEOUT).until(() -> keys("rw/") == 3);
             assertThatThrownBy(() -> kv.readLock("rw", lease, SHORT))
                     .hasMessageContaining("waited behind other callers");
             one.close();
@@ -56,7 +56,7 @@ class ClientRecipesTest extends OnThreeNodes {
             assertThat(kv.commit(Txn.when(two.held())).getSucceeded()).isFalse();
             assertThatThrownBy(() -> kv.writeLock("rw", lease, SHORT)).isInstanceOf(DefiniteFailure.class);
             written.close();
-            kv.readLock("rw", lease, PATIENCE).close();
+            kv.readLock("rw", lease, TIMEOUT).close();
         }
     }
 
@@ -70,7 +70,7 @@ class ClientRecipesTest extends OnThreeNodes {
             for (int i = 0; i < 12; i++) {
                 all.add(CompletableFuture.runAsync(
                         () -> {
-                            try (Lock permit = kv.permit("three", 3, lease, PATIENCE)) {
+                            try (Lock permit = kv.permit("three", 3, lease, TIMEOUT)) {
                                 most.accumulateAndGet(holders.incrementAndGet(), Math::max);
                                 assertThat(kv.commit(Txn.when(permit.held())).getSucceeded())
                                         .isTrue();
@@ -100,10 +100,10 @@ class ClientRecipesTest extends OnThreeNodes {
                             Barrier barrier = kv.barrier("start", 3);
                             for (int round = 1; round <= 5; round++) {
                                 before.incrementAndGet();
-                                barrier.enter(lease, PATIENCE);
+                                barrier.enter(lease, TIMEOUT);
                                 assertThat(before.get()).isGreaterThanOrEqualTo(3 * round);
                                 inside.incrementAndGet();
-                                barrier.leave(PATIENCE);
+                                barrier.leave(TIMEOUT);
                                 assertThat(inside.get()).isGreaterThanOrEqualTo(3 * round);
                             }
                         },
@@ -124,20 +124,20 @@ class ClientRecipesTest extends OnThreeNodes {
             Barrier two = kv.barrier("gone", 2);
             assertThatThrownBy(() -> one.enter(lease, SHORT))
                     .hasMessageContaining("the barrier for 2 parties stayed closed");
-            CompletableFuture<Barrier> waiting = client.locks().enter(two, gone, PATIENCE);
-            await().atMost(PATIENCE).until(() -> keys("gone/party/") == 1);
+            CompletableFuture<Barrier> waiting = client.locks().enter(two, gone, TIMEOUT);
+            await().atMost(TIMEOUT).until(() -> keys("gone/party/") == 1);
             assertThat(waiting).isNotDone();
 
-            one.enter(lease, PATIENCE);
+            one.enter(lease, TIMEOUT);
             waiting.join();
 
-            assertThatThrownBy(() -> one.enter(lease, PATIENCE)).isInstanceOf(IllegalStateException.class);
-            CompletableFuture<Barrier> leaving = client.locks().leave(one, PATIENCE);
-            await().atMost(PATIENCE).until(() -> keys("gone/party/") == 1);
+            assertThatThrownBy(() -> one.enter(lease, TIMEOUT)).isInstanceOf(IllegalStateException.class);
+            CompletableFuture<Barrier> leaving = client.locks().leave(one, TIMEOUT);
+            await().atMost(TIMEOUT).until(() -> keys("gone/party/") == 1);
             assertThat(leaving).isNotDone();
             gone.close();
             leaving.join();
-            assertThatThrownBy(() -> one.leave(PATIENCE)).isInstanceOf(IllegalStateException.class);
+            assertThatThrownBy(() -> one.leave(TIMEOUT)).isInstanceOf(IllegalStateException.class);
         }
     }
 
@@ -146,15 +146,15 @@ class ClientRecipesTest extends OnThreeNodes {
         try (Lease lease = kv.openLease(TTL)) {
             Barrier barrier = kv.barrier("interrupted", 2);
             AtomicReference<Throwable> thrown = new AtomicReference<>();
-            Thread party = new Thread(() -> thrown.set(catchThrowable(() -> barrier.enter(lease, PATIENCE))));
+            Thread party = new Thread(() -> thrown.set(catchThrowable(() -> barrier.enter(lease, TIMEOUT))));
             party.start();
-            await().atMost(PATIENCE).until(() -> keys("interrupted/") == 1);
+            await().atMost(TIMEOUT).until(() -> keys("interrupted/") == 1);
 
             party.interrupt();
             party.join();
 
             assertThat(thrown.get()).isInstanceOf(CancellationException.class);
-            await().atMost(PATIENCE).until(() -> keys("interrupted/") == 0);
+            await().atMost(TIMEOUT).until(() -> keys("interrupted/") == 0);
             assertThatThrownBy(() -> barrier.enter(lease, SHORT)).hasMessageContaining("stayed closed");
         }
     }
@@ -163,17 +163,17 @@ class ClientRecipesTest extends OnThreeNodes {
     void waitsWhoseMemberDies_goOnAtAnother() {
         try (Lease lease = kv.openLease(Duration.ofSeconds(20))) {
             Barrier barrier = kv.barrier("dies", 2);
-            Lock writer = kv.writeLock("dies", lease, PATIENCE);
-            Lock permit = kv.permit("dies/few", 1, lease, PATIENCE);
-            CompletableFuture<Lock> reading = client.locks().readLock("dies", lease, PATIENCE);
-            CompletableFuture<Lock> waiting = client.locks().permit("dies/few", 1, lease, PATIENCE);
-            CompletableFuture<Barrier> entering = client.locks().enter(kv.barrier("dies", 2), lease, PATIENCE);
-            await().atMost(PATIENCE).until(() -> keys("dies/") == 5);
+            Lock writer = kv.writeLock("dies", lease, TIMEOUT);
+            Lock permit = kv.permit("dies/few", 1, lease, TIMEOUT);
+            CompletableFuture<Lock> reading = client.locks().readLock("dies", lease, TIMEOUT);
+            CompletableFuture<Lock> waiting = client.locks().permit("dies/few", 1, lease, TIMEOUT);
+            CompletableFuture<Barrier> entering = client.locks().enter(kv.barrier("dies", 2), lease, TIMEOUT);
+            await().atMost(TIMEOUT).until(() -> keys("dies/") == 5);
             cluster.kill(0);
 
             writer.close();
             permit.close();
-            barrier.enter(lease, PATIENCE);
+            barrier.enter(lease, TIMEOUT);
 
             assertThat(reading.join().isHeld()).isTrue();
             assertThat(waiting.join().isHeld()).isTrue();
@@ -192,8 +192,8 @@ class ClientRecipesTest extends OnThreeNodes {
                         .build();
                 Lease lease = kv.openLease(TTL)) {
             Barrier barrier = unlucky.sync().barrier("late", 1);
-            barrier.enter(lease, PATIENCE);
-            barrier.leave(PATIENCE);
+            barrier.enter(lease, TIMEOUT);
+            barrier.leave(TIMEOUT);
             assertThat(lost.lost).hasPositiveValue();
             assertThat(keys("late/party/")).isZero();
 
@@ -208,15 +208,15 @@ class ClientRecipesTest extends OnThreeNodes {
         Session session = client.session();
         Keyspace keys = session.sync().withPrefix("session/");
         try (Lease lease = kv.openLease(TTL);
-                Lock permit = keys.permit("few", 2, lease, PATIENCE)) {
+                Lock permit = keys.permit("few", 2, lease, TIMEOUT)) {
             assertThat(session.token().revision()).isGreaterThanOrEqualTo(permit.revision());
             assertThat(keys.commit(Txn.when(permit.held())).succeeded()).isTrue();
             Barrier barrier = keys.barrier("barrier", 1);
             long written = kv.put("session/a", "1").getHeader().getRevision();
-            barrier.enter(lease, PATIENCE);
+            barrier.enter(lease, TIMEOUT);
             assertThat(session.token().revision()).isGreaterThan(written);
             long writtenInside = kv.put("session/a", "2").getHeader().getRevision();
-            barrier.leave(PATIENCE);
+            barrier.leave(TIMEOUT);
             assertThat(session.token().revision()).isGreaterThan(writtenInside);
         }
     }
@@ -224,7 +224,7 @@ class ClientRecipesTest extends OnThreeNodes {
     @Test
     void numbersBelowOne_areRefused() {
         try (Lease lease = kv.openLease(TTL)) {
-            assertThatThrownBy(() -> kv.permit("none", 0, lease, PATIENCE))
+            assertThatThrownBy(() -> kv.permit("none", 0, lease, TIMEOUT))
                     .isInstanceOf(IllegalArgumentException.class)
                     .hasMessageContaining("not 0");
             assertThatThrownBy(() -> kv.barrier("none", 0))

@@ -198,7 +198,7 @@ final class ConflictsTest {
             await().until(() -> seen.contains("open") && !reported.isEmpty());
 
             int asked = client.endpoints()
-                    .indexOf(client.caller().channels().current().endpoint());
+                    .indexOf(client.caller().balancer().current().endpoint());
             cluster.stop(asked);
             try {
                 // The cut and the heal need no answer from site a, which may be electing a leader.

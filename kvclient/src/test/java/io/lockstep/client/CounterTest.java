@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 /** Counters on three real nodes. */
 @Tag("cluster")
 class CounterTest extends OnThreeNodes {
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
     CounterTest(EmbeddedCluster cluster) {
         super(cluster);
@@ -89,7 +89,7 @@ class CounterTest extends OnThreeNodes {
                     Counter counter = client.sync().counter("dies/" + member + "/" + i);
                     all.add(CompletableFuture.runAsync(() -> addUntil(death, counter), threads));
                 }
-                await().atMost(PATIENCE)
+                await().atMost(TIMEOUT)
                         .until(() -> client.sync().list("dies/" + dying + "/").count() >= 8);
                 cluster.kill(dying);
                 death.complete(null);

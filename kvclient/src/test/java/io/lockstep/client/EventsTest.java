@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Timeout;
 @Tag("cluster")
 @Timeout(60)
 class EventsTest extends OnThreeNodes {
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
     EventsTest(EmbeddedCluster cluster) {
         super(cluster);
@@ -68,7 +68,7 @@ class EventsTest extends OnThreeNodes {
         }
 
         void awaitValues(String... expected) {
-            await().atMost(PATIENCE).untilAsserted(() -> assertThat(values).containsExactly(expected));
+            await().atMost(TIMEOUT).untilAsserted(() -> assertThat(values).containsExactly(expected));
         }
     }
 
@@ -124,7 +124,7 @@ class EventsTest extends OnThreeNodes {
                 .events(WatchOptions.key("k").from(put("own/k", 100)))
                 .subscribe(heard);
 
-        await().atMost(PATIENCE).until(() -> heard.values.size() == 100);
+        await().atMost(TIMEOUT).until(() -> heard.values.size() == 100);
         assertThat(heard.overlapped).isFalse();
     }
 

@@ -8,7 +8,7 @@ import static org.assertj.core.api.Assertions.catchThrowableOfType;
 import static org.awaitility.Awaitility.await;
 
 import io.grpc.Status;
-import io.lockstep.node.boot.ports.SparePorts;
+import io.lockstep.node.boot.ports.TestPortAllocator;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -46,7 +46,7 @@ final class FailureTextTest {
 
     /** A port where nobody listens. */
     private static String nobody() throws IOException {
-        return "127.0.0.1:" + SparePorts.take();
+        return "127.0.0.1:" + TestPortAllocator.take();
     }
 
     @ParameterizedTest

@@ -17,8 +17,8 @@ import io.lockstep.api.RangeResponse;
 import io.lockstep.api.ResponseHeader;
 import io.lockstep.api.TxnRequest;
 import io.lockstep.api.TxnResponse;
-import io.lockstep.client.internal.call.Attempt;
-import io.lockstep.client.internal.call.Caller;
+import io.lockstep.client.internal.call.CallAttempt;
+import io.lockstep.client.internal.call.RpcCaller;
 import io.lockstep.node.error.KvError;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -145,7 +145,7 @@ final class FakeMember implements AutoCloseable {
         @Override
         public <Q, A> ServerCall.Listener<Q> interceptCall(
                 ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
-            boolean insists = "true".equals(headers.get(Attempt.HAS_LEADER));
+            boolean insists = "true".equals(headers.get(CallAttempt.HAS_LEADER));
             insisted.add(insists);
             if (!insists || !leaderless) {
                 return next.startCall(call, headers);
@@ -196,7 +196,7 @@ final class FakeMember implements AutoCloseable {
 
         @Override
         public void txn(TxnRequest request, StreamObserver<TxnResponse> observer) {
-            answer(Caller.mayWrite(request), observer, TxnResponse.getDefaultInstance());
+            answer(RpcCaller.mayWrite(request), observer, TxnResponse.getDefaultInstance());
         }
 
         private <A> void answerWell(StreamObserver<A> observer, A good) {

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 /** Calls with text and the client's own types on three real nodes, with and without a prefix. */
 @Tag("cluster")
 class KeyspaceTest extends OnThreeNodes {
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
     KeyspaceTest(EmbeddedCluster cluster) {
         super(cluster);
@@ -116,8 +116,8 @@ class KeyspaceTest extends OnThreeNodes {
         Keyspace b = client.withPrefix("locks-b/");
         try (Lease lease = a.openLease(Duration.ofSeconds(30));
                 Lease other = a.openLease(Duration.ofSeconds(30));
-                Lock ofA = a.lock("jobs", lease, PATIENCE)) {
-            Lock ofB = b.lock("jobs", lease, PATIENCE);
+                Lock ofA = a.lock("jobs", lease, TIMEOUT)) {
+            Lock ofB = b.lock("jobs", lease, TIMEOUT);
             Txn guarded = Txn.when(ofB.held()).then(Op.put("guarded", "1"));
             assertThat(b.commit(guarded).succeeded()).isTrue();
             assertThat(client.sync().list("locks-b/jobs/")).hasSize(1);
@@ -126,7 +126,7 @@ class KeyspaceTest extends OnThreeNodes {
 
             assertThat(b.commit(guarded).succeeded()).isFalse();
             assertThat(ofA.isHeld()).isTrue();
-            b.lock("jobs", other, PATIENCE).close();
+            b.lock("jobs", other, TIMEOUT).close();
             assertThatThrownBy(() -> a.lock("jobs", other, Duration.ofMillis(200)))
                     .hasMessageContaining("waited behind other callers");
         }
@@ -143,7 +143,7 @@ class KeyspaceTest extends OnThreeNodes {
                 .isEqualTo("1");
         client.sync().put("session/a", "2");
         try (Lease lease = keys.openLease(Duration.ofSeconds(30));
-                Lock lock = keys.lock("l", lease, PATIENCE)) {
+                Lock lock = keys.lock("l", lease, TIMEOUT)) {
             assertThat(session.token().revision()).isGreaterThanOrEqualTo(lock.revision());
             assertThat(keys.getString("a")).contains("2");
         }

@@ -3,7 +3,7 @@ package io.lockstep.client;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.lockstep.client.internal.keys.RangeScan;
+import io.lockstep.client.internal.keys.ChunkedRangeScan;
 import io.lockstep.node.embedded.EmbeddedCluster;
 import io.lockstep.node.junit.Lockstep;
 import java.time.Duration;
@@ -67,7 +67,7 @@ final class KeyspaceThreadsTest {
             keys.put("k", "v");
             CompletableFuture<Void> ran = new CompletableFuture<>();
 
-            direct.caller().channels().later(0, () -> {
+            direct.caller().balancer().schedule(0, () -> {
                 try {
                     keys.delete("k");
                     ran.complete(null);
@@ -83,7 +83,7 @@ final class KeyspaceThreadsTest {
 
     @Test
     void asyncScan_thatIsCancelled_stopsAfterItsChunk() throws InterruptedException {
-        int count = RangeScan.FIRST_KEYS * 2;
+        int count = ChunkedRangeScan.FIRST_KEYS * 2;
         keys.commit(Txn.of(IntStream.range(0, count)
                 .mapToObj(i -> Op.put("list/" + i, "v"))
                 .toArray(Op[]::new)));
@@ -99,7 +99,7 @@ final class KeyspaceThreadsTest {
         begun.await();
         client.close(); // waits for the thread of the scan
 
-        assertThat(seen).hasSize(RangeScan.FIRST_KEYS).allMatch(key -> key.startsWith("list/"));
+        assertThat(seen).hasSize(ChunkedRangeScan.FIRST_KEYS).allMatch(key -> key.startsWith("list/"));
     }
 
     @Test

@@ -15,7 +15,7 @@ import io.grpc.ClientCall;
 import io.grpc.ClientInterceptor;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
-import io.lockstep.node.boot.ports.SparePorts;
+import io.lockstep.node.boot.ports.TestPortAllocator;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -44,7 +44,7 @@ final class KvClientTest {
 
     /** A port where nobody listens. */
     private static String nobody() throws IOException {
-        return "127.0.0.1:" + SparePorts.take();
+        return "127.0.0.1:" + TestPortAllocator.take();
     }
 
     @Test

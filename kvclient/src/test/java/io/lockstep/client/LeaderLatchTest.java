@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 @Tag("cluster")
-final class LeaderLatchTest extends WithRivals {
+final class LeaderLatchTest extends WithCompetingClients {
     LeaderLatchTest(EmbeddedCluster cluster) {
         super(cluster);
     }

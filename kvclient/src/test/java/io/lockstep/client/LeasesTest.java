@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 /** Leases that the client keeps alive, on three real nodes. */
 @Tag("cluster")
 class LeasesTest extends OnThreeNodes {
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final Duration TTL = Duration.ofSeconds(2);
 
     LeasesTest(EmbeddedCluster cluster) {
@@ -35,7 +35,7 @@ class LeasesTest extends OnThreeNodes {
 
     private static void pass(Duration time) {
         long begun = System.nanoTime();
-        await().atMost(PATIENCE).until(() -> System.nanoTime() - begun > time.toNanos());
+        await().atMost(TIMEOUT).until(() -> System.nanoTime() - begun > time.toNanos());
     }
 
     @Test
@@ -71,7 +71,7 @@ class LeasesTest extends OnThreeNodes {
     void leaseThatIsRevokedElsewhere_isLost() {
         try (Lease lease = client.sync().openLease(TTL)) {
             var unused = client.sync().revokeLease(lease.id());
-            await().atMost(PATIENCE).until(() -> lease.lost().isDone());
+            await().atMost(TIMEOUT).until(() -> lease.lost().isDone());
             assertThat(lease.isAlive()).isFalse();
         }
     }
@@ -81,11 +81,11 @@ class LeasesTest extends OnThreeNodes {
         long begun = System.nanoTime();
         Lease lease = client.sync().openLease(TTL);
         cluster.partition(Set.of(0), Set.of(1), Set.of(2));
-        await().atMost(PATIENCE).until(() -> lease.lost().isDone());
+        await().atMost(TIMEOUT).until(() -> lease.lost().isDone());
         assertThat(lease.isAlive()).isFalse();
         assertThat(Duration.ofNanos(System.nanoTime() - begun)).isGreaterThan(Duration.ofSeconds(1));
         cluster.heal();
-        cluster.awaitReady(PATIENCE);
+        cluster.awaitReady(TIMEOUT);
         lease.close();
     }
 
@@ -94,7 +94,7 @@ class LeasesTest extends OnThreeNodes {
         Lease lease = client.sync().openLease(TTL);
         attach("left", lease);
         lease.leave();
-        await().atMost(PATIENCE).until(() -> !isThere("left"));
+        await().atMost(TIMEOUT).until(() -> !isThere("left"));
     }
 
     @Test
@@ -121,7 +121,7 @@ class LeasesTest extends OnThreeNodes {
         }
         assertThat(lease.isAlive()).isFalse();
         assertThat(lease.lost()).isDone();
-        await().atMost(PATIENCE)
+        await().atMost(TIMEOUT)
                 .until(() -> client.sync().leaseTimeToLive(lease.id(), false).getTTL() == -1);
     }
 

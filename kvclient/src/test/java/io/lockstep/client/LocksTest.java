@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 /** Locks and elections on three real nodes. */
 @Tag("cluster")
 class LocksTest extends OnThreeNodes {
-    private static final Duration PATIENCE = Duration.ofSeconds(30);
+    private static final Duration TIMEOUT = Duration.ofSeconds(30);
     private static final Duration TTL = Duration.ofSeconds(60);
 
     LocksTest(EmbeddedCluster cluster) {
@@ -37,7 +37,7 @@ class LocksTest extends OnThreeNodes {
         for (int i = 0; i < 8; i++) {
             all.add(CompletableFuture.runAsync(() -> {
                 try (Lease lease = client.sync().openLease(TTL);
-                        Lock lock = client.sync().lock("one", lease, PATIENCE)) {
+                        Lock lock = client.sync().lock("one", lease, TIMEOUT)) {
                     assertThat(holders.incrementAndGet()).isEqualTo(1);
                     assertThat(lock.isHeld()).isTrue();
                     assertThat(client.sync()
@@ -57,10 +57,10 @@ class LocksTest extends OnThreeNodes {
     @Tag("timing")
     void lockOfAHolderThatIsGone_isFreeAfterItsLease() {
         Lease gone = client.sync().openLease(Duration.ofSeconds(5));
-        var unused = client.sync().lock("gone", gone, PATIENCE);
+        var unused = client.sync().lock("gone", gone, TIMEOUT);
         gone.leave();
         try (Lease lease = client.sync().openLease(TTL);
-                Lock lock = client.sync().lock("gone", lease, PATIENCE)) {
+                Lock lock = client.sync().lock("gone", lease, TIMEOUT)) {
             assertThat(lock.isHeld()).isTrue();
             assertThat(gone.isAlive()).isFalse();
         }
@@ -70,10 +70,10 @@ class LocksTest extends OnThreeNodes {
     void waitThatIsOver_givesItsPlaceUp() {
         try (Lease lease = client.sync().openLease(TTL);
                 Lease other = client.sync().openLease(TTL);
-                Lock lock = client.sync().lock("over", lease, PATIENCE)) {
+                Lock lock = client.sync().lock("over", lease, TIMEOUT)) {
             assertThatThrownBy(() -> client.sync().lock("over", other, Duration.ofMillis(500)))
                     .isInstanceOf(ClientException.class);
-            await().atMost(PATIENCE)
+            await().atMost(TIMEOUT)
                     .until(() -> client.sync()
                                     .get(bytes("over/"), GetOptions.DEFAULT.withPrefix())
                                     .getCount()
@@ -86,12 +86,12 @@ class LocksTest extends OnThreeNodes {
     void waitThatIsCancelled_givesItsPlaceUp() {
         try (Lease lease = client.sync().openLease(TTL);
                 Lease other = client.sync().openLease(TTL);
-                Lock lock = client.sync().lock("cancelled", lease, PATIENCE)) {
+                Lock lock = client.sync().lock("cancelled", lease, TIMEOUT)) {
             CompletableFuture<Lock> waiting =
-                    client.locks().acquire(bytes("cancelled"), other, PATIENCE.multipliedBy(9));
-            await().atMost(PATIENCE).until(() -> places("cancelled") == 2);
+                    client.locks().acquire(bytes("cancelled"), other, TIMEOUT.multipliedBy(9));
+            await().atMost(TIMEOUT).until(() -> places("cancelled") == 2);
             waiting.cancel(true);
-            await().atMost(PATIENCE).until(() -> places("cancelled") == 1);
+            await().atMost(TIMEOUT).until(() -> places("cancelled") == 1);
             assertThat(lock.isHeld()).isTrue();
         }
     }
@@ -100,13 +100,13 @@ class LocksTest extends OnThreeNodes {
     void lockThatIsHeldTwiceByOneLease_isFreeWhenItIsClosedAsOften() {
         try (Lease lease = client.sync().openLease(TTL);
                 Lease other = client.sync().openLease(TTL)) {
-            Lock once = client.sync().lock("twice", lease, PATIENCE);
-            Lock again = client.sync().lock("twice", lease, PATIENCE);
-            CompletableFuture<Lock> waiting = client.locks().acquire(bytes("twice"), other, PATIENCE);
-            await().atMost(PATIENCE).until(() -> places("twice") == 2);
+            Lock once = client.sync().lock("twice", lease, TIMEOUT);
+            Lock again = client.sync().lock("twice", lease, TIMEOUT);
+            CompletableFuture<Lock> waiting = client.locks().acquire(bytes("twice"), other, TIMEOUT);
+            await().atMost(TIMEOUT).until(() -> places("twice") == 2);
             once.close();
             for (int i = 0; i < 20; i++) {
-                client.locks().acquire(bytes("twice"), lease, PATIENCE).cancel(true);
+                client.locks().acquire(bytes("twice"), lease, TIMEOUT).cancel(true);
             }
             assertThat(client.sync().commit(Txn.when(again.held())).getSucceeded())
                     .isTrue();
@@ -120,7 +120,7 @@ class LocksTest extends OnThreeNodes {
     void lockThatIsWonWhileItsCallerCancels_isGivenUp() {
         try (Lease lease = client.sync().openLease(TTL)) {
             for (int i = 0; i < 50; i++) {
-                CompletableFuture<Lock> won = client.locks().acquire(bytes("late"), lease, PATIENCE);
+                CompletableFuture<Lock> won = client.locks().acquire(bytes("late"), lease, TIMEOUT);
                 long until = System.nanoTime() + i * 100_000L;
                 while (System.nanoTime() < until) {
                     Thread.onSpinWait();
@@ -129,17 +129,17 @@ class LocksTest extends OnThreeNodes {
                     won.join().close();
                 }
             }
-            await().atMost(PATIENCE).during(Duration.ofMillis(300)).until(() -> places("late") == 0);
+            await().atMost(TIMEOUT).during(Duration.ofMillis(300)).until(() -> places("late") == 0);
         }
     }
 
     @Test
     void waitUnderALeaseThatEnds_ends() {
         try (Lease lease = client.sync().openLease(TTL);
-                Lock lock = client.sync().lock("ends", lease, PATIENCE)) {
+                Lock lock = client.sync().lock("ends", lease, TIMEOUT)) {
             Lease other = client.sync().openLease(TTL);
-            CompletableFuture<Lock> waiting = client.locks().acquire(bytes("ends"), other, PATIENCE);
-            await().atMost(PATIENCE).until(() -> places("ends") == 2);
+            CompletableFuture<Lock> waiting = client.locks().acquire(bytes("ends"), other, TIMEOUT);
+            await().atMost(TIMEOUT).until(() -> places("ends") == 2);
             other.close();
             assertThatThrownBy(waiting::join).hasMessageContaining("its lease was closed");
             assertThat(lock.isHeld()).isTrue();
@@ -147,7 +147,7 @@ class LocksTest extends OnThreeNodes {
     }
 
     @Test
-    void waitAtANodeThatIsCutOff_goesOnAtAnother() {
+    void waitAtANodeThatIsCutOff_continuesAtAnother() {
         int away = (cluster.awaitLeader() + 1) % 3;
         try (KvClient there = KvClient.builder()
                         .endpoints(
@@ -157,9 +157,9 @@ class LocksTest extends OnThreeNodes {
                         .build();
                 Lease lease = client.sync().openLease(Duration.ofSeconds(20));
                 Lease other = there.sync().openLease(Duration.ofSeconds(20))) {
-            Lock lock = client.sync().lock("cut", lease, PATIENCE);
-            CompletableFuture<Lock> waiting = there.locks().acquire(bytes("cut"), other, PATIENCE);
-            await().atMost(PATIENCE).until(() -> places("cut") == 2);
+            Lock lock = client.sync().lock("cut", lease, TIMEOUT);
+            CompletableFuture<Lock> waiting = there.locks().acquire(bytes("cut"), other, TIMEOUT);
+            await().atMost(TIMEOUT).until(() -> places("cut") == 2);
             cluster.isolate(away);
             lock.close();
             assertThat(waiting.join().isHeld()).isTrue();
@@ -182,9 +182,9 @@ class LocksTest extends OnThreeNodes {
                         .build();
                 Lease lease = narrow.sync().openLease(TTL);
                 Lease other = narrow.sync().openLease(TTL)) {
-            Lock lock = narrow.sync().lock("narrow", lease, PATIENCE);
-            CompletableFuture<Lock> waiting = narrow.locks().acquire(bytes("narrow"), other, PATIENCE);
-            await().atMost(PATIENCE).until(() -> places("narrow") == 2);
+            Lock lock = narrow.sync().lock("narrow", lease, TIMEOUT);
+            CompletableFuture<Lock> waiting = narrow.locks().acquire(bytes("narrow"), other, TIMEOUT);
+            await().atMost(TIMEOUT).until(() -> places("narrow") == 2);
             narrow.sync().put("under", "lock");
             lock.close();
             assertThat(waiting.join().isHeld()).isTrue();
@@ -198,7 +198,7 @@ class LocksTest extends OnThreeNodes {
                         .limits(new CallLimits(1, 1 << 20, 0))
                         .build();
                 Lease lease = narrow.sync().openLease(TTL)) {
-            Lock lock = narrow.sync().lock("full", lease, PATIENCE);
+            Lock lock = narrow.sync().lock("full", lease, TIMEOUT);
             AtomicBoolean closed = new AtomicBoolean();
             CompletableFuture<Void> others = CompletableFuture.runAsync(() -> {
                 while (!closed.get()) {
@@ -210,17 +210,17 @@ class LocksTest extends OnThreeNodes {
             lock.close(); // has to try again and again
             closed.set(true);
             others.join();
-            await().atMost(PATIENCE).until(() -> places("full") == 0);
+            await().atMost(TIMEOUT).until(() -> places("full") == 0);
         }
     }
 
     @Test
-    void waitAtANodeThatDies_goesOnAtAnother() {
+    void waitAtANodeThatDies_continuesAtAnother() {
         try (Lease lease = client.sync().openLease(Duration.ofSeconds(15));
                 Lease other = client.sync().openLease(Duration.ofSeconds(15));
-                Lock lock = client.sync().lock("dies", lease, PATIENCE)) {
-            CompletableFuture<Lock> waiting = client.locks().acquire(bytes("dies"), other, PATIENCE);
-            await().atMost(PATIENCE)
+                Lock lock = client.sync().lock("dies", lease, TIMEOUT)) {
+            CompletableFuture<Lock> waiting = client.locks().acquire(bytes("dies"), other, TIMEOUT);
+            await().atMost(TIMEOUT)
                     .until(() -> client.sync()
                                     .get(bytes("dies/"), GetOptions.DEFAULT.withPrefix())
                                     .getCount()
@@ -243,20 +243,20 @@ class LocksTest extends OnThreeNodes {
                                 bytes("who"),
                                 leader -> seen.add(leader.getKv().getValue().toStringUtf8()))) {
             assertThat(client.sync().electedLeader("who")).isEmpty();
-            Leadership one = client.sync().campaign("who", "one", first, PATIENCE);
-            await().atMost(PATIENCE).until(() -> seen.contains("one"));
+            Leadership one = client.sync().campaign("who", "one", first, TIMEOUT);
+            await().atMost(TIMEOUT).until(() -> seen.contains("one"));
             CompletableFuture<Leadership> two =
-                    client.elections().campaign(bytes("who"), bytes("two"), second, PATIENCE);
-            await().atMost(PATIENCE).until(() -> places("who") == 2);
+                    client.elections().campaign(bytes("who"), bytes("two"), second, TIMEOUT);
+            await().atMost(TIMEOUT).until(() -> places("who") == 2);
             var unused = one.proclaim(bytes("uno")).join();
-            await().atMost(PATIENCE).until(() -> seen.contains("uno"));
+            await().atMost(TIMEOUT).until(() -> seen.contains("uno"));
             assertThat(client.sync().electedLeader("who").orElseThrow().getValue())
                     .isEqualTo(bytes("uno"));
             assertThat(two).isNotDone();
             assertThat(one.isLeader()).isTrue();
             one.close();
             assertThat(two.join().isLeader()).isTrue();
-            await().atMost(PATIENCE).until(() -> seen.contains("two"));
+            await().atMost(TIMEOUT).until(() -> seen.contains("two"));
             assertThat(seen).containsExactly("one", "uno", "two");
             assertThat(one.isLeader()).isFalse();
             assertThatThrownBy(() -> one.proclaim(bytes("late")).join()).hasMessageContaining("election: not leader");

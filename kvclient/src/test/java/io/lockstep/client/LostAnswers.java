@@ -11,7 +11,7 @@ import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import io.lockstep.api.KVGrpc;
 import io.lockstep.api.TxnRequest;
-import io.lockstep.client.internal.call.Caller;
+import io.lockstep.client.internal.call.RpcCaller;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -52,7 +52,7 @@ final class LostAnswers implements ClientInterceptor {
         @Override
         public void sendMessage(Q message) {
             TxnRequest txn = (TxnRequest) message;
-            if (Caller.mayWrite(txn)) {
+            if (RpcCaller.mayWrite(txn)) {
                 copies.add(txn);
                 losing = sent.incrementAndGet() % 2 == 1 || losesAll;
             }

@@ -21,7 +21,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Calls that look like a success, but are probably a mistake. */
 @Tag("cluster")
-final class MisuseTest extends WithRivals {
+final class MisuseTest extends WithCompetingClients {
     private static final ByteString NOT_TEXT = ByteString.copyFrom(new byte[] {'a', (byte) 0xff});
 
     private final Logger logger = Logger.getLogger("io.lockstep.client");

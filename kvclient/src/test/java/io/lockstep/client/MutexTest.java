@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 @Tag("cluster")
-final class MutexTest extends WithRivals {
+final class MutexTest extends WithCompetingClients {
     MutexTest(EmbeddedCluster cluster) {
         super(cluster);
     }

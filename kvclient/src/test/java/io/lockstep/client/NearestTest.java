@@ -8,7 +8,7 @@ import static org.awaitility.Awaitility.await;
 
 import com.google.protobuf.ByteString;
 import io.grpc.Status;
-import io.lockstep.node.boot.ports.SparePorts;
+import io.lockstep.node.boot.ports.TestPortAllocator;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -151,7 +151,7 @@ final class NearestTest {
 
     @Test
     void read_theNearestIsGone_isLeftAloneAndTakenBackWhenItAnswersProbes() throws IOException {
-        String gone = "127.0.0.1:" + SparePorts.take();
+        String gone = "127.0.0.1:" + TestPortAllocator.take();
         try (FakeMember far = new FakeMember();
                 KvClient client = client(gone, far.endpoint())) {
             far.delayMillis = 60;

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.google.protobuf.ByteString;
-import io.lockstep.node.boot.ports.SparePorts;
+import io.lockstep.node.boot.ports.TestPortAllocator;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -57,7 +57,7 @@ final class NoLeaderTest {
     /** The dead leader would never say that there is none. */
     @Test
     void write_leaderIsDeadAndTheOthersKnowNone_waitsAtOneOfThem() throws IOException {
-        String dead = "127.0.0.1:" + SparePorts.take();
+        String dead = "127.0.0.1:" + TestPortAllocator.take();
         try (FakeMember two = new FakeMember();
                 FakeMember three = new FakeMember();
                 KvClient client = client(dead, two.endpoint(), three.endpoint()).build()) {

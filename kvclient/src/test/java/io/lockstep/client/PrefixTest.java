@@ -6,40 +6,40 @@ import com.google.protobuf.ByteString;
 import io.lockstep.api.Compare.CompareTarget;
 import io.lockstep.api.RequestOp;
 import io.lockstep.api.TxnRequest;
-import io.lockstep.client.internal.port.Prefix;
+import io.lockstep.client.internal.backend.KeyPrefix;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
 final class PrefixTest {
-    private static final Prefix TEAM = Prefix.NONE.then("team/");
+    private static final KeyPrefix TEAM = KeyPrefix.NONE.then("team/");
 
     @Test
     void range_belowAPrefix_neverLeavesIt() {
-        assertThat(TEAM.added(KeyRange.single("a"))).isEqualTo(KeyRange.single("team/a"));
-        assertThat(TEAM.added(KeyRange.prefix("a"))).isEqualTo(KeyRange.prefix("team/a"));
-        assertThat(TEAM.added(KeyRange.between("a", "c"))).isEqualTo(KeyRange.between("team/a", "team/c"));
-        assertThat(TEAM.added(KeyRange.from("b"))).isEqualTo(KeyRange.between("team/b", "team0"));
-        assertThat(TEAM.added(KeyRange.prefix(""))).isEqualTo(KeyRange.between("team/\0", "team0"));
+        assertThat(TEAM.addTo(KeyRange.single("a"))).isEqualTo(KeyRange.single("team/a"));
+        assertThat(TEAM.addTo(KeyRange.prefix("a"))).isEqualTo(KeyRange.prefix("team/a"));
+        assertThat(TEAM.addTo(KeyRange.between("a", "c"))).isEqualTo(KeyRange.between("team/a", "team/c"));
+        assertThat(TEAM.addTo(KeyRange.from("b"))).isEqualTo(KeyRange.between("team/b", "team0"));
+        assertThat(TEAM.addTo(KeyRange.prefix(""))).isEqualTo(KeyRange.between("team/\0", "team0"));
     }
 
     @Test
     void range_withoutAPrefix_staysAsItIs() {
         for (KeyRange range : List.of(KeyRange.single("a"), KeyRange.prefix("a"), KeyRange.prefix(""))) {
-            assertThat(Prefix.NONE.added(range)).isEqualTo(range);
+            assertThat(KeyPrefix.NONE.addTo(range)).isEqualTo(range);
         }
     }
 
     @Test
     void emptyKey_belowAPrefix_staysEmptySoThatTheServerRefusesIt() {
-        assertThat(TEAM.added(KeyRange.single(""))).isEqualTo(KeyRange.single(""));
+        assertThat(TEAM.addTo(KeyRange.single(""))).isEqualTo(KeyRange.single(""));
     }
 
     @Test
     void key_addedAndRemoved_isTheSame() {
         ByteString key = ByteString.copyFromUtf8("jobs/1");
 
-        assertThat(TEAM.added(key)).isEqualTo(ByteString.copyFromUtf8("team/jobs/1"));
-        assertThat(TEAM.removed(TEAM.added(key))).isEqualTo(key);
+        assertThat(TEAM.addTo(key)).isEqualTo(ByteString.copyFromUtf8("team/jobs/1"));
+        assertThat(TEAM.removeFrom(TEAM.addTo(key))).isEqualTo(key);
     }
 
     @Test

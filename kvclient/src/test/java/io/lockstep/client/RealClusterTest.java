@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Timeout;
 @Lockstep(nodes = 3)
 @Timeout(300)
 class RealClusterTest {
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
     private final EmbeddedCluster cluster;
 
@@ -46,14 +46,14 @@ class RealClusterTest {
     private KvClient clientOf(int... nodes) {
         return KvClient.builder()
                 .endpoints(IntStream.of(nodes).mapToObj(cluster::endpoint).toArray(String[]::new))
-                .timeout(PATIENCE)
+                .timeout(TIMEOUT)
                 .build();
     }
 
     private KvClient clientOfAll() {
         return KvClient.builder()
                 .endpoints(cluster.endpoints().toArray(String[]::new))
-                .timeout(PATIENCE)
+                .timeout(TIMEOUT)
                 .build();
     }
 
@@ -85,7 +85,7 @@ class RealClusterTest {
         List<Channel> channels =
                 IntStream.range(0, 3).mapToObj(cluster::channel).toList();
         try (KvClient client =
-                KvClient.builder().channels(channels).timeout(PATIENCE).build()) {
+                KvClient.builder().channels(channels).timeout(TIMEOUT).build()) {
             client.sync().put("in-process", "1");
             assertThat(value(client.sync().get("in-process"))).isEqualTo("1");
         }
@@ -111,11 +111,11 @@ class RealClusterTest {
             });
             int old;
             try {
-                await().atMost(PATIENCE).until(() -> acknowledged.size() > 20);
+                await().atMost(TIMEOUT).until(() -> acknowledged.size() > 20);
                 old = cluster.awaitLeader();
                 cluster.kill(old);
                 int atTheKill = acknowledged.size();
-                await().atMost(PATIENCE).until(() -> acknowledged.size() > atTheKill + 20);
+                await().atMost(TIMEOUT).until(() -> acknowledged.size() > atTheKill + 20);
             } finally {
                 writing.set(false);
             }
@@ -123,7 +123,7 @@ class RealClusterTest {
             // Of one put at a time, only the one under way may be lost sight of; the others are tried elsewhere.
             assertThat(failures).allMatch(UnknownOutcome.class::isInstance).hasSizeLessThanOrEqualTo(2);
             cluster.restart(old);
-            cluster.awaitReady(PATIENCE);
+            cluster.awaitReady(TIMEOUT);
             try (KvClient restarted = clientOf(old)) {
                 for (String key : acknowledged) {
                     assertThat(value(restarted.sync().get(key))).isEqualTo(key);
@@ -147,7 +147,7 @@ class RealClusterTest {
             RangeResponse stale = alone.sync().get("isolated", Consistency.stale());
             assertThat(value(stale)).isEqualTo("before");
             assertThat(Served.of(stale).staleness()).isPresent();
-            await().atMost(PATIENCE)
+            await().atMost(TIMEOUT)
                     .until(() -> Served.of(alone.sync().get("isolated", Consistency.stale()))
                                     .staleness()
                                     .orElseThrow()
@@ -169,7 +169,7 @@ class RealClusterTest {
             }
 
             cluster.heal();
-            await().atMost(PATIENCE)
+            await().atMost(TIMEOUT)
                     .ignoreExceptionsInstanceOf(ClientException.class)
                     .until(() -> value(alone.sync().get("isolated")).equals("after"));
         }
@@ -221,7 +221,7 @@ class RealClusterTest {
     /** A member that was cut off or just started may refuse for a moment; what it answers must be right. */
     private static RangeResponse awaited(CompletableFuture<RangeResponse> first, Session session) {
         CompletableFuture<RangeResponse> read = first;
-        long deadline = System.nanoTime() + PATIENCE.toNanos();
+        long deadline = System.nanoTime() + TIMEOUT.toNanos();
         while (true) {
             try {
                 return read.join();

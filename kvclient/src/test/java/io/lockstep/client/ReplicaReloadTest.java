@@ -30,7 +30,7 @@ import org.junit.jupiter.api.Timeout;
 /** A copy whose watch ends, or whose cluster is another one all of a sudden. */
 @Timeout(60)
 final class ReplicaReloadTest {
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
     /** What the cluster is at present: it has one key, written by the newest revision. */
     private record Store(long clusterId, long revision, String value) {
@@ -118,7 +118,7 @@ final class ReplicaReloadTest {
 
             store.set(new Store(2, 3, "restored"));
 
-            await().atMost(PATIENCE)
+            await().atMost(TIMEOUT)
                     .until(() -> copy.getString("k").orElseThrow().equals("restored"));
             assertThat(copy.revision()).isEqualTo(3);
         }
@@ -128,7 +128,7 @@ final class ReplicaReloadTest {
     void watch_whoseClusterWentBack_endsAsAfterACompaction() throws Exception {
         CompletableFuture<ClientException> ended = new CompletableFuture<>();
         Watch watch = client.keys().watch(WatchOptions.key("k"), event -> {}, ended::complete);
-        await().atMost(PATIENCE).until(watch::isStarted);
+        await().atMost(TIMEOUT).until(watch::isStarted);
 
         store.set(new Store(2, 3, "restored"));
         streams.forEach(stream -> stream.onError(Status.UNAVAILABLE.asException()));
@@ -145,7 +145,7 @@ final class ReplicaReloadTest {
         try (Replica copy = client.sync().replica("k")) {
             store.set(new Store(1, 70, "later"));
 
-            await().atMost(PATIENCE)
+            await().atMost(TIMEOUT)
                     .until(() -> copy.getString("k").orElseThrow().equals("later"));
         }
     }
@@ -157,12 +157,12 @@ final class ReplicaReloadTest {
                 .setCancelReason("etcdserver: permission denied")
                 .build());
         try (Replica copy = client.sync().replica("k")) {
-            await().atMost(PATIENCE).until(() -> copy.failure().isPresent());
+            await().atMost(TIMEOUT).until(() -> copy.failure().isPresent());
             assertThat(copy.failure().orElseThrow()).hasMessage("etcdserver: permission denied");
 
             end.set(WatchResponse.getDefaultInstance());
 
-            await().atMost(PATIENCE).until(() -> copy.failure().isEmpty());
+            await().atMost(TIMEOUT).until(() -> copy.failure().isEmpty());
         }
     }
 }

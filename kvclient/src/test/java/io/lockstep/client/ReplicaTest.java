@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 /** Local copies on three real nodes. */
 @Tag("cluster")
 class ReplicaTest extends OnThreeNodes {
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
     ReplicaTest(EmbeddedCluster cluster) {
         super(cluster);
@@ -28,7 +28,7 @@ class ReplicaTest extends OnThreeNodes {
 
             TxnResult changed = team.commit(Txn.of(Op.put("jobs/2", "7"), Op.delete("jobs/1")));
 
-            assertThat(jobs.awaitRevision(changed.acked().revision().orElseThrow(), PATIENCE))
+            assertThat(jobs.awaitRevision(changed.acked().revision().orElseThrow(), TIMEOUT))
                     .isTrue();
             assertThat(jobs.getString("jobs/1")).isEmpty();
             assertThat(jobs.find("jobs/2", Codec.ofText(Object::toString, Integer::valueOf)))
@@ -44,8 +44,8 @@ class ReplicaTest extends OnThreeNodes {
         try (Replica quiet = client.replica("quiet/").join()) {
             long elsewhere = client.withPrefix("").put("loud", "1").revision().orElseThrow();
 
-            assertThat(quiet.awaitRevision(elsewhere, PATIENCE)).isTrue();
-            await().atMost(PATIENCE).until(() -> quiet.age().toNanos() < (System.nanoTime() - start) / 2);
+            assertThat(quiet.awaitRevision(elsewhere, TIMEOUT)).isTrue();
+            await().atMost(TIMEOUT).until(() -> quiet.age().toNanos() < (System.nanoTime() - start) / 2);
         }
     }
 
@@ -61,20 +61,20 @@ class ReplicaTest extends OnThreeNodes {
                         .build();
                 KvClient others = KvClient.builder()
                         .endpoints(cluster.endpoint(leader))
-                        .timeout(PATIENCE)
+                        .timeout(TIMEOUT)
                         .build();
                 Replica copy = alone.sync().replica("cut/")) {
             cluster.isolate(cut);
             long missed = others.withPrefix("").put("cut/1", "after").revision().orElseThrow();
 
-            await().atMost(PATIENCE).until(() -> copy.failure().isPresent());
+            await().atMost(TIMEOUT).until(() -> copy.failure().isPresent());
             assertThat(copy.age()).isGreaterThan(Duration.ofSeconds(1));
             assertThat(copy.getString("cut/1")).contains("before");
 
             cluster.heal();
-            assertThat(copy.awaitRevision(missed, PATIENCE)).isTrue();
+            assertThat(copy.awaitRevision(missed, TIMEOUT)).isTrue();
             assertThat(copy.getString("cut/1")).contains("after");
-            await().atMost(PATIENCE).until(() -> copy.failure().isEmpty());
+            await().atMost(TIMEOUT).until(() -> copy.failure().isEmpty());
         }
     }
 

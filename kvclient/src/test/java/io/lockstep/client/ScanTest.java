@@ -18,7 +18,7 @@ import io.lockstep.api.RangeRequest.SortOrder;
 import io.lockstep.api.RangeRequest.SortTarget;
 import io.lockstep.api.RangeResponse;
 import io.lockstep.api.auth.Permission;
-import io.lockstep.client.internal.keys.RangeScan;
+import io.lockstep.client.internal.keys.ChunkedRangeScan;
 import io.lockstep.node.embedded.EmbeddedCluster;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -38,7 +38,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 final class ScanTest {
     private static final int KEYS = 200;
     private static final String VALUE = "v".repeat(20_000);
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final RangeRequest ALL = GetOptions.DEFAULT.withPrefix().toRequest(ByteString.copyFromUtf8("list/"));
 
     private static EmbeddedCluster cluster;
@@ -62,7 +62,7 @@ final class ScanTest {
     }
 
     private static KvClientBuilder builder() {
-        return KvClient.builder().endpoints(cluster.endpoint(0)).timeout(PATIENCE);
+        return KvClient.builder().endpoints(cluster.endpoint(0)).timeout(TIMEOUT);
     }
 
     @AfterEach
@@ -148,7 +148,7 @@ final class ScanTest {
     @ValueSource(booleans = {false, true})
     void limitAndRevision_meanTheSameAsInRange(boolean inPages) {
         lacksStreams = inPages;
-        for (int limit : List.of(RangeScan.FIRST_KEYS + 1, KEYS - 1, KEYS, KEYS + 1)) {
+        for (int limit : List.of(ChunkedRangeScan.FIRST_KEYS + 1, KEYS - 1, KEYS, KEYS + 1)) {
             assertScanEqualsRange(
                     ALL.toBuilder().setLimit(limit).setKeysOnly(true).setSortOrder(SortOrder.ASCEND));
         }
@@ -157,7 +157,7 @@ final class ScanTest {
 
     @Test
     void shortSortedOrFilteredList_isOneRange() {
-        assertScanEqualsRange(ALL.toBuilder().setLimit(RangeScan.FIRST_KEYS));
+        assertScanEqualsRange(ALL.toBuilder().setLimit(ChunkedRangeScan.FIRST_KEYS));
         assertScanEqualsRange(ALL.toBuilder().setKey(ByteString.copyFromUtf8("list/1190")));
         assertScanEqualsRange(ALL.toBuilder().setKey(ByteString.copyFromUtf8("list/9")));
         assertScanEqualsRange(ALL.toBuilder().setCountOnly(true));
@@ -180,7 +180,7 @@ final class ScanTest {
     @Test
     void streamThatBreaks_isContinuedWithoutGapOrDouble() {
         chunksUntilBreak = 1;
-        int largestFirstPage = RangeScan.FIRST_KEYS * 16;
+        int largestFirstPage = ChunkedRangeScan.FIRST_KEYS * 16;
         for (int key = 0; key < 2 * largestFirstPage; key += 64) {
             Op[] puts = IntStream.range(key, key + 64)
                     .mapToObj(each -> Op.put("many/" + (10_000 + each), "v".repeat(2_000)))
@@ -222,7 +222,7 @@ final class ScanTest {
         try (EmbeddedCluster own = EmbeddedCluster.start(1);
                 KvClient other = KvClient.builder()
                         .endpoints(own.endpoint(0))
-                        .timeout(PATIENCE)
+                        .timeout(TIMEOUT)
                         .build()) {
             SyncKvClient kv = other.sync();
             kv.commit(Txn.of(IntStream.range(0, 50)
@@ -271,7 +271,7 @@ final class ScanTest {
             assertThat(chunks).hasSizeBetween(2, 6);
             try (KvClient nobody = KvClient.builder()
                     .endpoints(own.endpoint(0))
-                    .timeout(PATIENCE)
+                    .timeout(TIMEOUT)
                     .build()) {
                 assertThat(nobody.auth().status().join().getEnabled()).isTrue();
             }
@@ -282,7 +282,7 @@ final class ScanTest {
         return KvClient.builder()
                 .channels(List.of(at.channel(0)))
                 .credentials(user, user)
-                .timeout(PATIENCE)
+                .timeout(TIMEOUT)
                 .build();
     }
 }

@@ -157,7 +157,7 @@ final class SessionTest {
     }
 
     @Test
-    void get_clusterWasRestored_beginsAnewThere() {
+    void get_clusterWasRestored_beginsAgainThere() {
         member.revision = 50;
         session.get(KEY).join();
         member.clusterId = 2;
@@ -195,7 +195,7 @@ final class SessionTest {
     }
 
     @Test
-    void token_asText_goesOnInAnotherSession() {
+    void token_asText_continuesInAnotherSession() {
         member.clusterId = 0xcafe_0000_0000_0001L;
         member.revision = 20;
         session.get(KEY).join();

@@ -18,7 +18,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** Recipes that have the same name, and other keys below a name. */
 @Tag("cluster")
-final class SharedNamesTest extends WithRivals {
+final class SharedNamesTest extends WithCompetingClients {
     SharedNamesTest(EmbeddedCluster cluster) {
         super(cluster);
     }

@@ -15,7 +15,7 @@ import io.lockstep.api.MemberListRequest;
 import io.lockstep.api.MemberListResponse;
 import io.lockstep.api.ResponseHeader;
 import io.lockstep.client.Sites.Switched;
-import io.lockstep.client.internal.site.SiteSwitch;
+import io.lockstep.client.internal.site.PlannedSwitchover;
 import io.lockstep.proto.site.LeadSiteRequest;
 import io.lockstep.proto.site.LeadSiteResponse;
 import io.lockstep.proto.site.Site;
@@ -44,7 +44,7 @@ import org.junit.jupiter.api.Timeout;
 /** The steps of a planned switch from site 1 to site 2, and what each failure means. */
 @Timeout(60)
 final class SiteSwitchTest {
-    private static final Duration PATIENCE = Duration.ofSeconds(30);
+    private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
     /** One site, with the state that the test gives it. */
     private static final class FakeSite extends SitesGrpc.SitesImplBase implements AutoCloseable {
@@ -182,7 +182,7 @@ final class SiteSwitchTest {
     }
 
     private Switched takeOver() {
-        return toB.sync().takeOver(toA, PATIENCE);
+        return toB.sync().takeOver(toA, TIMEOUT);
     }
 
     @Test
@@ -230,8 +230,8 @@ final class SiteSwitchTest {
 
     @Test
     void takeOver_thisSiteIsFarBehind_waitsBeforeTheOtherOneYields() {
-        a.revision = 100 + SiteSwitch.MAX_BEHIND + 1;
-        CompletableFuture<Switched> done = toB.sites().takeOver(toA, PATIENCE);
+        a.revision = 100 + PlannedSwitchover.MAX_BEHIND + 1;
+        CompletableFuture<Switched> done = toB.sites().takeOver(toA, TIMEOUT);
         await().until(() -> a.looks.get() >= 2);
         assertThat(a.yields).isEmpty();
 
@@ -244,7 +244,7 @@ final class SiteSwitchTest {
     @Test
     @Tag("timing")
     void takeOver_thisSiteStaysBehind_failsDefinitelyAndTheOtherOneLeads() {
-        a.revision = 100 + SiteSwitch.MAX_BEHIND + 1;
+        a.revision = 100 + PlannedSwitchover.MAX_BEHIND + 1;
 
         assertThatThrownBy(() -> toB.sync().takeOver(toA, Duration.ofMillis(500)))
                 .isInstanceOf(DefiniteFailure.class)
@@ -292,7 +292,7 @@ final class SiteSwitchTest {
         b.record = SiteRecord.getDefaultInstance();
 
         assertThatThrownBy(this::takeOver).isInstanceOf(DefiniteFailure.class).hasMessageContaining("does not follow");
-        assertThatThrownBy(() -> toA.sync().takeOver(toA, PATIENCE))
+        assertThatThrownBy(() -> toA.sync().takeOver(toA, TIMEOUT))
                 .isInstanceOf(DefiniteFailure.class)
                 .hasMessageContaining("same site");
         assertThat(a.yields).isEmpty();
@@ -303,7 +303,7 @@ final class SiteSwitchTest {
         Server etcd = FakeSite.serve(new FakeSite.Members());
         try (KvClient toEtcd =
                 KvClient.builder().endpoints("127.0.0.1:" + etcd.getPort()).build()) {
-            Switched done = toB.sync().takeOver(toEtcd, PATIENCE);
+            Switched done = toB.sync().takeOver(toEtcd, TIMEOUT);
 
             assertThat(b.leads).hasValue(1);
             assertThat(done.withoutWrites()).isEmpty();

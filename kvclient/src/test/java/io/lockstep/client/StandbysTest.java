@@ -6,7 +6,7 @@ import static org.awaitility.Awaitility.await;
 
 import com.google.protobuf.ByteString;
 import io.lockstep.api.ResponseHeader;
-import io.lockstep.node.boot.ports.SparePorts;
+import io.lockstep.node.boot.ports.TestPortAllocator;
 import io.lockstep.node.error.KvError;
 import java.io.IOException;
 import java.time.Duration;
@@ -168,7 +168,7 @@ final class StandbysTest {
 
     @Test
     void readLinearizable_siteThatLeadsCannotBeReached_staysWithTheStandby() throws IOException {
-        String gone = "127.0.0.1:" + SparePorts.take();
+        String gone = "127.0.0.1:" + TestPortAllocator.take();
         b1.follow(gone);
         CallAttempts attempts = new CallAttempts();
         try (KvClient client = KvClient.builder()

@@ -35,7 +35,7 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(180)
 final class TwoSitesTest {
     private static final ByteString PREFIX = ByteString.copyFromUtf8("n/");
-    private static final Duration PATIENCE = Duration.ofSeconds(30);
+    private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
     private EmbeddedCluster a;
     private EmbeddedCluster b;
@@ -69,7 +69,7 @@ final class TwoSitesTest {
     }
 
     private static ConditionFactory awaited() {
-        return await().atMost(PATIENCE).pollInterval(Duration.ofMillis(20));
+        return await().atMost(TIMEOUT).pollInterval(Duration.ofMillis(20));
     }
 
     private void awaitAtB(long revision) {
@@ -77,7 +77,7 @@ final class TwoSitesTest {
     }
 
     private static <A> A within(CompletableFuture<A> event) {
-        return event.orTimeout(PATIENCE.toSeconds(), TimeUnit.SECONDS).join();
+        return event.orTimeout(TIMEOUT.toSeconds(), TimeUnit.SECONDS).join();
     }
 
     /** What a watch has told. */
@@ -141,7 +141,7 @@ final class TwoSitesTest {
             });
             awaited().until(() -> atTheStandby.values.size() > 100);
 
-            Switched done = toB.sync().takeOver(toA, PATIENCE);
+            Switched done = toB.sync().takeOver(toA, TIMEOUT);
 
             assertThat(done.withoutWrites()).isPresent();
             awaited()
@@ -177,11 +177,11 @@ final class TwoSitesTest {
     void plannedSwitch_ofASessionALeaseAndALock_allContinue() {
         Session session = both.session();
         try (Lease lease = both.sync().openLease(Duration.ofSeconds(5));
-                Lock lock = both.sync().lock("jobs", lease, PATIENCE)) {
+                Lock lock = both.sync().lock("jobs", lease, TIMEOUT)) {
             session.put(PREFIX, PREFIX).join();
             awaitAtB(session.token().revision());
 
-            toB.sync().takeOver(toA, PATIENCE);
+            toB.sync().takeOver(toA, TIMEOUT);
 
             assertThat(session.get(PREFIX).join().getCount()).isEqualTo(1);
             assertThat(both.sync()
@@ -206,7 +206,7 @@ final class TwoSitesTest {
         Heard next = watch(both, shared + 1);
         Lease keyed = both.sync().openLease(Duration.ofSeconds(9));
         Lease empty = both.sync().openLease(Duration.ofSeconds(9));
-        Lock lock = both.sync().lock("jobs", keyed, PATIENCE);
+        Lock lock = both.sync().lock("jobs", keyed, TIMEOUT);
         awaitAtB(lock.revision());
 
         a.kill(0);

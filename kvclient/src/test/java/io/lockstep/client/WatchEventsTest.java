@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.grpc.Status;
-import io.lockstep.client.internal.stream.WatchEvents;
+import io.lockstep.client.internal.stream.WatchEventDispatcher;
 import io.lockstep.node.embedded.EmbeddedCluster;
 import java.time.Duration;
 import java.util.List;
@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 /** Watches that hand over one event at a time, on three real nodes. */
 @Tag("cluster")
 class WatchEventsTest extends OnThreeNodes {
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
     private final List<WatchEvent> heard = new CopyOnWriteArrayList<>();
     private final CompletableFuture<ClientException> ended = new CompletableFuture<>();
@@ -32,7 +32,7 @@ class WatchEventsTest extends OnThreeNodes {
     }
 
     private void awaitEvents(int count) {
-        await().atMost(PATIENCE).until(() -> heard.size() >= count);
+        await().atMost(TIMEOUT).until(() -> heard.size() >= count);
     }
 
     @Test
@@ -57,7 +57,7 @@ class WatchEventsTest extends OnThreeNodes {
 
         try (Watch watch = client.withPrefix("team/").watch(options, heard::add, ended::complete)) {
             awaitEvents(3);
-            await().atMost(PATIENCE).until(() -> upTo.get() == heard.get(2).revision());
+            await().atMost(TIMEOUT).until(() -> upTo.get() == heard.get(2).revision());
         }
 
         assertThat(heard).extracting(WatchEvent::key).containsExactly("k", "k", "k");
@@ -87,8 +87,8 @@ class WatchEventsTest extends OnThreeNodes {
         CompletableFuture<Throwable> uncaught = new CompletableFuture<>();
         Thread.UncaughtExceptionHandler before = Thread.getDefaultUncaughtExceptionHandler();
         Thread.setDefaultUncaughtExceptionHandler((thread, failure) -> uncaught.complete(failure));
-        try (Watch watch =
-                client.watch(WatchOptions.range(KeyRange.between("b", "a")), heard::add, WatchEvents::report)) {
+        try (Watch watch = client.watch(
+                WatchOptions.range(KeyRange.between("b", "a")), heard::add, WatchEventDispatcher::report)) {
             assertThat(uncaught.orTimeout(30, TimeUnit.SECONDS).join())
                     .isInstanceOf(DefiniteFailure.class)
                     .hasMessage("mvcc: watcher range is empty");

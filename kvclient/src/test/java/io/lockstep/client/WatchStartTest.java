@@ -147,8 +147,8 @@ final class WatchStartTest {
         CompletableFuture<Watch> watch = new CompletableFuture<>();
 
         var unused = client.caller()
-                .channels()
-                .later(
+                .balancer()
+                .schedule(
                         0,
                         () -> watch.complete(
                                 keys.withTimeout(Duration.ofDays(1)).watch("loop/", this::hear)));

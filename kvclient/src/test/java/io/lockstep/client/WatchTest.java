@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 /** Watches of the client on three real nodes. */
 @Tag("cluster")
 class WatchTest extends OnThreeNodes {
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
     WatchTest(EmbeddedCluster cluster) {
         super(cluster);
@@ -63,7 +63,7 @@ class WatchTest extends OnThreeNodes {
     }
 
     private long put(String key, String value) {
-        return client.withTimeout(PATIENCE).sync().put(key, value).getHeader().getRevision();
+        return client.withTimeout(TIMEOUT).sync().put(key, value).getHeader().getRevision();
     }
 
     private static WatchCreateRequest key(String key, long from) {
@@ -75,26 +75,26 @@ class WatchTest extends OnThreeNodes {
 
     @Test
     @Tag("core")
-    void watch_whoseMemberDies_goesOnElsewhereWithoutGapOrDouble() {
+    void watch_whoseMemberDies_continuesElsewhereWithoutGapOrDouble() {
         long first = put("resumed", "0");
         Heard heard = new Heard();
         try (Watch watch = client.watch(key("resumed", first), heard)) {
             for (int i = 1; i <= 10; i++) {
                 put("resumed", Integer.toString(i));
             }
-            await().atMost(PATIENCE).until(() -> heard.events.size() == 11);
+            await().atMost(TIMEOUT).until(() -> heard.events.size() == 11);
             // Whichever member the watch is at, it is one of these two or moves when they come back.
             for (int member = 0; member < 3; member++) {
                 cluster.kill(member);
                 // A read is always retried, so after it the client has left the dead member.
-                var unused = client.withTimeout(PATIENCE).sync().get("resumed");
+                var unused = client.withTimeout(TIMEOUT).sync().get("resumed");
                 for (int i = 0; i < 5; i++) {
                     put("resumed", Integer.toString(11 + member * 5 + i));
                 }
                 cluster.restart(member);
-                cluster.awaitReady(PATIENCE);
+                cluster.awaitReady(TIMEOUT);
             }
-            await().atMost(PATIENCE).until(() -> heard.events.size() >= 26);
+            await().atMost(TIMEOUT).until(() -> heard.events.size() >= 26);
         }
         assertThat(heard.values())
                 .containsExactlyElementsOf(java.util.stream.IntStream.rangeClosed(0, 25)
@@ -109,7 +109,7 @@ class WatchTest extends OnThreeNodes {
         var unused = client.sync().compact(kept, false);
         Heard heard = new Heard();
         try (Watch watch = client.watch(key("compacted", 1), heard)) {
-            await().atMost(PATIENCE).until(() -> !heard.compacted.isEmpty());
+            await().atMost(TIMEOUT).until(() -> !heard.compacted.isEmpty());
         }
         assertThat(heard.compacted.get(0).getCompactRevision()).isGreaterThanOrEqualTo(kept);
     }
@@ -122,7 +122,7 @@ class WatchTest extends OnThreeNodes {
                 .setRangeEnd(ByteString.copyFromUtf8("a"))
                 .build();
         try (Watch watch = client.watch(empty, heard)) {
-            await().atMost(PATIENCE).until(() -> !heard.refused.isEmpty());
+            await().atMost(TIMEOUT).until(() -> !heard.refused.isEmpty());
         }
         assertThat(heard.refused).containsExactly("mvcc: watcher range is empty");
     }
@@ -137,7 +137,7 @@ class WatchTest extends OnThreeNodes {
             for (int i = 0; i < 8; i++) {
                 watches.add(client.watch(key("blocked", from), blocked));
             }
-            await().atMost(PATIENCE).until(() -> blocked.waiting.get() == 8);
+            await().atMost(TIMEOUT).until(() -> blocked.waiting.get() == 8);
             ByteString value = ByteString.copyFromUtf8("1");
             assertThat(client.put(ByteString.copyFromUtf8("free"), value).get(20, TimeUnit.SECONDS))
                     .isNotNull();
@@ -158,10 +158,10 @@ class WatchTest extends OnThreeNodes {
             for (int i = 1; i <= 20; i++) {
                 put("slow", Integer.toString(i));
             }
-            await().atMost(PATIENCE).until(() -> quick.events.size() == 21);
+            await().atMost(TIMEOUT).until(() -> quick.events.size() == 21);
             assertThat(slow.events).isEmpty();
             slow.open.countDown();
-            await().atMost(PATIENCE).until(() -> slow.events.size() == 21);
+            await().atMost(TIMEOUT).until(() -> slow.events.size() == 21);
         }
         assertThat(slow.values()).isEqualTo(quick.values());
     }

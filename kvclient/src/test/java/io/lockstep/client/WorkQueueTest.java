@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 /** Queues on three real nodes. */
 @Tag("cluster")
 class WorkQueueTest extends OnThreeNodes {
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final Duration TTL = Duration.ofSeconds(60);
 
     WorkQueueTest(EmbeddedCluster cluster) {
@@ -61,10 +61,10 @@ class WorkQueueTest extends OnThreeNodes {
         queue.add("first");
         try (Lease lease = client.sync().openLease(TTL)) {
             Lease gone = client.sync().openLease(TTL);
-            WorkQueue.Item lost = queue.take(gone, PATIENCE).orElseThrow();
+            WorkQueue.Item lost = queue.take(gone, TIMEOUT).orElseThrow();
             CompletableFuture<Optional<WorkQueue.Item>> waiting =
-                    CompletableFuture.supplyAsync(() -> queue.take(lease, PATIENCE));
-            await().atMost(PATIENCE)
+                    CompletableFuture.supplyAsync(() -> queue.take(lease, TIMEOUT));
+            await().atMost(TIMEOUT)
                     .until(() -> !client.sync()
                             .list("back.queue/takers/")
                             .keyValues()
@@ -78,7 +78,7 @@ class WorkQueueTest extends OnThreeNodes {
             assertThat(client.sync().commit(Txn.when(again.held())).getSucceeded())
                     .isTrue();
             again.release();
-            assertThat(queue.take(lease, PATIENCE)).isPresent();
+            assertThat(queue.take(lease, TIMEOUT)).isPresent();
         }
     }
 
@@ -87,7 +87,7 @@ class WorkQueueTest extends OnThreeNodes {
         WorkQueue queue = client.withPrefix("both/").queue("jobs");
         queue.add("job");
         try (Lease lease = client.sync().openLease(TTL)) {
-            WorkQueue.Item item = queue.take(lease, PATIENCE).orElseThrow();
+            WorkQueue.Item item = queue.take(lease, TIMEOUT).orElseThrow();
             assertThat(item.done(Txn.when(Compare.exists("nobody"))
                             .then(Op.put("then", "1"))
                             .otherwise(Op.put("otherwise", "1"))))
@@ -111,8 +111,7 @@ class WorkQueueTest extends OnThreeNodes {
                 all.add(CompletableFuture.runAsync(
                         () -> {
                             for (int i = 0; i < 5; i++) {
-                                WorkQueue.Item item =
-                                        queue.take(lease, PATIENCE).orElseThrow();
+                                WorkQueue.Item item = queue.take(lease, TIMEOUT).orElseThrow();
                                 item.done();
                                 finished.add(item.value());
                             }
@@ -148,16 +147,16 @@ class WorkQueueTest extends OnThreeNodes {
             WorkQueue queue = counted.sync().queue("herd");
             List<CompletableFuture<Optional<WorkQueue.Item>>> takers = new ArrayList<>();
             for (int i = 0; i < 20; i++) {
-                takers.add(CompletableFuture.supplyAsync(() -> queue.take(lease, PATIENCE), threads));
+                takers.add(CompletableFuture.supplyAsync(() -> queue.take(lease, TIMEOUT), threads));
             }
-            await().atMost(PATIENCE)
+            await().atMost(TIMEOUT)
                     .until(() -> client.sync().list("herd.queue/takers/").count() == 20);
             AtomicInteger before = new AtomicInteger();
-            await().atMost(PATIENCE)
+            await().atMost(TIMEOUT)
                     .during(Duration.ofMillis(500))
                     .until(() -> before.getAndSet(calls.get()) == calls.get());
             client.sync().queue("herd").add("one");
-            await().atMost(PATIENCE)
+            await().atMost(TIMEOUT)
                     .until(() -> takers.stream().anyMatch(CompletableFuture::isDone)
                             && client.sync().list("herd.queue/takers/").count() == 19);
             assertThat(calls.get() - before.get()).isLessThan(10);
@@ -173,21 +172,21 @@ class WorkQueueTest extends OnThreeNodes {
             AtomicBoolean cancelled = new AtomicBoolean();
             Thread taker = new Thread(() -> {
                 try {
-                    var unused = queue.take(lease, PATIENCE);
+                    var unused = queue.take(lease, TIMEOUT);
                 } catch (CancellationException expected) {
                     cancelled.set(true);
                 }
             });
             taker.start();
-            await().atMost(PATIENCE)
+            await().atMost(TIMEOUT)
                     .until(() -> client.sync().list("interrupted.queue/takers/").count() == 1);
             taker.interrupt();
             taker.join();
             assertThat(cancelled).isTrue();
-            await().atMost(PATIENCE)
+            await().atMost(TIMEOUT)
                     .until(() -> client.sync().list("interrupted.queue/takers/").count() == 0);
             queue.add("left");
-            assertThat(queue.take(lease, PATIENCE)).isPresent();
+            assertThat(queue.take(lease, TIMEOUT)).isPresent();
         }
     }
 }

@@ -1,11 +1,11 @@
 package io.lockstep.node;
 
 import io.grpc.Channel;
-import io.lockstep.node.base.clock.UpkeepClock;
-import io.lockstep.node.boot.wiring.CatchUpAtStart;
+import io.lockstep.node.base.clock.MaintenanceClock;
+import io.lockstep.node.boot.wiring.HostEnvironment;
 import io.lockstep.node.boot.wiring.Node;
-import io.lockstep.node.boot.wiring.NodeHost;
-import io.lockstep.node.boot.wiring.PeerCut;
+import io.lockstep.node.boot.wiring.SimulatedPeerFaults;
+import io.lockstep.node.boot.wiring.StartupCatchUpWait;
 import io.lockstep.node.config.ConfigException;
 import io.lockstep.node.config.NodeConfig;
 import java.net.InetSocketAddress;
@@ -28,11 +28,11 @@ public final class KvNode implements AutoCloseable {
      * @see #start(NodeConfig, FatalHandler)
      */
     public static KvNode start(NodeConfig config) {
-        return startBehind(new PeerCut(), config);
+        return startBehind(new SimulatedPeerFaults(), config);
     }
 
-    static KvNode startBehind(PeerCut cut, NodeConfig config) {
-        ReportAndClose fatal = new ReportAndClose();
+    static KvNode startBehind(SimulatedPeerFaults cut, NodeConfig config) {
+        LogAndCloseHandler fatal = new LogAndCloseHandler();
         KvNode node = startBehind(cut, config, fatal);
         fatal.started(node);
         return node;
@@ -47,13 +47,13 @@ public final class KvNode implements AutoCloseable {
      * @throws NodeStartException if the node can't start; the message says why and what to do
      */
     public static KvNode start(NodeConfig config, FatalHandler fatal) {
-        return startBehind(new PeerCut(), config, fatal);
+        return startBehind(new SimulatedPeerFaults(), config, fatal);
     }
 
-    private static KvNode startBehind(PeerCut cut, NodeConfig config, FatalHandler fatal) {
+    private static KvNode startBehind(SimulatedPeerFaults cut, NodeConfig config, FatalHandler fatal) {
         try {
-            var host =
-                    new NodeHost(fatal::onFatal, KvNode::refuseLogLevel, cut, UpkeepClock.SYSTEM, CatchUpAtStart.NONE);
+            var host = new HostEnvironment(
+                    fatal::onFatal, KvNode::refuseLogLevel, cut, MaintenanceClock.SYSTEM, StartupCatchUpWait.NONE);
             return new KvNode(Node.start(config, host));
         } catch (Node.NotStarted e) {
             throw new NodeStartException(String.valueOf(e.getMessage()), Objects.requireNonNull(e.getCause()));

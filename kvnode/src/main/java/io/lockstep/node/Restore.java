@@ -1,7 +1,7 @@
 package io.lockstep.node;
 
 import io.lockstep.node.config.HostPort;
-import io.lockstep.node.datadir.restore.Restoration;
+import io.lockstep.node.datadir.restore.BackupRestorer;
 import io.lockstep.proto.backup.BackupManifest;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -25,7 +25,7 @@ public record Restore(
         List<HostPort> source) {
     /** Checks the arguments as {@code kv snapshot restore} checks its flags. */
     public Restore {
-        Restoration checked = new Restoration(
+        BackupRestorer checked = new BackupRestorer(
                 name, directory, cluster, clusterToken, bumpRevisions, markCompacted, skipDigest, source);
         cluster = checked.cluster();
         source = checked.source();
@@ -45,7 +45,8 @@ public record Restore(
 
     /** Restores the file, and returns the description of the backup. Blocks. */
     public BackupManifest from(Path file) throws IOException {
-        return new Restoration(name, directory, cluster, clusterToken, bumpRevisions, markCompacted, skipDigest, source)
+        return new BackupRestorer(
+                        name, directory, cluster, clusterToken, bumpRevisions, markCompacted, skipDigest, source)
                 .from(file);
     }
 }

@@ -1,6 +1,6 @@
 package io.lockstep.node;
 
-import static io.lockstep.node.NamedNodes.PATIENCE;
+import static io.lockstep.node.NamedNodes.TIMEOUT;
 import static io.lockstep.node.NamedNodes.put;
 import static io.lockstep.node.NamedNodes.served;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -8,11 +8,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.protobuf.ByteString;
 import io.lockstep.api.KVGrpc;
 import io.lockstep.api.RangeRequest;
-import io.lockstep.node.base.clock.UpkeepClock;
-import io.lockstep.node.boot.wiring.CatchUpAtStart;
+import io.lockstep.node.base.clock.MaintenanceClock;
+import io.lockstep.node.boot.wiring.HostEnvironment;
 import io.lockstep.node.boot.wiring.Node;
-import io.lockstep.node.boot.wiring.NodeHost;
-import io.lockstep.node.boot.wiring.PeerCut;
+import io.lockstep.node.boot.wiring.SimulatedPeerFaults;
+import io.lockstep.node.boot.wiring.StartupCatchUpWait;
 import io.lockstep.node.config.Recovery;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Tag;
@@ -37,19 +37,20 @@ class CatchUpAtStartTest {
             }
             served(() -> nodes.kv("a").put(put("last")));
 
-            assertThat(hasLastAtOnce(nodes, new CatchUpAtStart(PATIENCE, PATIENCE)))
+            assertThat(hasLastAtOnce(nodes, new StartupCatchUpWait(TIMEOUT, TIMEOUT)))
                     .isTrue();
             nodes.crash("a", "b");
-            assertThat(hasLastAtOnce(nodes, CatchUpAtStart.OF_A_PROCESS)).isTrue();
+            assertThat(hasLastAtOnce(nodes, StartupCatchUpWait.OF_A_PROCESS)).isTrue();
         }
     }
 
-    private static boolean hasLastAtOnce(NamedNodes nodes, CatchUpAtStart catchUp) throws Node.NotStarted {
+    private static boolean hasLastAtOnce(NamedNodes nodes, StartupCatchUpWait catchUp) throws Node.NotStarted {
         RangeRequest stale = RangeRequest.newBuilder()
                 .setKey(ByteString.copyFromUtf8("last"))
                 .setSerializable(true)
                 .build();
-        var host = new NodeHost((what, cause) -> {}, level -> {}, new PeerCut(), UpkeepClock.SYSTEM, catchUp);
+        var host = new HostEnvironment(
+                (what, cause) -> {}, level -> {}, new SimulatedPeerFaults(), MaintenanceClock.SYSTEM, catchUp);
         try (Node node = Node.start(nodes.settings("c", "a", "b", "c").build(), host)) {
             return KVGrpc.newBlockingStub(node.channel()).range(stale).getCount() == 1;
         }

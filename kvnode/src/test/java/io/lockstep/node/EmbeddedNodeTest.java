@@ -102,7 +102,7 @@ class EmbeddedNodeTest {
     }
 
     @Test
-    void channel_withoutAnyPort_turnsTheDialAndTellsItInTrailers() {
+    void channel_withoutAnyPort_turnsTheConsistencyAndTellsItInTrailers() {
         try (KvNode node = KvNode.start(
                 NodeConfig.embedded(directory.resolve("data")).clientUrls().build())) {
             assertThat(node.clientAddresses()).isEmpty();
@@ -172,7 +172,7 @@ class EmbeddedNodeTest {
 
     @Test
     void reportAndClose_fatalError_closesTheNodeAndTheProcessLives() {
-        ReportAndClose fatal = new ReportAndClose();
+        LogAndCloseHandler fatal = new LogAndCloseHandler();
         KvNode node = KvNode.start(
                 NodeConfig.embedded(directory.resolve("data")).clientUrls().build(), fatal);
         // Before the start has returned, as a founding member may learn it.

@@ -161,7 +161,7 @@ class ImportRulesTest {
                 .that()
                 .resideOutsideOfPackage(BASE + ".state.storage..")
                 .and()
-                .doNotHaveFullyQualifiedName(BASE + ".raft.log.LogStorageSettings")
+                .doNotHaveFullyQualifiedName(BASE + ".raft.log.RocksLogOptionsInstaller")
                 .should()
                 .dependOnClassesThat()
                 .resideInAPackage("org.rocksdb..")
@@ -183,7 +183,15 @@ class ImportRulesTest {
     void errorsAndReplicatedCode_knowNoTransport() {
         noClasses()
                 .that()
-                .resideInAnyPackage(packages("error", "state.storage", "state.mvcc", "state.lease", "state.auth", "state.share", "state.writer", "state.apply"))
+                .resideInAnyPackage(packages(
+                        "error",
+                        "state.storage",
+                        "state.mvcc",
+                        "state.lease",
+                        "state.auth",
+                        "state.share",
+                        "state.writer",
+                        "state.apply"))
                 .should()
                 .dependOnClassesThat()
                 .resideInAnyPackage("io.grpc..", "io.netty..")
@@ -194,7 +202,8 @@ class ImportRulesTest {
     void replicatedCode_readsNoClockNoRandomNumbersAndNoHashOrder() {
         noClasses()
                 .that()
-                .resideInAnyPackage(packages("state.mvcc", "state.lease", "state.auth", "state.share", "state.writer", "state.apply"))
+                .resideInAnyPackage(packages(
+                        "state.mvcc", "state.lease", "state.auth", "state.share", "state.writer", "state.apply"))
                 .should()
                 .callMethod(System.class, "currentTimeMillis")
                 .orShould()
@@ -226,14 +235,15 @@ class ImportRulesTest {
                 .isEmpty();
     }
 
-    /** {@code YearTest} ages only what follows the clock of upkeep. Breaks measures work, which takes real time. */
+    /** {@code YearTest} ages only what follows the clock of upkeep. CpuThrottle measures work, which takes real time. */
     @Test
     void upkeep_readsNoRealTime() {
         assertThat(usersOf("java.lang.System.nanoTime"))
-                .filteredOn(
-                        name -> name.matches(
-                                "(serve.upkeep|archive|state.(writer|apply|mvcc|share))\\..*|boot.wiring.(Node(Upkeep|Writers|Archive|Storage)|PartConfigs|StateComparison)"))
-                .containsOnly("serve.upkeep.Breaks");
+                .filteredOn(name -> name.matches(
+                        "(serve.upkeep|archive|state.(writer|apply|mvcc|share))\\..*|boot.wiring.(MaintenanceTasks"
+                                + "|DiskSpaceAdapter|AlarmProposer|Defragmenter|SnapshotRenewalAdapter|DeduplicationExpiryTask"
+                                + "|ArchiverFactory|StorageStage|ComponentConfigs|CorruptionCheckAdapter)"))
+                .containsOnly("serve.upkeep.CpuThrottle");
     }
 
     /** The exceptions run once at a start or without a node, or watch the machine's clock itself. */
@@ -243,17 +253,28 @@ class ImportRulesTest {
                         usersOf(
                                 "java.lang.System.currentTimeMillis|java.time.\\w+.now|java.time.(Clock|InstantSource).system.*"))
                 .filteredOn(name -> !name.matches("(base.clock|datadir.(recover|restore)|archive.read)\\..*"))
-                .isSubsetOf("datadir.identity.ClusterOfOne", "boot.ports.NodeTls", "raft.Twins", "serve.read.Clocks");
-        assertThat(usersOf(".*UpkeepClock.SYSTEM"))
-                .containsOnly("base.clock.UpkeepClock", "KvNode", "boot.process.NodeProcess", "state.apply.ReplicatedState");
+                .isSubsetOf(
+                        "datadir.identity.SingleMemberRebootstrap",
+                        "boot.ports.NodeTls",
+                        "raft.SplitBrainGuard",
+                        "serve.read.ClockSource");
+        assertThat(usersOf(".*MaintenanceClock.SYSTEM"))
+                .containsOnly(
+                        "base.clock.MaintenanceClock",
+                        "KvNode",
+                        "boot.process.NodeProcess",
+                        "state.apply.ReplicatedState");
     }
 
-    /** A new job gets its ticks from NodeBackground. Apart from the state's, these timers serve Raft and connections. */
+    /** A new job gets its ticks from BackgroundTasksStage. Apart from the state's, these timers serve Raft and connections. */
     @Test
     void periodicJobs_haveNoTimersOfTheirOwn() {
         assertThat(usersOf(".*\\.schedule(WithFixedDelay|AtFixedRate)|java.util.Timer\\..*"))
                 .containsOnly(
-                        "state.apply.HousekeepingThread", "raft.WatchdogThread", "rpc.port.ClientPort", "serve.watch.WatchHub");
+                        "state.apply.HousekeepingThread",
+                        "raft.WatchdogScheduler",
+                        "rpc.port.ClientPort",
+                        "serve.watch.WatchHub");
     }
 
     /** Returns the top-level classes that call, refer to or read a member whose full name matches. */
@@ -268,8 +289,6 @@ class ImportRulesTest {
     }
 
     private static String[] packages(String... names) {
-        return Stream.of(names)
-                .map(name -> BASE + "." + name + "..")
-                .toArray(String[]::new);
+        return Stream.of(names).map(name -> BASE + "." + name + "..").toArray(String[]::new);
     }
 }

@@ -15,7 +15,7 @@ import io.lockstep.api.PutRequest;
 import io.lockstep.api.RangeRequest;
 import io.lockstep.api.ReadPath;
 import io.lockstep.api.ResponseHeader;
-import io.lockstep.node.boot.ports.SparePorts;
+import io.lockstep.node.boot.ports.TestPortAllocator;
 import io.lockstep.node.config.AuthSettings;
 import io.lockstep.node.config.ConfigException;
 import io.lockstep.node.config.HostPort;
@@ -59,12 +59,12 @@ class KvNodeTest {
         try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getByAddress(loopback))) {
             return new HostPort("::1", socket.getLocalPort(), false);
         } catch (IOException noIpv6) {
-            return local(SparePorts.take());
+            return local(TestPortAllocator.take());
         }
     }
 
     private NodeConfig config(String name, Map<String, HostPort> cluster) throws IOException {
-        HostPort client = local(SparePorts.take());
+        HostPort client = local(TestPortAllocator.take());
         return new NodeConfig(
                 name,
                 dir.resolve(name),
@@ -166,7 +166,7 @@ class KvNodeTest {
 
     @Test
     void close_andStartAgain_keepsWhatWasPut() throws Exception {
-        NodeConfig config = config("a", Map.of("a", local(SparePorts.take())));
+        NodeConfig config = config("a", Map.of("a", local(TestPortAllocator.take())));
         try (KvNode node = KvNode.start(config, NO_FATAL)) {
             put(node, "k", "v");
             assertThat(node.isLeader()).isTrue();
@@ -181,7 +181,7 @@ class KvNodeTest {
 
     @Test
     void start_dataDirectoryInUse_isRefusedAndNamesTheHolder() throws Exception {
-        NodeConfig config = config("a", Map.of("a", local(SparePorts.take())));
+        NodeConfig config = config("a", Map.of("a", local(TestPortAllocator.take())));
         try (KvNode node = KvNode.start(config, NO_FATAL)) {
             assertThatThrownBy(() -> KvNode.start(config, NO_FATAL))
                     .isInstanceOf(ConfigException.class)
@@ -193,7 +193,7 @@ class KvNodeTest {
 
     @Test
     void start_underAnotherName_isTheSameMember() throws Exception {
-        NodeConfig config = config("a", Map.of("a", local(SparePorts.take())));
+        NodeConfig config = config("a", Map.of("a", local(TestPortAllocator.take())));
         long memberId;
         try (KvNode node = KvNode.start(config, NO_FATAL)) {
             put(node, "k", "v");

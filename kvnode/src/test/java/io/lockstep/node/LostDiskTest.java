@@ -52,7 +52,7 @@ class LostDiskTest {
     }
 
     private void awaitNoChange(String name) {
-        await().atMost(NamedNodes.PATIENCE)
+        await().atMost(NamedNodes.TIMEOUT)
                 .until(() -> nodes.node(name).inner().members().stream()
                         .allMatch(member -> member.getStage() == MemberRecord.Stage.SETTLED));
     }
@@ -99,7 +99,7 @@ class LostDiskTest {
         nodes.start(settings("a"));
         nodes.start(settings("b"));
 
-        await().atMost(NamedNodes.PATIENCE)
+        await().atMost(NamedNodes.TIMEOUT)
                 .untilAsserted(() -> assertThat(nodes.node("a").inner().members())
                         .filteredOn(member ->
                                 member.getName().equals("c") && member.getStage() == MemberRecord.Stage.SETTLED)
@@ -119,7 +119,7 @@ class LostDiskTest {
         Future<KvNode> b = nodes.startInBackground(settings("b"));
         Future<KvNode> c = nodes.startInBackground(settings("c"));
 
-        await().atMost(NamedNodes.PATIENCE)
+        await().atMost(NamedNodes.TIMEOUT)
                 .until(() -> Files.exists(nodes.directory("b").resolve("JOIN"))
                         && Files.exists(nodes.directory("c").resolve("JOIN")));
         assertThat(List.of(b, c)).noneMatch(Future::isDone);

@@ -21,13 +21,13 @@ import io.lockstep.node.config.EmbeddedConfig;
 import io.lockstep.node.config.HostPort;
 import io.lockstep.node.config.Recovery;
 import io.lockstep.node.datadir.backup.BackupReader;
-import io.lockstep.node.datadir.directory.StoppedMember;
-import io.lockstep.node.datadir.restore.Restoration;
-import io.lockstep.node.datadir.restore.RestorationTest;
+import io.lockstep.node.datadir.directory.OfflineMemberState;
+import io.lockstep.node.datadir.restore.BackupRestorer;
+import io.lockstep.node.datadir.restore.BackupRestorerTest;
 import io.lockstep.node.embedded.EmbeddedCluster;
 import io.lockstep.node.embedded.SiteCalls;
 import io.lockstep.node.raft.RaftStartException;
-import io.lockstep.node.state.apply.StoredState;
+import io.lockstep.node.state.apply.OfflineStateSummary;
 import io.lockstep.proto.backup.BackupManifest;
 import io.lockstep.proto.file.DurableFiles;
 import java.io.IOException;
@@ -78,7 +78,7 @@ class LostMajorityTest {
 
     private Path backupOf(String name) throws IOException {
         Path file = temp.resolve("backup.db");
-        try (StoppedMember member = StoppedMember.read(nodes.directory(name), temp);
+        try (OfflineMemberState member = OfflineMemberState.read(nodes.directory(name), temp);
                 OutputStream out = Files.newOutputStream(file)) {
             member.writeTo(out);
         }
@@ -102,7 +102,7 @@ class LostMajorityTest {
         assertThat(nodes.keys("a")).isEqualTo(keys);
         nodes.awaitMembers("a", "a");
         nodes.start(nodes.settings("b", "a", "b"));
-        await().atMost(NamedNodes.PATIENCE).until(() -> !nodes.fatals.isEmpty());
+        await().atMost(NamedNodes.TIMEOUT).until(() -> !nodes.fatals.isEmpty());
         assertThat(nodes.fatals).singleElement().asString().contains("member b", "was removed");
         nodes.crash("b");
         assertThatThrownBy(() -> nodes.start(nodes.settings("b", "a", "b"))).hasMessageContaining("was removed");
@@ -195,7 +195,7 @@ class LostMajorityTest {
     @Test
     void force_ofADirectoryThatWasJustRestoredForSeveral_isRefused() throws IOException {
         nodes.found(Recovery.NONE, "source");
-        Path file = RestorationTest.save(nodes.node("source").channel(), temp.resolve("backup.db"));
+        Path file = BackupRestorerTest.save(nodes.node("source").channel(), temp.resolve("backup.db"));
         nodes.restore(file, "a", "b");
 
         assertThatThrownBy(() -> nodes.start(nodes.settings("a", "a", "b").recovery(FORCE)))
@@ -255,10 +255,10 @@ class LostMajorityTest {
     @Test
     void forcedStandby_staysAStandby() throws IOException {
         nodes.found(Recovery.NONE, "source");
-        Path file = RestorationTest.save(nodes.node("source").channel(), temp.resolve("backup.db"));
+        Path file = BackupRestorerTest.save(nodes.node("source").channel(), temp.resolve("backup.db"));
         Map<String, HostPort> peers = Map.of("a", HostPort.parse("peers", nodes.url("a")));
         List<HostPort> source = List.of(HostPort.parse("follow", nodes.url("unreachable")));
-        new Restoration("a", nodes.directory("a"), peers, "token", 0, false, false, source).from(file);
+        new BackupRestorer("a", nodes.directory("a"), peers, "token", 0, false, false, source).from(file);
 
         nodes.start(nodes.settings("a", "a").recovery(FORCE));
 
@@ -304,7 +304,7 @@ class LostMajorityTest {
                         .map(Member::getID)
                         .collect(Collectors.toSet()));
         nodes.start(nodes.settings("b", "a", "b").joining()).close();
-        StoredState.copy(state, temp.resolve("old"));
+        OfflineStateSummary.copy(state, temp.resolve("old"));
         nodes.node("a").faults().cutOff(Set.of());
         nodes.start(nodes.settings("b", "a", "b"));
         nodes.awaitMembers("a", "a", "b");
@@ -368,7 +368,7 @@ class LostMajorityTest {
         long lastIndex = maintenance.status(StatusRequest.getDefaultInstance()).getRaftIndex();
         assertThat(lastIndex).as("set-up: the write is in the leader's log").isGreaterThan(committed);
         BackupManifest served = BackupReader.check(
-                        RestorationTest.save(nodes.node(leader).channel(), temp.resolve("served.db")), false)
+                        BackupRestorerTest.save(nodes.node(leader).channel(), temp.resolve("served.db")), false)
                 .manifest();
         nodes.crash(leader);
         Map<Path, Long> before = files(nodes.directory(leader));
@@ -380,7 +380,7 @@ class LostMajorityTest {
         assertThat(files(nodes.directory(leader))).isEqualTo(before);
         assertThat(BackupReader.check(file, false).manifest().getAppliedIndex()).isGreaterThanOrEqualTo(lastIndex);
         Map<String, HostPort> peers = Map.of("r", HostPort.parse("peers", nodes.url("r")));
-        new Restoration("r", nodes.directory("r"), peers, "token", 0, false, false).from(file);
+        new BackupRestorer("r", nodes.directory("r"), peers, "token", 0, false, false).from(file);
         nodes.start(nodes.settings("r", "r"));
         assertThat(nodes.keys("r")).contains("acknowledged");
         assertThat(AuthGrpc.newBlockingStub(nodes.node("r").channel())
@@ -403,7 +403,7 @@ class LostMajorityTest {
         assertThatThrownBy(() -> backupOf("a")).hasMessageContainingAll("is damaged", "move " + log + " away");
 
         Files.move(log, temp.resolve("damaged"));
-        try (StoppedMember member = StoppedMember.read(nodes.directory("a"), temp)) {
+        try (OfflineMemberState member = OfflineMemberState.read(nodes.directory("a"), temp)) {
             assertThat(member.hasLog()).isFalse();
         }
     }

@@ -12,12 +12,12 @@ import io.lockstep.api.MemberListRequest;
 import io.lockstep.api.PutRequest;
 import io.lockstep.api.RangeRequest;
 import io.lockstep.api.ResponseHeader;
-import io.lockstep.node.boot.ports.SparePorts;
+import io.lockstep.node.boot.ports.TestPortAllocator;
 import io.lockstep.node.config.EmbeddedConfig;
 import io.lockstep.node.config.HostPort;
 import io.lockstep.node.config.NodeConfig;
 import io.lockstep.node.config.Recovery;
-import io.lockstep.node.datadir.restore.Restoration;
+import io.lockstep.node.datadir.restore.BackupRestorer;
 import io.lockstep.proto.file.DurableFiles;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -39,7 +39,7 @@ import java.util.stream.Stream;
 
 /** Nodes in this JVM that a test starts by name, with settings of its choice, as an operator would. */
 public final class NamedNodes implements AutoCloseable {
-    static final Duration PATIENCE = Duration.ofSeconds(90);
+    static final Duration TIMEOUT = Duration.ofSeconds(90);
 
     /** Why nodes could not continue. */
     final Queue<String> fatals = new ConcurrentLinkedQueue<>();
@@ -58,7 +58,7 @@ public final class NamedNodes implements AutoCloseable {
     }
 
     public String url(String name) {
-        return urls.computeIfAbsent(name, key -> "http://127.0.0.1:" + SparePorts.take());
+        return urls.computeIfAbsent(name, key -> "http://127.0.0.1:" + TestPortAllocator.take());
     }
 
     Map<String, String> urls(String... names) {
@@ -125,17 +125,17 @@ public final class NamedNodes implements AutoCloseable {
 
     /** Gives members new addresses for their next start. */
     void renumber(String... names) {
-        Stream.of(names).forEach(name -> urls.put(name, "http://127.0.0.1:" + SparePorts.take()));
+        Stream.of(names).forEach(name -> urls.put(name, "http://127.0.0.1:" + TestPortAllocator.take()));
     }
 
     /** Waits until a node stops, and returns the reason. */
     String awaitFatal() {
-        return await().atMost(PATIENCE).until(fatals::poll, Objects::nonNull);
+        return await().atMost(TIMEOUT).until(fatals::poll, Objects::nonNull);
     }
 
     /** Repeats a call until the cluster serves it. */
     public static <T> T served(Callable<T> call) {
-        return await().atMost(PATIENCE)
+        return await().atMost(TIMEOUT)
                 .pollDelay(Duration.ZERO)
                 .ignoreExceptions()
                 .until(call, answer -> true);
@@ -172,7 +172,7 @@ public final class NamedNodes implements AutoCloseable {
                 .setKey(ByteString.copyFromUtf8(key))
                 .setSerializable(true)
                 .build();
-        await().atMost(PATIENCE)
+        await().atMost(TIMEOUT)
                 .ignoreExceptions()
                 .until(() -> kv(name).range(request).getCount() == 1);
     }
@@ -182,7 +182,7 @@ public final class NamedNodes implements AutoCloseable {
         Map<String, HostPort> peers =
                 Stream.of(cluster).collect(Collectors.toMap(name -> name, name -> HostPort.parse("peers", url(name))));
         for (String name : cluster) {
-            new Restoration(name, directory(name), peers, "token", 0, false, false).from(backup);
+            new BackupRestorer(name, directory(name), peers, "token", 0, false, false).from(backup);
         }
     }
 
@@ -193,7 +193,7 @@ public final class NamedNodes implements AutoCloseable {
     }
 
     public void awaitMembers(String asked, String... names) {
-        await().atMost(PATIENCE)
+        await().atMost(TIMEOUT)
                 .untilAsserted(() ->
                         assertThat(members(asked)).extracting(Member::getName).containsExactlyInAnyOrder(names));
     }
@@ -209,7 +209,7 @@ public final class NamedNodes implements AutoCloseable {
     @Override
     public void close() {
         starters.shutdownNow();
-        await().atMost(PATIENCE).pollDelay(Duration.ZERO).until(starters::isTerminated);
+        await().atMost(TIMEOUT).pollDelay(Duration.ZERO).until(starters::isTerminated);
         nodes.values().forEach(KvNode::leave);
     }
 }

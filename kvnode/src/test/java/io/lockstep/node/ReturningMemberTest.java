@@ -10,7 +10,7 @@ import io.lockstep.api.StatusRequest;
 import io.lockstep.node.config.EmbeddedConfig;
 import io.lockstep.node.config.NodeConfig;
 import io.lockstep.node.config.Recovery;
-import io.lockstep.node.datadir.restore.RestorationTest;
+import io.lockstep.node.datadir.restore.BackupRestorerTest;
 import io.lockstep.proto.file.DurableFiles;
 import io.lockstep.proto.peer.Progress;
 import io.lockstep.proto.peer.RunRecord;
@@ -65,7 +65,7 @@ class ReturningMemberTest {
                 .getRaftAppliedIndex();
         for (String other : others) {
             long id = nodes.node(other).inner().memberId();
-            await().atMost(NamedNodes.PATIENCE)
+            await().atMost(NamedNodes.TIMEOUT)
                     .until(() -> remembered(witness, id).getIndex() >= index);
         }
     }
@@ -77,7 +77,7 @@ class ReturningMemberTest {
     }
 
     @Test
-    void member_setBackWithinOneRun_stopsAndDoesNotStartWhileItsWitnessIsAway() throws IOException {
+    void member_rolledBackWithinOneRun_stopsAndDoesNotStartWhileItsWitnessIsAway() throws IOException {
         nodes.crash("b", "c");
         nodes.copy("c", "copy");
         start("c");
@@ -101,7 +101,7 @@ class ReturningMemberTest {
     }
 
     @Test
-    void member_whoseOthersWereSetBackAndContinued_stopsAndCanBeForced() throws IOException {
+    void member_whoseOthersWereRolledBackAndContinued_stopsAndCanBeForced() throws IOException {
         nodes.crash(ALL);
         nodes.copy("a", "copy of a");
         nodes.copy("b", "copy of b");
@@ -125,7 +125,7 @@ class ReturningMemberTest {
 
     @Test
     void member_ofAnEarlierRestoreOfTheSameFile_stopsAndTheClusterContinues() throws IOException {
-        Path backup = RestorationTest.save(nodes.node("a").channel(), temp.resolve("backup.db"));
+        Path backup = BackupRestorerTest.save(nodes.node("a").channel(), temp.resolve("backup.db"));
         restore(backup);
         putAndReport("first", "c", "a", "b");
         nodes.crash("c");
@@ -143,7 +143,7 @@ class ReturningMemberTest {
     }
 
     @Test
-    void member_setBackToWhenItWasAlone_stopsAndSaysHowToSaveItsWrites() throws IOException {
+    void member_rolledBackToWhenItWasAlone_stopsAndSaysHowToSaveItsWrites() throws IOException {
         nodes.found(Recovery.NONE, "x");
         nodes.crash("x");
         nodes.copy("x", "alone");
@@ -202,7 +202,7 @@ class ReturningMemberTest {
         long id = startClone(original).inner().memberId();
         start(witness);
         nodes.put("clone", "new");
-        await().atMost(NamedNodes.PATIENCE).until(() -> remembered(witness, id).getRun() == 2);
+        await().atMost(NamedNodes.TIMEOUT).until(() -> remembered(witness, id).getRun() == 2);
         nodes.crash("clone");
 
         start(original);
@@ -212,7 +212,7 @@ class ReturningMemberTest {
 
     @Test
     void member_restoredAgainWhileItsClusterRuns_stops_andIsReplacedAsAdvised() throws IOException {
-        Path backup = RestorationTest.save(nodes.node("a").channel(), temp.resolve("backup.db"));
+        Path backup = BackupRestorerTest.save(nodes.node("a").channel(), temp.resolve("backup.db"));
         Recovery replace = new Recovery(false, true);
         for (String name : ALL) {
             nodes.wipe(name);

@@ -23,10 +23,10 @@ import io.lockstep.api.WatchCreateRequest;
 import io.lockstep.api.WatchGrpc;
 import io.lockstep.api.WatchRequest;
 import io.lockstep.api.mvcc.KeyValue;
-import io.lockstep.node.boot.ports.SparePorts;
+import io.lockstep.node.boot.ports.TestPortAllocator;
 import io.lockstep.node.config.HostPort;
 import io.lockstep.node.config.NodeConfig;
-import io.lockstep.node.datadir.restore.Restoration;
+import io.lockstep.node.datadir.restore.BackupRestorer;
 import io.lockstep.proto.site.FinishUpgradeRequest;
 import io.lockstep.proto.site.SitesGrpc;
 import java.io.IOException;
@@ -128,7 +128,7 @@ class StoredDataTest {
             var unused = NamedNodes.served(() ->
                     SitesGrpc.newBlockingStub(node.channel()).finishUpgrade(FinishUpgradeRequest.getDefaultInstance()));
 
-            await().atMost(NamedNodes.PATIENCE).until(() -> Files.notExists(directory.resolve("raft/log/CURRENT")));
+            await().atMost(NamedNodes.TIMEOUT).until(() -> Files.notExists(directory.resolve("raft/log/CURRENT")));
         }
         try (KvNode node = start(NodeConfig.embedded(directory).clientUrls().build())) {
             holdsWhatWasThereBefore(node.channel());
@@ -166,9 +166,9 @@ class StoredDataTest {
 
     /** Restores a backup of this revision next to its file, and starts the member. */
     static KvNode restore(Path file, long revision) throws IOException {
-        HostPort own = new HostPort("127.0.0.1", SparePorts.take(), false);
+        HostPort own = new HostPort("127.0.0.1", TestPortAllocator.take(), false);
         Path directory = file.resolveSibling("restored");
-        assertThat(new Restoration("r1", directory, Map.of("r1", own), "restored", 0, false, false)
+        assertThat(new BackupRestorer("r1", directory, Map.of("r1", own), "restored", 0, false, false)
                         .from(file)
                         .getRevision())
                 .isEqualTo(revision);

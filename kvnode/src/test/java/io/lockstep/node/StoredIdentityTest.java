@@ -14,8 +14,8 @@ import io.lockstep.node.datadir.directory.DataDirectory;
 import io.lockstep.node.datadir.directory.UnfinishedRestore;
 import io.lockstep.node.datadir.identity.NodeIdentity;
 import io.lockstep.node.datadir.restore.BackupCommands;
-import io.lockstep.node.datadir.restore.Restoration;
-import io.lockstep.node.datadir.restore.RestorationTest;
+import io.lockstep.node.datadir.restore.BackupRestorer;
+import io.lockstep.node.datadir.restore.BackupRestorerTest;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -58,13 +58,13 @@ class StoredIdentityTest {
     private Path backup() throws IOException {
         nodes.found(Recovery.NONE, "source");
         nodes.put("source", "k");
-        return RestorationTest.save(nodes.node("source").channel(), temp.resolve("backup.db"));
+        return BackupRestorerTest.save(nodes.node("source").channel(), temp.resolve("backup.db"));
     }
 
     private void restore(Path file, String name, String... cluster) throws IOException {
         Map<String, HostPort> peers = new TreeMap<>();
         nodes.urls(cluster).forEach((member, url) -> peers.put(member, HostPort.parse("peers", url)));
-        new Restoration(name, nodes.directory(name), peers, "token", 0, false, false).from(file);
+        new BackupRestorer(name, nodes.directory(name), peers, "token", 0, false, false).from(file);
     }
 
     private static String permissions(Path path) throws IOException {

@@ -51,7 +51,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** A node whose clients show certificates. */
 @Tag("cluster")
 class TlsNodeTest {
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
     @TempDir
     Path directory;
@@ -119,7 +119,7 @@ class TlsNodeTest {
     }
 
     @Test
-    void watch_whileCertificatesAndTheCaAreReplaced_livesOnBesideWhomTheNewCaCovers() throws Exception {
+    void watch_whileCertificatesAndTheCaAreReplaced_livesOnNextToWhomTheNewCaCovers() throws Exception {
         List<String> seen = new CopyOnWriteArrayList<>();
         StreamObserver<WatchRequest> requests = WatchGrpc.newStub(root).watch(new StreamObserver<WatchResponse>() {
             @Override
@@ -144,14 +144,14 @@ class TlsNodeTest {
         requests.onNext(WatchRequest.newBuilder()
                 .setCreateRequest(WatchCreateRequest.newBuilder().setKey(ByteString.copyFromUtf8("a")))
                 .build());
-        await().atMost(PATIENCE).until(() -> seen.contains("created"));
+        await().atMost(TIMEOUT).until(() -> seen.contains("created"));
 
         Path tls = directory.resolve("tls");
         TestCa next = new TestCa("next");
         next.writeTo(tls.resolve("ca.crt"));
         next.issue("server").writeTo(tls.resolve("server.crt"), tls.resolve("server.key"));
         TestClient covered = new TestClient(next, next.issue("root"));
-        await().atMost(PATIENCE)
+        await().atMost(TIMEOUT)
                 .untilAsserted(() ->
                         assertThat(covered.get(address(), "TLSv1.3", "/health")).contains("\"health\":\"true\""));
 
@@ -162,9 +162,9 @@ class TlsNodeTest {
         } finally {
             fresh.shutdownNow();
         }
-        await().atMost(PATIENCE).until(() -> seen.equals(List.of("created", "a")));
+        await().atMost(TIMEOUT).until(() -> seen.equals(List.of("created", "a")));
         put(root, "a"); // over the connection of before
-        await().atMost(PATIENCE).until(() -> seen.equals(List.of("created", "a", "a")));
+        await().atMost(TIMEOUT).until(() -> seen.equals(List.of("created", "a", "a")));
     }
 
     @Test
@@ -206,7 +206,7 @@ class TlsNodeTest {
         HttpResponse<String> answer = http.send(
                 HttpRequest.newBuilder(
                                 URI.create("https://localhost:" + address().getPort() + "/v3/kv/range"))
-                        .timeout(PATIENCE)
+                        .timeout(TIMEOUT)
                         .POST(HttpRequest.BodyPublishers.ofString("{\"key\":\"aw==\"}"))
                         .build(),
                 HttpResponse.BodyHandlers.ofString());
@@ -224,7 +224,7 @@ class TlsNodeTest {
         String metrics = http.send(
                         HttpRequest.newBuilder(URI.create(
                                         "https://localhost:" + address().getPort() + "/metrics"))
-                                .timeout(PATIENCE)
+                                .timeout(TIMEOUT)
                                 .build(),
                         HttpResponse.BodyHandlers.ofString())
                 .body();

@@ -13,7 +13,7 @@ import io.lockstep.node.config.NodeLimits;
 import io.lockstep.node.config.TlsFiles;
 import io.lockstep.node.raft.PeerAddress;
 import io.lockstep.node.raft.transport.PeerIds;
-import io.lockstep.proto.host.HostChannels;
+import io.lockstep.proto.host.GrpcChannelBuilders;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -84,7 +84,7 @@ class UnderscoreHostsTest {
             String first = nodes.url("n1").replace("http://127.0.0.1", "https://app_etcd_1");
             String second = nodes.url("n2").replace("http://127.0.0.1", "https://app_etcd_2");
             KvNode founder = nodes.start(member(folder, ca, 1).memberOf("n1", Map.of("n1", first), "t"));
-            ManagedChannel client = HostChannels.to(
+            ManagedChannel client = GrpcChannelBuilders.to(
                             "app_etcd_1", founder.clientAddresses().get(0).getPort(), NettyChannelBuilder::forAddress)
                     .usePlaintext()
                     .build();

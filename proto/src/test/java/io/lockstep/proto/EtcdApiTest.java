@@ -48,7 +48,7 @@ class EtcdApiTest {
 
     @Test
     @Tag("full")
-    void etcdPart_besideTheDescriptorsOfARealEtcd_isTheSame() throws Exception {
+    void etcdPart_nextToTheDescriptorsOfARealEtcd_isTheSame() throws Exception {
         Optional<EtcdBinary> found = EtcdBinary.find();
         assumeTrue(found.isPresent(), "skipped: no etcd to compare with; set ETCD_BIN to an etcd 3.5 binary");
         EtcdBinary etcd = found.get();
@@ -73,7 +73,7 @@ class EtcdApiTest {
 
     /** jetcd lags behind etcd, so it may lack parts of our API. */
     @Test
-    void etcdPart_besideJetcd_hasAllThatJetcdHas() {
+    void etcdPart_nextToJetcd_hasAllThatJetcdHas() {
         SortedMap<String, String> theirs = ApiShape.of(Stream.of(
                         JetcdProto.getDescriptor(),
                         Kv.getDescriptor(),
@@ -89,7 +89,7 @@ class EtcdApiTest {
 
     /** Released clients depend on these numbers. Fields may be added to the list, but none may change. */
     @Test
-    void ownPart_isExactlyTheDial() {
+    void ownPart_isExactlyTheConsistency() {
         assertThat(LockstepApi.ownPart())
                 .containsExactlyInAnyOrderEntriesOf(Map.ofEntries(
                         Map.entry("field etcdserverpb.ResponseHeader.staleness_millis", "1001 optional int64"),

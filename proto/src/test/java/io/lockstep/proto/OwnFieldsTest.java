@@ -22,7 +22,7 @@ class OwnFieldsTest {
     private static final ByteString VALUE = ByteString.copyFromUtf8("value");
 
     @Test
-    void rangeRequest_readByJetcd_keepsTheDialAsUnknownFields() throws Exception {
+    void rangeRequest_readByJetcd_keepsTheConsistencyAsUnknownFields() throws Exception {
         RangeRequest ours = RangeRequest.newBuilder()
                 .setKey(KEY)
                 .setLimit(7)
@@ -39,7 +39,7 @@ class OwnFieldsTest {
     }
 
     @Test
-    void txnRequest_readByJetcd_keepsTheDialOfItselfAndOfItsSteps() throws Exception {
+    void txnRequest_readByJetcd_keepsTheConsistencyOfItselfAndOfItsSteps() throws Exception {
         PutRequest put = PutRequest.newBuilder()
                 .setKey(KEY)
                 .setValue(VALUE)
@@ -104,7 +104,7 @@ class OwnFieldsTest {
     }
 
     @Test
-    void messagesOfJetcd_readByUs_leaveTheDialUnset() throws InvalidProtocolBufferException {
+    void messagesOfJetcd_readByUs_leaveTheConsistencyUnset() throws InvalidProtocolBufferException {
         var range = RangeRequest.parseFrom(io.etcd.jetcd.api.RangeRequest.newBuilder()
                 .setKey(KEY)
                 .setSerializable(true)

@@ -1,7 +1,7 @@
 package io.lockstep.bench.compare;
 
-import io.lockstep.bench.load.Caller;
-import io.lockstep.bench.load.Connections;
+import io.lockstep.bench.load.GrpcConnections;
+import io.lockstep.bench.load.LoadClient;
 import io.lockstep.bench.load.LoadGenerator;
 import io.lockstep.bench.load.LoadResult;
 import io.lockstep.bench.load.LoadSpec;
@@ -70,7 +70,7 @@ public final class Comparison {
     public record Pair(Run subject, Run peer) {}
 
     /** Starts both systems, runs each load {@code count} times on each, and kills them. */
-    public List<Pair> pairs(int count, ServerSystem subject, ServerSystem peer)
+    public List<Pair> pairs(int count, SystemUnderTest subject, SystemUnderTest peer)
             throws IOException, InterruptedException {
         try (LoopbackCluster ours = started(subject);
                 LoopbackCluster theirs = started(peer)) {
@@ -79,7 +79,7 @@ public final class Comparison {
                     .limit(count)
                     .toList();
             for (LoadSpec load : loads) {
-                List<Rounds<Measured>> both = Rounds.inTurn(
+                List<RoundResults<Measured>> both = RoundResults.inTurn(
                         count,
                         List.of(theirs, ours),
                         pair -> progress.accept(described(load) + ", pair " + pair),
@@ -99,22 +99,22 @@ public final class Comparison {
 
     /** Runs one load on an idle cluster of the etcd v3 API, and waits until the cluster is idle again. */
     public static Measured measure(LoopbackCluster cluster, LoadSpec load) throws IOException, InterruptedException {
-        Measured measured = under(Connections::new, cluster, cluster.endpoints(), load, () -> {});
+        Measured measured = under(GrpcConnections::new, cluster, cluster.endpoints(), load, () -> {});
         cluster.settle();
         return measured;
     }
 
-    private Measured measure(ServerSystem system, LoopbackCluster cluster, LoadSpec load)
+    private Measured measure(SystemUnderTest system, LoopbackCluster cluster, LoadSpec load)
             throws IOException, InterruptedException {
         List<String> endpoints = followersOnly ? cluster.followers() : cluster.endpoints();
         return under(system::connect, cluster, endpoints, load, () -> compactAndSettle(system, cluster));
     }
 
     /** Compacts as Kubernetes does. Without that, a layout that defers its work would look faster than it is. */
-    private static void compactAndSettle(ServerSystem system, LoopbackCluster cluster)
+    private static void compactAndSettle(SystemUnderTest system, LoopbackCluster cluster)
             throws IOException, InterruptedException {
         if (system.keepsHistory()) {
-            try (Connections connections = new Connections(LoadSpec.Target.of(cluster.endpoints(), 1))) {
+            try (GrpcConnections connections = new GrpcConnections(LoadSpec.Target.of(cluster.endpoints(), 1))) {
                 connections.compactAll();
             }
         }
@@ -122,7 +122,7 @@ public final class Comparison {
     }
 
     /** Starts a system, runs every load once, and kills the system. */
-    public Run run(ServerSystem system) throws IOException, InterruptedException {
+    public Run run(SystemUnderTest system) throws IOException, InterruptedException {
         try (LoopbackCluster cluster = started(system)) {
             List<Measured> measured = new ArrayList<>();
             for (LoadSpec load : loads) {
@@ -133,13 +133,13 @@ public final class Comparison {
         }
     }
 
-    private LoopbackCluster started(ServerSystem system) throws IOException, InterruptedException {
+    private LoopbackCluster started(SystemUnderTest system) throws IOException, InterruptedException {
         progress.accept("starting " + system.label() + (firstWarmUpSeconds == 0 ? "" : ", warming it up"));
         LoopbackCluster cluster = LoopbackCluster.start(system, folder);
         try {
             LoadSpec first = loads.get(0).withAtLeast(WARM_UP_CLIENTS);
             LoadSpec.Target target = LoadSpec.Target.of(cluster.endpoints(), first.clients());
-            try (Caller caller = system.connect(target)) {
+            try (LoadClient caller = system.connect(target)) {
                 new LoadGenerator(caller).preload(loads);
             }
             long endNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(firstWarmUpSeconds);
@@ -157,7 +157,7 @@ public final class Comparison {
     }
 
     private interface Connector {
-        Caller connect(LoadSpec.Target target) throws IOException;
+        LoadClient connect(LoadSpec.Target target) throws IOException;
     }
 
     private static Measured under(
@@ -168,7 +168,7 @@ public final class Comparison {
             LoadGenerator.Work afterwards)
             throws IOException, InterruptedException {
         LoadSpec.Target target = LoadSpec.Target.of(endpoints, load.mostOutstanding());
-        try (Caller caller = connector.connect(target)) {
+        try (LoadClient caller = connector.connect(target)) {
             ProcessUsage before = cluster.usage();
             LoadResult result = new LoadGenerator(caller).run(load);
             long residentMiB = cluster.usage().residentMiB();

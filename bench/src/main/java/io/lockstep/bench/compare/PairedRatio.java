@@ -16,9 +16,9 @@ public record PairedRatio(String what, double subject, double peer, double ratio
     private static final int OUTSIDE = 25;
 
     /** The median of the pairs' ratios, which a few disturbed turns don't move. */
-    static <R> PairedRatio ofEach(String what, List<Rounds<R>> subjectAndPeer, ToDoubleFunction<R> figure) {
-        Rounds<R> subject = subjectAndPeer.get(0);
-        Rounds<R> peer = subjectAndPeer.get(1);
+    static <R> PairedRatio ofEach(String what, List<RoundResults<R>> subjectAndPeer, ToDoubleFunction<R> figure) {
+        RoundResults<R> subject = subjectAndPeer.get(0);
+        RoundResults<R> peer = subjectAndPeer.get(1);
         double[] interval = interval(
                 subject,
                 drawn -> subject.only(drawn).ratioTo(peer.only(drawn), figure).median());
@@ -27,9 +27,9 @@ public record PairedRatio(String what, double subject, double peer, double ratio
     }
 
     /** For a figure that needs more calls than one turn has, such as a p99. */
-    static <R> PairedRatio ofAll(String what, List<Rounds<R>> subjectAndPeer, ToDoubleFunction<List<R>> figure) {
-        Rounds<R> subject = subjectAndPeer.get(0);
-        Rounds<R> peer = subjectAndPeer.get(1);
+    static <R> PairedRatio ofAll(String what, List<RoundResults<R>> subjectAndPeer, ToDoubleFunction<List<R>> figure) {
+        RoundResults<R> subject = subjectAndPeer.get(0);
+        RoundResults<R> peer = subjectAndPeer.get(1);
         double[] interval = interval(
                 subject,
                 drawn -> figure.applyAsDouble(subject.only(drawn).results())
@@ -48,14 +48,14 @@ public record PairedRatio(String what, double subject, double peer, double ratio
         TextTable table = new TextTable("", subject, peer, "ratio", "95 % interval");
         ratios.forEach(row -> table.row(
                 row.what,
-                Figures.figure("%.2f", row.subject),
-                Figures.figure("%.2f", row.peer),
-                Figures.figure("%.2f", row.ratio),
-                row.from == row.to ? "" : Figures.figure("%.2f to %.2f", row.from, row.to)));
+                NumberFormatting.figure("%.2f", row.subject),
+                NumberFormatting.figure("%.2f", row.peer),
+                NumberFormatting.figure("%.2f", row.ratio),
+                row.from == row.to ? "" : NumberFormatting.figure("%.2f to %.2f", row.from, row.to)));
         return table;
     }
 
-    private static double[] interval(Rounds<?> pairs, ToDoubleFunction<int[]> ratioOf) {
+    private static double[] interval(RoundResults<?> pairs, ToDoubleFunction<int[]> ratioOf) {
         SplittableRandom random = new SplittableRandom(1);
         int count = pairs.results().size();
         double[] ratios = DoubleStream.generate(

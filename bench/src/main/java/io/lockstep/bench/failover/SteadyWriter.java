@@ -5,7 +5,7 @@ import io.lockstep.api.KVGrpc;
 import io.lockstep.api.PutRequest;
 import io.lockstep.api.RangeRequest;
 import io.lockstep.api.mvcc.KeyValue;
-import io.lockstep.bench.load.Connections;
+import io.lockstep.bench.load.GrpcConnections;
 import io.lockstep.bench.load.LoadFailedException;
 import io.lockstep.bench.load.Pacer;
 import java.time.Duration;
@@ -25,7 +25,7 @@ public final class SteadyWriter implements AutoCloseable {
     private static final ByteString PREFIX = ByteString.copyFromUtf8("failover/");
     private static final ByteString PREFIX_END = ByteString.copyFromUtf8("failover0");
 
-    private final Connections connections;
+    private final GrpcConnections connections;
     private final int members;
     private final Pacer pacer = new Pacer("bench-writer", PUTS_PER_SECOND, (number, dueNanos) -> putToEach());
     private final AtomicLong begun = new AtomicLong();
@@ -50,7 +50,7 @@ public final class SteadyWriter implements AutoCloseable {
     public record Outcome(long acknowledged, long unknown, long lost) {}
 
     /** @param connections one connection for each member, in the members' order */
-    public SteadyWriter(Connections connections, int members) {
+    public SteadyWriter(GrpcConnections connections, int members) {
         this.connections = connections;
         this.members = members;
         pacer.start();
@@ -61,7 +61,7 @@ public final class SteadyWriter implements AutoCloseable {
             ByteString key = PREFIX.concat(ByteString.copyFromUtf8(Long.toString(begun.getAndIncrement())));
             long beginNanos = System.nanoTime();
             PutRequest put = PutRequest.newBuilder().setKey(key).build();
-            Connections.put(connections.channel(member), put, DEADLINE, (response, status) -> {
+            GrpcConnections.put(connections.channel(member), put, DEADLINE, (response, status) -> {
                 if (response != null) {
                     acknowledged.add(key);
                     noteAnswer(beginNanos);

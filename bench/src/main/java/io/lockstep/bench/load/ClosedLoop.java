@@ -12,24 +12,24 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /** A load in which each client has one call in flight, and starts the next when that call completes. */
-final class ClosedLoop implements Loop {
+final class ClosedLoop implements LoadLoop {
     /** A client waits this long after a failed call, so that it does not flood a server that refuses everything. */
     private static final long PAUSE_AFTER_ERROR_MILLIS = 10;
 
     private static final long STOP_TIMEOUT_SECONDS = 30;
 
-    private final Caller caller;
+    private final LoadClient caller;
     private final List<Client> clients = new ArrayList<>();
     private final CountDownLatch running;
     private final ScheduledExecutorService pauses =
             Executors.newSingleThreadScheduledExecutor(new DefaultThreadFactory("bench-pause", true));
 
     /** Written by the caller's thread, read by the event loops. */
-    private volatile Window window = new Window();
+    private volatile MeasurementWindow window = new MeasurementWindow();
 
     private volatile boolean stopping;
 
-    ClosedLoop(Caller caller, List<OperationSource> sources) {
+    ClosedLoop(LoadClient caller, List<OperationSource> sources) {
         this.caller = caller;
         for (int i = 0; i < sources.size(); i++) {
             clients.add(new Client(sources.get(i), i % caller.connections()));
@@ -66,7 +66,7 @@ final class ClosedLoop implements Loop {
     }
 
     @Override
-    public void recordInto(Window next) {
+    public void recordInto(MeasurementWindow next) {
         window = next;
     }
 
@@ -76,7 +76,7 @@ final class ClosedLoop implements Loop {
             return;
         }
         Operation operation = client.source.next();
-        Window begunIn = window;
+        MeasurementWindow begunIn = window;
         long begin = System.nanoTime();
         caller.start(client.takeConnection(), operation, (response, status) -> {
             begunIn.record(System.nanoTime() - begin, status);

@@ -23,11 +23,11 @@ public final class LoadGenerator {
     private static final int PRELOAD_RETRIES = 20;
     private static final List<String> BUSY = List.of(KvError.TOO_MANY_REQUESTS.text(), KvError.TIMEOUT.text());
 
-    private final Caller caller;
+    private final LoadClient caller;
     /** Incremented by gRPC's threads, and read by the caller's thread. */
     private final AtomicInteger repeated = new AtomicInteger();
 
-    public LoadGenerator(Caller caller) {
+    public LoadGenerator(LoadClient caller) {
         this.caller = caller;
     }
 
@@ -53,13 +53,13 @@ public final class LoadGenerator {
     /** Like {@link #preload(LoadSpec)}, but starts at the key with this number. */
     public void preload(LoadSpec spec, int from) throws InterruptedException {
         OperationSource source = OperationSource.of(spec, 1).get(0);
-        Batch batch = new Batch("writing the keys before the load", PRELOAD_OUTSTANDING);
+        BoundedCallBatch batch = new BoundedCallBatch("writing the keys before the load", PRELOAD_OUTSTANDING);
         int count = spec.keys().count();
         int step = Math.max(
                 1,
                 Math.min(PRELOAD_KEYS, PRELOAD_BYTES / Math.max(1, spec.keys().valueBytes())));
         for (int key = from; key < count; key += step) {
-            startPatiently(source.puts(key, Math.min(key + step, count)), PRELOAD_RETRIES, batch.next());
+            startWithRetries(source.puts(key, Math.min(key + step, count)), PRELOAD_RETRIES, batch.next());
         }
         batch.await();
     }
@@ -70,13 +70,13 @@ public final class LoadGenerator {
     }
 
     /** Repeats an operation after a pause, if a busy server has refused it or has timed out. */
-    private void startPatiently(Operation operation, int retries, Caller.Completion completion) {
+    private void startWithRetries(Operation operation, int retries, LoadClient.Completion completion) {
         caller.start(operation, (response, status) -> {
             String text = String.valueOf(status.getDescription());
             if (retries > 0 && BUSY.stream().anyMatch(text::startsWith)) {
                 repeated.incrementAndGet();
                 CompletableFuture.delayedExecutor(250, TimeUnit.MILLISECONDS)
-                        .execute(() -> startPatiently(operation, retries - 1, completion));
+                        .execute(() -> startWithRetries(operation, retries - 1, completion));
             } else {
                 completion.done(response, status);
             }
@@ -90,11 +90,11 @@ public final class LoadGenerator {
 
     /** Warms up, measures, waits for the calls in flight, and returns the result. */
     public LoadResult run(LoadSpec spec) throws IOException, InterruptedException {
-        return runBeside(spec, () -> TimeUnit.SECONDS.sleep(spec.seconds()));
+        return runDuring(spec, () -> TimeUnit.SECONDS.sleep(spec.seconds()));
     }
 
     /** Like {@link #run}, but measures for as long as {@code work} takes. */
-    public LoadResult runBeside(LoadSpec spec, Work work) throws IOException, InterruptedException {
+    public LoadResult runDuring(LoadSpec spec, Work work) throws IOException, InterruptedException {
         Timed timed = measure(spec, work);
         return result(spec, timed.window(), timed.seconds(), timed.cpuSeconds());
     }
@@ -104,21 +104,21 @@ public final class LoadGenerator {
      *
      * @throws LoadFailedException if a call fails, because the other calls would look better than the system is
      */
-    public Turn turn(LoadSpec spec, Duration length) throws IOException, InterruptedException {
+    public RunLatencies turn(LoadSpec spec, Duration length) throws IOException, InterruptedException {
         Timed timed = measure(spec, () -> TimeUnit.NANOSECONDS.sleep(length.toNanos()));
         if (timed.window().firstError() != null) {
             throw new LoadFailedException("a call has failed: " + timed.window().firstError());
         }
-        return Turn.of(timed.seconds(), timed.window().latencies());
+        return RunLatencies.of(timed.seconds(), timed.window().latencies());
     }
 
-    private record Timed(Window window, double seconds, double cpuSeconds) {}
+    private record Timed(MeasurementWindow window, double seconds, double cpuSeconds) {}
 
     private Timed measure(LoadSpec spec, Work work) throws IOException, InterruptedException {
-        Loop loop = spec.ratePerSecond() == 0
+        LoadLoop loop = spec.ratePerSecond() == 0
                 ? new ClosedLoop(caller, OperationSource.of(spec, spec.clients()))
                 : new OpenLoop(caller, OperationSource.of(spec, 1).get(0), spec.ratePerSecond());
-        Window measured = new Window();
+        MeasurementWindow measured = new MeasurementWindow();
         loop.start();
         double seconds;
         double cpuSeconds;
@@ -128,7 +128,7 @@ public final class LoadGenerator {
             long begin = System.nanoTime();
             long cpuBegin = cpuNanos();
             work.run();
-            loop.recordInto(new Window());
+            loop.recordInto(new MeasurementWindow());
             seconds = (System.nanoTime() - begin) / 1e9;
             cpuSeconds = (cpuNanos() - cpuBegin) / 1e9;
         } finally {
@@ -137,7 +137,7 @@ public final class LoadGenerator {
         return new Timed(measured, seconds, cpuSeconds);
     }
 
-    private LoadResult result(LoadSpec spec, Window window, double seconds, double cpuSeconds) {
+    private LoadResult result(LoadSpec spec, MeasurementWindow window, double seconds, double cpuSeconds) {
         Histogram latencies = window.latencies();
         return new LoadResult(
                 spec.mix().label(),

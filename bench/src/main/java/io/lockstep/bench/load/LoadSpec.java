@@ -13,7 +13,7 @@ import java.util.List;
  * @param warmupSeconds the unmeasured time before the measurement
  */
 public record LoadSpec(
-        Mix mix, int clients, int ratePerSecond, int warmupSeconds, int seconds, KeySpec keys, long seed) {
+        WorkloadMix mix, int clients, int ratePerSecond, int warmupSeconds, int seconds, KeySpec keys, long seed) {
     /** Values above these limits are most likely typing mistakes. */
     public static final int MAX_CLIENTS = 10_000;
 

@@ -24,7 +24,7 @@ final class OperationSource {
     /** Values are pieces of this much random data, so that generating them does not distort the measurement. */
     private static final int NOISE_BYTES = 4 << 20;
 
-    private final Mix mix;
+    private final WorkloadMix mix;
     private final SplittableRandom random;
     private final KeyPicker keys;
     private final int keyCount;
@@ -54,8 +54,8 @@ final class OperationSource {
     /** Returns a source for each client. The sources share their large tables. */
     static List<OperationSource> of(LoadSpec spec, int clients) {
         KeyPicker.Zipf zipf = KeyPicker.Zipf.of(spec.keys().zipf() ? spec.keys().count() : 1);
-        AtomicLongArray known =
-                new AtomicLongArray(spec.mix() == Mix.TXN_CAS ? spec.keys().count() : 0);
+        AtomicLongArray known = new AtomicLongArray(
+                spec.mix() == WorkloadMix.TXN_CAS ? spec.keys().count() : 0);
         SplittableRandom random = new SplittableRandom(spec.seed());
         byte[] noise = new byte[NOISE_BYTES];
         random.nextBytes(noise);

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * Runs a load's operations on ZooKeeper, with a znode for each key. ZooKeeper's reads are stale, so a linearizable read
  * is a sync followed by a read in the same session.
  */
-public final class ZooKeeperSessions extends Caller {
+public final class ZooKeeperSessions extends LoadClient {
     private static final int SESSION_MILLIS = 30_000;
     private static final int CLOSE_MILLIS = 5_000;
     private static final int ANY_VERSION = -1;
@@ -32,7 +32,7 @@ public final class ZooKeeperSessions extends Caller {
     }
 
     /** Whether ZooKeeper supports all operations of this load. */
-    public static boolean serves(Mix mix) {
+    public static boolean serves(WorkloadMix mix) {
         return switch (mix) {
             case PUT, GET, STALE_GET, MIXED, PUT_4K, PUT_100K -> true;
             case TXN_CAS, RANGE_100, STALE_RANGE_100, TXN_100, TXN_SPREAD, LIST_500 -> false;

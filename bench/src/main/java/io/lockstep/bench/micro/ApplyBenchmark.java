@@ -17,14 +17,14 @@ public class ApplyBenchmark {
     private static final int PUTS = 64;
 
     @SuppressWarnings("NullAway.Init") // set by open
-    private StateOnDisk state;
+    private DiskStateFixture state;
 
     @SuppressWarnings("NullAway.Init") // set by nextEntry
     private ByteBuffer entry;
 
     @Setup
     public void open() throws IOException {
-        state = new StateOnDisk(KEYS);
+        state = new DiskStateFixture(KEYS);
     }
 
     @Setup(Level.Invocation)

@@ -25,15 +25,15 @@ public class CommandCodecBenchmark {
     public CommandCodecBenchmark() {
         SplittableRandom random = new SplittableRandom(1);
         for (int i = 0; i < COMMANDS; i++) {
-            commands.add(Entries.put(i, random));
+            commands.add(SampleLogEntries.put(i, random));
         }
-        entry = Entries.of(commands);
+        entry = SampleLogEntries.of(commands);
     }
 
     @Benchmark
     @OperationsPerInvocation(COMMANDS)
     public ByteBuffer encode() {
-        return Entries.of(commands);
+        return SampleLogEntries.of(commands);
     }
 
     @Benchmark

@@ -19,21 +19,21 @@ public class CompactionBenchmark {
     private static final int REVISIONS = 1_000;
 
     @SuppressWarnings("NullAway.Init") // set by open
-    private StateOnDisk state;
+    private DiskStateFixture state;
 
     @SuppressWarnings("NullAway.Init") // set by nextHistory
     private ByteBuffer entry;
 
     @Setup
     public void open() throws IOException {
-        state = new StateOnDisk(KEYS);
+        state = new DiskStateFixture(KEYS);
     }
 
     @Setup(Level.Invocation)
     public void nextHistory() {
         state.apply(state.puts(REVISIONS, KEYS));
         ReadView view = state.view();
-        entry = Entries.of(List.of(Entries.compaction(view.revision())));
+        entry = SampleLogEntries.of(List.of(SampleLogEntries.compaction(view.revision())));
         view.close();
     }
 

@@ -21,19 +21,19 @@ public class ReadBenchmark {
     private final SplittableRandom random = new SplittableRandom(2);
 
     @SuppressWarnings("NullAway.Init") // set by open
-    private StateOnDisk state;
+    private DiskStateFixture state;
 
     @SuppressWarnings("NullAway.Init") // set by open
     private ReadView view;
 
     @Setup
     public void open() throws IOException {
-        state = new StateOnDisk(KEYS);
+        state = new DiskStateFixture(KEYS);
         view = state.view();
     }
 
     private RangeRequest.Builder fromAnyKey() {
-        return RangeRequest.newBuilder().setKey(Entries.key(random.nextInt(KEYS)));
+        return RangeRequest.newBuilder().setKey(SampleLogEntries.key(random.nextInt(KEYS)));
     }
 
     @Benchmark

@@ -1,8 +1,8 @@
 package io.lockstep.bench.micro;
 
-import io.lockstep.node.serve.read.Position;
 import io.lockstep.node.serve.read.ReadGate;
 import io.lockstep.node.serve.read.ReadLimits;
+import io.lockstep.node.serve.read.ReadPosition;
 import io.lockstep.node.serve.read.StalenessBound;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -22,11 +22,11 @@ public class ReadGateBenchmark {
     private static final int READS = 64;
     private static final double MAX_DRIFT = 0.01;
 
-    private final Deque<CompletableFuture<Position>> asked = new ArrayDeque<>();
+    private final Deque<CompletableFuture<ReadPosition>> asked = new ArrayDeque<>();
     private final ReadGate gate = new ReadGate(
             new ReadGate.Questions(
                     () -> {
-                        CompletableFuture<Position> answer = new CompletableFuture<>();
+                        CompletableFuture<ReadPosition> answer = new CompletableFuture<>();
                         asked.add(answer);
                         return answer;
                     },
@@ -44,7 +44,7 @@ public class ReadGateBenchmark {
             reads.add(gate.await(deadline));
         }
         while (!asked.isEmpty()) {
-            asked.remove().complete(new Position(0, 0));
+            asked.remove().complete(new ReadPosition(0, 0));
         }
         return reads;
     }

@@ -55,10 +55,10 @@ public final class CpuProfile {
     }
 
     /** Returns the CPU seconds spent in each category. */
-    public Map<Purpose, Double> byPurpose() {
-        Map<Purpose, Double> seconds = new EnumMap<>(Purpose.class);
+    public Map<CpuCategory, Double> byCategory() {
+        Map<CpuCategory, Double> seconds = new EnumMap<>(CpuCategory.class);
         microsByStack.forEach((stack, micros) ->
-                seconds.merge(Purpose.of(stack.substring(stack.indexOf(';') + 1)), micros / 1e6, Double::sum));
+                seconds.merge(CpuCategory.of(stack.substring(stack.indexOf(';') + 1)), micros / 1e6, Double::sum));
         return seconds;
     }
 

@@ -38,13 +38,13 @@ public final class CpuProfiler {
     }
 
     public void start(ProcessHandle jvm) {
-        tell(jvm, "start,event=cpu,threads,interval=" + INTERVAL_MICROS + "us");
+        sendCommand(jvm, "start,event=cpu,threads,interval=" + INTERVAL_MICROS + "us");
     }
 
     /** Stops profiling a JVM, and adds its samples to the profile. */
     public void stop(ProcessHandle jvm, String role, CpuProfile profile) {
         Path stacks = library.resolveSibling(jvm.pid() + ".stacks");
-        tell(jvm, "stop,collapsed,ann,file=" + stacks);
+        sendCommand(jvm, "stop,collapsed,ann,file=" + stacks);
         try {
             profile.add(role, Files.readAllLines(stacks), INTERVAL_MICROS);
         } catch (IOException e) {
@@ -52,7 +52,7 @@ public final class CpuProfiler {
         }
     }
 
-    private void tell(ProcessHandle jvm, String command) {
+    private void sendCommand(ProcessHandle jvm, String command) {
         try {
             VirtualMachine machine = VirtualMachine.attach(Long.toString(jvm.pid()));
             try {

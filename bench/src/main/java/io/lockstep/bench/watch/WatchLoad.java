@@ -3,7 +3,7 @@ package io.lockstep.bench.watch;
 import com.google.protobuf.ByteString;
 import io.grpc.Status;
 import io.lockstep.api.PutRequest;
-import io.lockstep.bench.load.Connections;
+import io.lockstep.bench.load.GrpcConnections;
 import io.lockstep.bench.load.LoadFailedException;
 import io.lockstep.bench.load.Pacer;
 import java.time.Duration;
@@ -26,20 +26,20 @@ public final class WatchLoad implements AutoCloseable {
     private static final long POLL_MILLIS = 20;
 
     private final WatchSpec spec;
-    private final Connections puts;
-    private final Tally tally;
+    private final GrpcConnections puts;
+    private final EventDeliveryTracker tracker;
     private final List<WatcherStream> streams = new ArrayList<>();
     private final AtomicReference<@Nullable Status> ended = new AtomicReference<>();
 
     /** @param puts connections that carry only the puts */
-    public WatchLoad(WatchSpec spec, Connections puts) {
+    public WatchLoad(WatchSpec spec, GrpcConnections puts) {
         this.spec = spec;
         this.puts = puts;
-        this.tally = new Tally(spec);
+        this.tracker = new EventDeliveryTracker(spec);
     }
 
     /** Opens the streams, spread over the connections, and waits until every watcher is created. */
-    public void watch(Connections connections) throws InterruptedException {
+    public void watch(GrpcConnections connections) throws InterruptedException {
         CountDownLatch created = new CountDownLatch(spec.watchers());
         for (int from = 0; from < spec.watchers(); from += spec.watchersPerStream()) {
             List<ByteString> keys = new ArrayList<>();
@@ -47,7 +47,7 @@ public final class WatchLoad implements AutoCloseable {
             for (int watcher = from; watcher < to; watcher++) {
                 keys.add(key(watcher % spec.keys()));
             }
-            streams.add(new WatcherStream(connections.channel(streams.size()), keys, tally, created, ended));
+            streams.add(new WatcherStream(connections.channel(streams.size()), keys, tracker, created, ended));
         }
         for (long waited = 0; !created.await(1, TimeUnit.SECONDS); waited++) {
             requireStreams();
@@ -81,7 +81,7 @@ public final class WatchLoad implements AutoCloseable {
     public WatchResult run() throws InterruptedException {
         putAtTheRate(spec.warmupPuts(), spec.puts());
         drain();
-        return tally.result();
+        return tracker.result();
     }
 
     private void putAtTheRate(int from, int to) throws InterruptedException {
@@ -89,23 +89,23 @@ public final class WatchLoad implements AutoCloseable {
     }
 
     private void put(int put, long intended) {
-        tally.begins(put, intended);
+        tracker.begins(put, intended);
         PutRequest request = PutRequest.newBuilder()
                 .setKey(key(put % spec.keys()))
-                .setValue(Stamp.value(put, spec.valueBytes()))
+                .setValue(PutNumberHeader.value(put, spec.valueBytes()))
                 .build();
-        Connections.put(puts.channel(put), request, PUT_TIMEOUT, (response, status) -> {
+        GrpcConnections.put(puts.channel(put), request, PUT_TIMEOUT, (response, status) -> {
             if (status.isOk()) {
-                tally.acknowledged();
+                tracker.acknowledged();
             } else {
-                tally.failed(put);
+                tracker.failed(put);
             }
         });
     }
 
     private void drain() throws InterruptedException {
         long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(DRAIN_TIMEOUT_SECONDS);
-        while ((tally.finished() < spec.puts() || tally.missing() > 0) && System.nanoTime() < deadline) {
+        while ((tracker.finished() < spec.puts() || tracker.missing() > 0) && System.nanoTime() < deadline) {
             requireStreams();
             TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
         }

@@ -26,7 +26,7 @@ public record WatchSpec(
         within("rate", ratePerSecond, 1, 1_000_000);
         within("warm-up seconds", warmupSeconds, 0, 3_600);
         within("seconds", seconds, 1, 3_600);
-        within("value size", valueBytes, Stamp.BYTES, 1 << 20);
+        within("value size", valueBytes, PutNumberHeader.BYTES, 1 << 20);
         within("puts", (long) ratePerSecond * (warmupSeconds + seconds), 1, MAX_PUTS);
     }
 

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 /** A watch stream with one watcher for each of its keys. One event loop handles its responses. */
 final class WatcherStream extends ClientCall.Listener<WatchResponse> {
     private final ClientCall<WatchRequest, WatchResponse> call;
-    private final Tally tally;
+    private final EventDeliveryTracker tracker;
     private final CountDownLatch created;
     /** The status of the first stream that ended unexpectedly. All streams share it. */
     private final AtomicReference<@Nullable Status> ended;
@@ -32,10 +32,10 @@ final class WatcherStream extends ClientCall.Listener<WatchResponse> {
     WatcherStream(
             Channel channel,
             List<ByteString> keys,
-            Tally tally,
+            EventDeliveryTracker tracker,
             CountDownLatch created,
             AtomicReference<@Nullable Status> ended) {
-        this.tally = tally;
+        this.tracker = tracker;
         this.created = created;
         this.ended = ended;
         this.newest = new long[keys.size()];
@@ -63,7 +63,7 @@ final class WatcherStream extends ClientCall.Listener<WatchResponse> {
             long revision = event.getKv().getModRevision();
             boolean inOrder = revision > newest[watcher];
             newest[watcher] = Math.max(newest[watcher], revision);
-            tally.received(Stamp.putOf(event.getKv().getValue()), inOrder);
+            tracker.received(PutNumberHeader.putOf(event.getKv().getValue()), inOrder);
         }
     }
 

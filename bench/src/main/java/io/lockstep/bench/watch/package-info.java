@@ -1,6 +1,6 @@
 /**
  * Puts keys at a fixed rate, and measures whether and when each event reaches its watchers. The caller's thread sends
- * the puts, and the event loops of {@link io.lockstep.bench.load.Connections} read the streams. Used by {@code kv bench
+ * the puts, and the event loops of {@link io.lockstep.bench.load.GrpcConnections} read the streams. Used by {@code kv bench
  * watch}.
  */
 @NullMarked

@@ -7,9 +7,9 @@ import com.google.protobuf.ByteString;
 import io.lockstep.api.KVGrpc;
 import io.lockstep.api.PutRequest;
 import io.lockstep.api.RangeRequest;
-import io.lockstep.bench.load.Connections;
+import io.lockstep.bench.load.GrpcConnections;
 import io.lockstep.bench.load.LoadSpec;
-import io.lockstep.bench.load.Mix;
+import io.lockstep.bench.load.WorkloadMix;
 import io.lockstep.harness.cluster.LoopbackCluster;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -32,10 +32,10 @@ class ComparisonTest {
     @Test
     @Tag("full")
     void pairs_ofTwoNullServers_measureBothAndLeaveNothing() throws Exception {
-        LoadSpec load = new LoadSpec(Mix.GET, 2, 0, 0, 1, new LoadSpec.KeySpec(100, false, 16), 1);
+        LoadSpec load = new LoadSpec(WorkloadMix.GET, 2, 0, 0, 1, new LoadSpec.KeySpec(100, false, 16), 1);
         List<String> progress = new ArrayList<>();
         Comparison comparison = new Comparison(List.of(load), 1, false, folder, progress::add);
-        List<Comparison.Pair> pairs = comparison.pairs(2, new ServerSystem.Null(), new ServerSystem.Null());
+        List<Comparison.Pair> pairs = comparison.pairs(2, new SystemUnderTest.Null(), new SystemUnderTest.Null());
         assertThat(pairs).hasSize(2);
         for (Comparison.Run run : List.of(
                 pairs.get(0).subject(),
@@ -59,11 +59,11 @@ class ComparisonTest {
     @Tag("full")
     void run_ofZooKeeper_putsAndReads() throws Exception {
         LoadSpec.KeySpec keys = new LoadSpec.KeySpec(50, false, 16);
-        List<LoadSpec> loads = Stream.of(Mix.PUT, Mix.GET, Mix.STALE_GET)
+        List<LoadSpec> loads = Stream.of(WorkloadMix.PUT, WorkloadMix.GET, WorkloadMix.STALE_GET)
                 .map(mix -> new LoadSpec(mix, 2, 0, 0, 1, keys, 1))
                 .toList();
         Comparison.Run run =
-                new Comparison(loads, 0, false, folder, line -> {}).run(ServerSystem.named("zookeeper", List.of()));
+                new Comparison(loads, 0, false, folder, line -> {}).run(SystemUnderTest.named("zookeeper", List.of()));
         assertThat(run.measured()).hasSize(3).allSatisfy(measured -> {
             assertThat(measured.load().operations()).isPositive();
             assertThat(measured.load().errors()).isEmpty();
@@ -73,9 +73,9 @@ class ComparisonTest {
     @Test
     @Tag("full")
     void pairs_ofWrites_countTheCpuTimeAndTheBytesOfEachCall() throws Exception {
-        LoadSpec load = new LoadSpec(Mix.TXN_SPREAD, 2, 0, 0, 1, new LoadSpec.KeySpec(500, false, 256), 1);
+        LoadSpec load = new LoadSpec(WorkloadMix.TXN_SPREAD, 2, 0, 0, 1, new LoadSpec.KeySpec(500, false, 256), 1);
         Comparison.Pair pair = new Comparison(List.of(load), 0, false, folder, line -> {})
-                .pairs(1, ServerSystem.named("lockstep", JAVA_OPTIONS), new ServerSystem.Null())
+                .pairs(1, SystemUnderTest.named("lockstep", JAVA_OPTIONS), new SystemUnderTest.Null())
                 .get(0);
         assertThat(pair.subject().measured()).singleElement().satisfies(measured -> {
             assertThat(measured.load().errors()).isEmpty();
@@ -87,7 +87,7 @@ class ComparisonTest {
     @Test
     @Tag("full")
     void followers_areAllButTheLeader() throws Exception {
-        try (LoopbackCluster cluster = LoopbackCluster.start(ServerSystem.named("lockstep", JAVA_OPTIONS), folder)) {
+        try (LoopbackCluster cluster = LoopbackCluster.start(SystemUnderTest.named("lockstep", JAVA_OPTIONS), folder)) {
             List<String> followers = cluster.followers();
 
             assertThat(followers).hasSize(2).isSubsetOf(cluster.endpoints());
@@ -98,7 +98,7 @@ class ComparisonTest {
     @Test
     @Tag("full")
     void usage_ofAClusterThatLostAMember_saysSo() throws Exception {
-        try (LoopbackCluster cluster = LoopbackCluster.start(new ServerSystem.Null(), folder)) {
+        try (LoopbackCluster cluster = LoopbackCluster.start(new SystemUnderTest.Null(), folder)) {
             assertThat(cluster.usage().residentMiB()).isPositive();
             cluster.kill(0);
             assertThatThrownBy(cluster::usage)
@@ -109,9 +109,9 @@ class ComparisonTest {
 
     @Test
     void lockstepWithOptions_hasThemLast_andAnotherName() {
-        ServerSystem other = ServerSystem.named("lockstep=-Xmx1g -cp other.jar", List.of("-Xmx2g"));
+        SystemUnderTest other = SystemUnderTest.named("lockstep=-Xmx1g -cp other.jar", List.of("-Xmx2g"));
         assertThat(other.label()).isEqualTo("lockstep*");
-        assertThat(((ServerSystem.Lockstep) other).javaOptions())
+        assertThat(((SystemUnderTest.Lockstep) other).javaOptions())
                 .containsExactly("-Xmx2g", "-Xmx1g", "-cp", "other.jar");
     }
 
@@ -122,11 +122,11 @@ class ComparisonTest {
     @Tag("full")
     void run_ofAServerWithAnIdleState_acknowledgesPutsAndKeepsNone() throws Exception {
         Path patch = Path.of("").toAbsolutePath().resolve("ceilings/idle-state.patch");
-        ServerSystem idle = ServerSystem.named("patched=" + patch, JAVA_OPTIONS);
+        SystemUnderTest idle = SystemUnderTest.named("patched=" + patch, JAVA_OPTIONS);
         assertThat(idle.label()).isEqualTo("idle-state");
         ByteString key = ByteString.copyFromUtf8("k");
         try (LoopbackCluster cluster = LoopbackCluster.start(idle, folder);
-                Connections connections = new Connections(new LoadSpec.Target(cluster.endpoints(), 3))) {
+                GrpcConnections connections = new GrpcConnections(new LoadSpec.Target(cluster.endpoints(), 3))) {
             KVGrpc.KVBlockingStub kv = KVGrpc.newBlockingStub(connections.channel(0));
             kv.put(PutRequest.newBuilder().setKey(key).build());
             assertThat(kv.range(RangeRequest.newBuilder().setKey(key).build()).getKvsList())
@@ -136,11 +136,11 @@ class ComparisonTest {
 
     @Test
     void system_thatDoesNotExist_isRefusedWithOneLine() {
-        assertThatThrownBy(() -> ServerSystem.named("consul", List.of()))
+        assertThatThrownBy(() -> SystemUnderTest.named("consul", List.of()))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessage(
                         "unknown system consul: choose from lockstep, lockstep=OPTIONS, patched=FILE, archiving, etcd, etcd=BINARY, zookeeper and null");
-        assertThatThrownBy(() -> ServerSystem.named("etcd=/no/such/file", List.of()))
+        assertThatThrownBy(() -> SystemUnderTest.named("etcd=/no/such/file", List.of()))
                 .hasMessage("/no/such/file is not an executable file");
     }
 }

@@ -12,7 +12,8 @@ class PairedRatioTest {
     /** The machine's speed differs by a factor of four between pairs, and by a tenth within one. */
     private static PairedRatio onAnUnsteadyMachine(double trueRatio, long seed) {
         Random random = new Random(seed);
-        List<Rounds<Double>> sides = List.of(new Rounds<>(new ArrayList<>()), new Rounds<>(new ArrayList<>()));
+        List<RoundResults<Double>> sides =
+                List.of(new RoundResults<>(new ArrayList<>()), new RoundResults<>(new ArrayList<>()));
         for (int pair = 0; pair < 40; pair++) {
             double speed = random.nextDouble(120, 480);
             sides.get(0).results().add(trueRatio * speed * random.nextDouble(0.9, 1.1));
@@ -33,11 +34,11 @@ class PairedRatioTest {
 
     @Test
     void stolenTime_aboveATenth_asksForAnotherRun() {
-        StolenTime start = StolenTime.parse("cpu  100 0 100 800 0 0 0 0 7 0");
+        CpuStealTime start = CpuStealTime.parse("cpu  100 0 100 800 0 0 0 0 7 0");
 
-        assertThat(StolenTime.parse("cpu  150 0 120 825 0 0 0 5 9 0").since(start))
+        assertThat(CpuStealTime.parse("cpu  150 0 120 825 0 0 0 5 9 0").since(start))
                 .isEqualTo("the host stole 5 % of the CPU time");
-        assertThat(StolenTime.parse("cpu  150 0 120 810 0 0 0 20 9 0").since(start))
+        assertThat(CpuStealTime.parse("cpu  150 0 120 810 0 0 0 20 9 0").since(start))
                 .endsWith("20 % of the CPU time: repeat the run");
     }
 }

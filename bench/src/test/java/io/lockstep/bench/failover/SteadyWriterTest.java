@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.lockstep.bench.ceiling.NullServer;
-import io.lockstep.bench.load.Connections;
+import io.lockstep.bench.load.GrpcConnections;
 import io.lockstep.bench.load.LoadFailedException;
 import io.lockstep.bench.load.LoadSpec;
 import java.io.IOException;
@@ -14,13 +14,13 @@ import org.junit.jupiter.api.Timeout;
 
 @Timeout(60)
 class SteadyWriterTest {
-    private static Connections to(NullServer server) {
-        return new Connections(new LoadSpec.Target(List.of(server.endpoint()), 1));
+    private static GrpcConnections to(NullServer server) {
+        return new GrpcConnections(new LoadSpec.Target(List.of(server.endpoint()), 1));
     }
 
     /** Connects first: on a busy machine, the first puts could otherwise time out before there is a connection. */
-    private static Connections connected(NullServer server) throws IOException {
-        Connections connections = to(server);
+    private static GrpcConnections connected(NullServer server) throws IOException {
+        GrpcConnections connections = to(server);
         assertThat(connections.isServed()).isTrue();
         return connections;
     }
@@ -28,7 +28,7 @@ class SteadyWriterTest {
     @Test
     void stop_ofAServerThatKeepsAll_findsNothingLost() throws Exception {
         try (NullServer server = new NullServer(0);
-                Connections connections = connected(server);
+                GrpcConnections connections = connected(server);
                 SteadyWriter writer = new SteadyWriter(connections, 1)) {
             assertThat(writer.awaitWriteSince(System.nanoTime(), 10)).isPositive();
 
@@ -46,7 +46,7 @@ class SteadyWriterTest {
         NullServer first = new NullServer(0);
         String endpoint = first.endpoint();
         int port = Integer.parseInt(endpoint.split(":", -1)[1]);
-        try (Connections connections = to(first);
+        try (GrpcConnections connections = to(first);
                 SteadyWriter writer = new SteadyWriter(connections, 1)) {
             writer.awaitWriteSince(System.nanoTime(), 10);
             first.close();

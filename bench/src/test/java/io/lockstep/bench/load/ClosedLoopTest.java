@@ -22,14 +22,14 @@ class ClosedLoopTest {
     /** Returns the connections of each client's first two calls, in the order in which the calls start. */
     private static List<Integer> connectionsTaken(int clients, int connections) {
         HeldCaller caller = new HeldCaller(connections);
-        LoadSpec spec = new LoadSpec(Mix.GET, clients, 0, 0, 1, new LoadSpec.KeySpec(10, false, 1), 1);
+        LoadSpec spec = new LoadSpec(WorkloadMix.GET, clients, 0, 0, 1, new LoadSpec.KeySpec(10, false, 1), 1);
         new ClosedLoop(caller, OperationSource.of(spec, clients)).start();
         caller.answer();
         return caller.taken;
     }
 
     /** A caller that completes calls only when the test asks it to. */
-    private static final class HeldCaller extends Caller {
+    private static final class HeldCaller extends LoadClient {
         private final int connections;
         private final List<Integer> taken = new ArrayList<>();
         private final List<Completion> open = new ArrayList<>();

@@ -27,7 +27,7 @@ class LoadGeneratorTest {
 
     @ParameterizedTest
     @EnumSource
-    void closedLoop_ofEveryMix_completesCallsWithoutErrors(Mix mix) throws Exception {
+    void closedLoop_ofEveryMix_completesCallsWithoutErrors(WorkloadMix mix) throws Exception {
         try (NullServer server = new NullServer(0)) {
             LoadSpec spec = new LoadSpec(mix, 4, 0, 0, 1, FEW_KEYS, 1);
             LoadResult result = run(server.endpoint(), spec);
@@ -42,7 +42,7 @@ class LoadGeneratorTest {
 
     private static LoadResult run(String endpoint, LoadSpec spec) throws Exception {
         LoadSpec.Target target = new LoadSpec.Target(List.of(endpoint), 2);
-        try (Connections connections = new Connections(target)) {
+        try (GrpcConnections connections = new GrpcConnections(target)) {
             LoadGenerator generator = new LoadGenerator(connections);
             generator.preload(spec);
             return generator.run(spec);
@@ -52,7 +52,7 @@ class LoadGeneratorTest {
     @Test
     void openLoop_atARate_beginsSoManyCalls() throws Exception {
         try (NullServer server = new NullServer(0)) {
-            LoadResult result = run(server.endpoint(), new LoadSpec(Mix.PUT, 1, 200, 1, 2, FEW_KEYS, 1));
+            LoadResult result = run(server.endpoint(), new LoadSpec(WorkloadMix.PUT, 1, 200, 1, 2, FEW_KEYS, 1));
             assertThat(result.errors()).isEmpty();
             assertThat(result.operations()).isBetween(390L, 450L);
         }
@@ -71,9 +71,9 @@ class LoadGeneratorTest {
                 .start();
         try {
             LoadSpec.Target target = new LoadSpec.Target(List.of("127.0.0.1:" + server.getPort()), 1);
-            try (Connections connections = new Connections(target)) {
+            try (GrpcConnections connections = new GrpcConnections(target)) {
                 LoadResult result =
-                        new LoadGenerator(connections).run(new LoadSpec(Mix.PUT, 1, 200, 0, 2, FEW_KEYS, 1));
+                        new LoadGenerator(connections).run(new LoadSpec(WorkloadMix.PUT, 1, 200, 0, 2, FEW_KEYS, 1));
                 assertThat(kv.stalled.getCount()).isZero();
                 // About 120 of 400 calls are scheduled during the stall, so more than 5 % wait for over half of it.
                 assertThat(result.latencyMicros().p95()).isGreaterThan(200_000);
@@ -112,12 +112,12 @@ class LoadGeneratorTest {
         notListening.bind(new InetSocketAddress("127.0.0.1", 0));
         LoadSpec.Target target = new LoadSpec.Target(List.of("127.0.0.1:" + notListening.getLocalPort()), 1);
         try (notListening;
-                Connections connections = new Connections(target)) {
+                GrpcConnections connections = new GrpcConnections(target)) {
             LoadGenerator generator = new LoadGenerator(connections);
-            LoadResult result = generator.run(new LoadSpec(Mix.PUT, 2, 0, 0, 1, FEW_KEYS, 1));
+            LoadResult result = generator.run(new LoadSpec(WorkloadMix.PUT, 2, 0, 0, 1, FEW_KEYS, 1));
             assertThat(result.operations()).isZero();
             assertThat(result.errors()).containsOnlyKeys("UNAVAILABLE");
-            assertThatThrownBy(() -> generator.preload(new LoadSpec(Mix.GET, 2, 0, 0, 1, FEW_KEYS, 1)))
+            assertThatThrownBy(() -> generator.preload(new LoadSpec(WorkloadMix.GET, 2, 0, 0, 1, FEW_KEYS, 1)))
                     .isInstanceOf(LoadFailedException.class)
                     .hasMessageContaining("UNAVAILABLE");
         }
@@ -127,7 +127,7 @@ class LoadGeneratorTest {
     void preload_thatTimesOutOnce_repeatsAndCountsTheTransaction() throws Exception {
         List<Operation> sent = new ArrayList<>();
         Status timeout = Status.UNAVAILABLE.withDescription("etcdserver: request timed out");
-        LoadGenerator generator = new LoadGenerator(new Caller() {
+        LoadGenerator generator = new LoadGenerator(new LoadClient() {
             @Override
             int connections() {
                 return 1;
@@ -142,17 +142,17 @@ class LoadGeneratorTest {
             @Override
             public void close() {}
         });
-        generator.preload(new LoadSpec(Mix.GET, 1, 0, 0, 1, new LoadSpec.KeySpec(100, false, 32), 1));
+        generator.preload(new LoadSpec(WorkloadMix.GET, 1, 0, 0, 1, new LoadSpec.KeySpec(100, false, 32), 1));
         assertThat(sent).hasSize(2).containsOnly(sent.get(0));
         assertThat(generator.repeatedTransactions()).isOne();
     }
 
     @Test
     void spec_outOfBounds_saysWhatIsAllowed() {
-        assertThatThrownBy(() -> new LoadSpec(Mix.PUT, 0, 0, 0, 1, FEW_KEYS, 1))
+        assertThatThrownBy(() -> new LoadSpec(WorkloadMix.PUT, 0, 0, 0, 1, FEW_KEYS, 1))
                 .hasMessage("clients is 0; allowed are 1 to 10000");
         assertThatThrownBy(() -> new LoadSpec.Target(List.of("nowhere"), 1))
                 .hasMessage("endpoint nowhere is not host:port");
-        assertThatThrownBy(() -> Mix.ofLabel("delete")).hasMessageContaining("txn-cas");
+        assertThatThrownBy(() -> WorkloadMix.ofLabel("delete")).hasMessageContaining("txn-cas");
     }
 }

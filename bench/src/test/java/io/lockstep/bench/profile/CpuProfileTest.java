@@ -15,20 +15,22 @@ import org.junit.jupiter.api.io.TempDir;
 final class CpuProfileTest {
     @Test
     void purpose_isTheFirstSign_elseWhoseCodeIsCalledLast() {
-        assertThat(Purpose.of("[C2 CompilerThre];CompileBroker::compiler_thread_loop"))
-                .isEqualTo(Purpose.COMPILATION);
-        assertThat(Purpose.of("[rocksdb:low];rocksdb::DBImpl::Write;fdatasync;schedule_[k]"))
-                .isEqualTo(Purpose.WRITING);
-        assertThat(Purpose.of("[client];rocksdb::DBImpl::Get;ext4_file_read_iter_[k];filemap_read_[k]"))
-                .isEqualTo(Purpose.READING);
+        assertThat(CpuCategory.of("[C2 CompilerThre];CompileBroker::compiler_thread_loop"))
+                .isEqualTo(CpuCategory.COMPILATION);
+        assertThat(CpuCategory.of("[rocksdb:low];rocksdb::DBImpl::Write;fdatasync;schedule_[k]"))
+                .isEqualTo(CpuCategory.WRITING);
+        assertThat(CpuCategory.of("[client];rocksdb::DBImpl::Get;ext4_file_read_iter_[k];filemap_read_[k]"))
+                .isEqualTo(CpuCategory.READING);
         // To synchronise a file the kernel looks through its pages first.
-        assertThat(Purpose.of("[log];__GI_fdatasync_[k];ext4_sync_file_[k];filemap_fdatawrite_wbc_[k]"))
-                .isEqualTo(Purpose.WRITING);
-        assertThat(Purpose.of("[peer];io/netty/Loop.run_[j];do_epoll_wait_[k]")).isEqualTo(Purpose.WAKING);
-        assertThat(Purpose.of("[a];com/lmax/B.run;io/lockstep/C.apply;io/grpc/D.send;java/util/E.f"))
-                .isEqualTo(Purpose.RPC);
-        assertThat(Purpose.of("[a];io/grpc/D.halfClosed;io/lockstep/C.call")).isEqualTo(Purpose.LOCKSTEP);
-        assertThat(Purpose.of("[a];java/lang/Thread.run")).isEqualTo(Purpose.OTHER);
+        assertThat(CpuCategory.of("[log];__GI_fdatasync_[k];ext4_sync_file_[k];filemap_fdatawrite_wbc_[k]"))
+                .isEqualTo(CpuCategory.WRITING);
+        assertThat(CpuCategory.of("[peer];io/netty/Loop.run_[j];do_epoll_wait_[k]"))
+                .isEqualTo(CpuCategory.WAKING);
+        assertThat(CpuCategory.of("[a];com/lmax/B.run;io/lockstep/C.apply;io/grpc/D.send;java/util/E.f"))
+                .isEqualTo(CpuCategory.RPC);
+        assertThat(CpuCategory.of("[a];io/grpc/D.halfClosed;io/lockstep/C.call"))
+                .isEqualTo(CpuCategory.LOCKSTEP);
+        assertThat(CpuCategory.of("[a];java/lang/Thread.run")).isEqualTo(CpuCategory.OTHER);
     }
 
     @Test
@@ -46,8 +48,8 @@ final class CpuProfileTest {
                 1_000);
 
         assertThat(profile.seconds()).isEqualTo(0.020);
-        assertThat(profile.byPurpose())
-                .isEqualTo(Map.of(Purpose.RPC, 0.002, Purpose.ROCKSDB, 0.008, Purpose.COLLECTION, 0.010));
+        assertThat(profile.byCategory())
+                .isEqualTo(Map.of(CpuCategory.RPC, 0.002, CpuCategory.ROCKSDB, 0.008, CpuCategory.COLLECTION, 0.010));
         Path page = folder.resolve("page.html");
         profile.writeFlameGraph("what it shows", page);
         Path stacks = folder.resolve("page.stacks");

@@ -3,7 +3,7 @@ package io.lockstep.bench.watch;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.lockstep.bench.load.Connections;
+import io.lockstep.bench.load.GrpcConnections;
 import io.lockstep.bench.load.LoadSpec;
 import io.lockstep.node.KvNode;
 import io.lockstep.node.config.NodeConfig;
@@ -27,8 +27,8 @@ class WatchLoadTest {
                 .build())) {
             LoadSpec.Target target = new LoadSpec.Target(
                     List.of("127.0.0.1:" + node.clientAddresses().get(0).getPort()), 2);
-            try (Connections forPuts = new Connections(target);
-                    Connections forWatchers = new Connections(target);
+            try (GrpcConnections forPuts = new GrpcConnections(target);
+                    GrpcConnections forWatchers = new GrpcConnections(target);
                     WatchLoad load = new WatchLoad(spec, forPuts)) {
                 load.watch(forWatchers);
 
@@ -46,21 +46,21 @@ class WatchLoadTest {
     }
 
     @Test
-    void eventsThatAreLostDoubledOrLate_areTold() {
-        Tally tally = new Tally(new WatchSpec(4, 2, 1, 2, 0, 1, 32));
-        tally.begins(0, System.nanoTime());
-        tally.begins(1, System.nanoTime());
-        tally.acknowledged();
-        tally.received(0, true);
-        tally.received(0, true);
-        tally.received(0, false);
-        tally.failed(1);
+    void events_lostRepeatedOrLate_areReported() {
+        EventDeliveryTracker tracker = new EventDeliveryTracker(new WatchSpec(4, 2, 1, 2, 0, 1, 32));
+        tracker.begins(0, System.nanoTime());
+        tracker.begins(1, System.nanoTime());
+        tracker.acknowledged();
+        tracker.received(0, true);
+        tracker.received(0, true);
+        tracker.received(0, false);
+        tracker.failed(1);
 
-        assertThat(tally.missing()).isZero();
-        assertThat(tally.result().astray()).isEqualTo(1);
-        assertThat(tally.result().failedPuts()).isEqualTo(1);
+        assertThat(tracker.missing()).isZero();
+        assertThat(tracker.result().astray()).isEqualTo(1);
+        assertThat(tracker.result().failedPuts()).isEqualTo(1);
 
-        Tally other = new Tally(new WatchSpec(4, 2, 1, 2, 0, 1, 32));
+        EventDeliveryTracker other = new EventDeliveryTracker(new WatchSpec(4, 2, 1, 2, 0, 1, 32));
         other.received(0, true);
         assertThat(other.missing()).isEqualTo(3);
     }

@@ -3,7 +3,7 @@ package io.lockstep.charts;
 import java.util.List;
 
 /** Horizontal bars in parallel lanes: states over time, overlapping operations, or ranges of values. */
-public record LaneChart(String label, Axis x, List<Band> bands, List<Lane> lanes) implements Chart {
+public record LaneChart(String label, Axis x, List<ShadedBand> bands, List<Lane> lanes) implements Chart {
     /** A row of the chart. Later spans are drawn over earlier ones. */
     public record Lane(String label, List<Span> spans) {}
 

@@ -1,24 +1,24 @@
 package io.lockstep.console;
 
-import io.lockstep.cli.command.ClusterFile;
-import io.lockstep.cli.command.Connection;
+import io.lockstep.cli.command.ConnectionOptions;
 import io.lockstep.cli.command.Console;
-import io.lockstep.cli.command.Explain;
+import io.lockstep.cli.command.EnvironmentVariables;
+import io.lockstep.cli.command.ErrorExplainer;
+import io.lockstep.cli.command.InterruptibleWait;
+import io.lockstep.cli.command.LocalClusterFile;
 import io.lockstep.cli.command.LocalSite;
-import io.lockstep.cli.command.OtherLogIn;
-import io.lockstep.cli.command.Progress;
-import io.lockstep.cli.command.Variables;
-import io.lockstep.cli.command.Waiting;
-import io.lockstep.cli.usage.Bytes;
+import io.lockstep.cli.command.OtherSiteLogInOptions;
+import io.lockstep.cli.command.ProgressIndicator;
 import io.lockstep.cli.usage.CommandFailed;
+import io.lockstep.cli.usage.RawArgumentBytes;
 import io.lockstep.client.ClientException;
 import io.lockstep.client.Consistency;
 import io.lockstep.client.Endpoint;
 import io.lockstep.client.KvClient;
-import io.lockstep.console.cluster.Access;
-import io.lockstep.console.cluster.Monitor;
-import io.lockstep.console.fault.LocalFaults;
-import io.lockstep.console.http.PageServer;
+import io.lockstep.console.cluster.ClusterMonitor;
+import io.lockstep.console.cluster.MemberClientFactory;
+import io.lockstep.console.fault.LocalFaultInjector;
+import io.lockstep.console.http.ConsoleHttpServer;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -46,7 +46,7 @@ final class ConsoleCommand implements Callable<Integer> {
     private static final Duration INTERVAL = Duration.ofSeconds(1);
 
     @Mixin
-    PageOptions page = new PageOptions();
+    WebServerOptions page = new WebServerOptions();
 
     @Option(names = "--read-only", description = "Allow no changes: no edits, no resolutions, no kills.")
     boolean readOnly;
@@ -59,10 +59,10 @@ final class ConsoleCommand implements Callable<Integer> {
     String directory;
 
     @Mixin
-    OtherLogIn other = new OtherLogIn();
+    OtherSiteLogInOptions other = new OtherSiteLogInOptions();
 
     @Mixin
-    Connection connection = new Connection();
+    ConnectionOptions connection = new ConnectionOptions();
 
     private final Console console;
 
@@ -72,47 +72,48 @@ final class ConsoleCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException, InterruptedException {
-        Variables.check(console);
-        Path root = console.resolve(directory == null ? ClusterFile.FOLDER : Bytes.text(directory));
+        EnvironmentVariables.check(console);
+        Path root = console.resolve(directory == null ? LocalClusterFile.FOLDER : RawArgumentBytes.text(directory));
         if (directory != null && connection.endpoints == null) {
-            String site = connection.site == null ? LocalSite.FIRST : Bytes.text(connection.site);
+            String site = connection.site == null ? LocalSite.FIRST : RawArgumentBytes.text(connection.site);
             connection.endpoints =
                     String.join(",", LocalSite.named(root, site).cluster().endpoints());
             connection.site = null;
         }
-        LocalFaults faults = new LocalFaults(root, console);
-        try (PageServer server = page.listen();
-                Monitor monitor = new Monitor(plan(faults), INTERVAL)) {
-            server.start(new Calls(monitor, faults, readOnly));
+        LocalFaultInjector faults = new LocalFaultInjector(root, console);
+        try (ConsoleHttpServer server = page.listen();
+                ClusterMonitor monitor = new ClusterMonitor(plan(faults), INTERVAL)) {
+            server.start(new ApiRoutes(monitor, faults, readOnly));
             page.show(server, console, "The console runs until Ctrl-C. Whoever has the link acts as your user.");
         }
         return CommandFailed.DONE;
     }
 
-    private Monitor.Plan plan(LocalFaults faults) throws IOException {
+    private ClusterMonitor.Config plan(LocalFaultInjector faults) throws IOException {
         Map<String, Endpoint> seeds = connection.endpoints(console);
-        connection.who(console).ifPresent(who -> {
+        connection.logInUser(console).ifPresent(who -> {
             // Keep the password, so that the user is asked only once.
-            connection.user = Bytes.ofText(who.name());
-            connection.password = Bytes.ofText(who.password(console, false));
+            connection.user = RawArgumentBytes.ofText(who.name());
+            connection.password = RawArgumentBytes.ofText(who.password(console, false));
         });
         checkLogIn();
-        Connection elsewhere = other.connection(Bytes.ofText(String.join(",", seeds.keySet())), connection);
-        return new Monitor.Plan(
+        ConnectionOptions elsewhere =
+                other.connection(RawArgumentBytes.ofText(String.join(",", seeds.keySet())), connection);
+        return new ClusterMonitor.Config(
                 List.copyOf(seeds.values()),
-                new Access(connection, console),
-                new Access(elsewhere, console),
+                new MemberClientFactory(connection, console),
+                new MemberClientFactory(elsewhere, console),
                 faults::siteOf);
     }
 
     /** Fails for a wrong user or password. A cluster that does not answer is a reason to open the console. */
     private void checkLogIn() {
         try (KvClient client = connection.open(console, false);
-                Progress unused = Progress.of(console, "waiting for the cluster")) {
-            Waiting.on(client.cluster().members(Consistency.stale()));
+                ProgressIndicator unused = ProgressIndicator.of(console, "waiting for the cluster")) {
+            InterruptibleWait.await(client.cluster().members(Consistency.stale()));
         } catch (ClientException failed) {
-            String why = Explain.failure(failed, connection.user != null);
-            if (Explain.isRefusedCaller(failed)) {
+            String why = ErrorExplainer.failure(failed, connection.user != null);
+            if (ErrorExplainer.isAuthFailure(failed)) {
                 throw new CommandFailed(why);
             }
             console.error("the console keeps trying, but the cluster does not answer it yet: " + why);

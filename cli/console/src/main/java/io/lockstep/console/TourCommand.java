@@ -1,16 +1,16 @@
 package io.lockstep.console;
 
-import io.lockstep.cli.command.Connection;
+import io.lockstep.cli.command.ConnectionOptions;
 import io.lockstep.cli.command.Console;
-import io.lockstep.cli.command.Progress;
-import io.lockstep.cli.command.Waiting;
+import io.lockstep.cli.command.InterruptibleWait;
+import io.lockstep.cli.command.ProgressIndicator;
 import io.lockstep.cli.usage.CommandFailed;
 import io.lockstep.client.ClientException;
-import io.lockstep.console.cluster.Access;
-import io.lockstep.console.cluster.Monitor;
-import io.lockstep.console.http.PageServer;
-import io.lockstep.console.tour.Playground;
-import io.lockstep.console.tour.Story;
+import io.lockstep.console.cluster.ClusterMonitor;
+import io.lockstep.console.cluster.MemberClientFactory;
+import io.lockstep.console.http.ConsoleHttpServer;
+import io.lockstep.console.tour.TourClusters;
+import io.lockstep.console.tour.TourStepRunner;
 import io.lockstep.node.boot.logging.LogConfigurator;
 import io.lockstep.node.embedded.ClusterStartException;
 import java.io.IOException;
@@ -37,7 +37,7 @@ final class TourCommand implements Callable<Integer> {
     private static final Duration INTERVAL = Duration.ofMillis(500);
 
     @Mixin
-    PageOptions page = new PageOptions();
+    WebServerOptions page = new WebServerOptions();
 
     private final Console console;
 
@@ -49,43 +49,44 @@ final class TourCommand implements Callable<Integer> {
     public Integer call() throws IOException, InterruptedException {
         // The members would log every fault that the tour causes on purpose.
         System.getProperties().putIfAbsent(LogConfigurator.LEVEL_PROPERTY, "off");
-        Playground playground = new Playground();
+        TourClusters clusters = new TourClusters();
         Thread cleanUp = new Thread(
                 () -> {
                     console.err().println();
                     console.note("Deleting the tour's clusters; this takes a few seconds.");
-                    playground.close();
+                    clusters.close();
                 },
                 "tour-clean-up");
         Runtime.getRuntime().addShutdownHook(cleanUp);
-        try (playground;
-                PageServer server = page.listen()) {
-            start(playground);
-            try (Monitor monitor = new Monitor(plan(playground), INTERVAL)) {
-                server.start(new Calls(monitor, playground, false).withTour(Story.teller(playground, monitor)));
+        try (clusters;
+                ConsoleHttpServer server = page.listen()) {
+            start(clusters);
+            try (ClusterMonitor monitor = new ClusterMonitor(plan(clusters), INTERVAL)) {
+                server.start(
+                        new ApiRoutes(monitor, clusters, false).withTour(TourStepRunner.stepRunner(clusters, monitor)));
                 page.show(server, console, "The tour runs until Ctrl-C, which deletes its clusters.");
             }
         } finally {
-            Waiting.removeShutdownHook(cleanUp);
+            InterruptibleWait.removeShutdownHook(cleanUp);
         }
         return CommandFailed.DONE;
     }
 
-    private void start(Playground playground) {
-        try (Progress unused = Progress.of(console, "starting two sites")) {
-            playground.start();
+    private void start(TourClusters clusters) {
+        try (ProgressIndicator unused = ProgressIndicator.of(console, "starting two sites")) {
+            clusters.start();
         } catch (ClusterStartException | ClientException failed) {
             throw new CommandFailed("the tour's clusters did not start: " + failed.getMessage());
         }
     }
 
     /** Ignores the user's variables, whose endpoints, certificates and password belong to a real cluster. */
-    private Monitor.Plan plan(Playground playground) throws IOException {
+    private ClusterMonitor.Config plan(TourClusters clusters) throws IOException {
         Console bare = new Console(console.in(), console.out(), console.err(), Map.of(), console.folder(), false);
-        Connection connection = new Connection();
-        connection.endpoints = String.join(",", playground.addresses());
-        Access access = new Access(connection, bare);
-        return new Monitor.Plan(
-                List.copyOf(connection.endpoints(bare).values()), access, access, endpoints -> Optional.empty());
+        ConnectionOptions connection = new ConnectionOptions();
+        connection.endpoints = String.join(",", clusters.addresses());
+        MemberClientFactory clients = new MemberClientFactory(connection, bare);
+        return new ClusterMonitor.Config(
+                List.copyOf(connection.endpoints(bare).values()), clients, clients, endpoints -> Optional.empty());
     }
 }

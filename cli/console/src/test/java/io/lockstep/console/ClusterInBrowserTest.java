@@ -2,10 +2,10 @@ package io.lockstep.console;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.lockstep.cli.command.ClusterFile;
+import io.lockstep.cli.command.LocalClusterFile;
 import io.lockstep.cli.command.LocalSite;
 import io.lockstep.node.KvNode;
-import io.lockstep.node.boot.ports.SparePorts;
+import io.lockstep.node.boot.ports.TestPortAllocator;
 import io.lockstep.node.config.NodeConfig;
 import io.lockstep.node.config.TlsFiles;
 import io.lockstep.node.embedded.EmbeddedCluster;
@@ -180,8 +180,9 @@ final class ClusterInBrowserTest {
     }
 
     private void nameSite(String name, List<Integer> clientPorts) throws IOException {
-        new ClusterFile(name, clientPorts)
-                .write(Files.createDirectories(new LocalSite(folder.resolve(ClusterFile.FOLDER), name).directory()));
+        new LocalClusterFile(name, clientPorts)
+                .write(Files.createDirectories(
+                        new LocalSite(folder.resolve(LocalClusterFile.FOLDER), name).directory()));
     }
 
     /** Returns the client ports. An embedded cluster has at most five members. */
@@ -201,6 +202,6 @@ final class ClusterInBrowserTest {
 
     /** These ports are below those of embedded clusters, and below those that the kernel assigns. */
     private static List<Integer> freePorts(int count) {
-        return Stream.generate(SparePorts::take).limit(count).toList();
+        return Stream.generate(TestPortAllocator::take).limit(count).toList();
     }
 }

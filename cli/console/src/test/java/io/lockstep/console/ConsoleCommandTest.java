@@ -6,10 +6,10 @@ import static org.awaitility.Awaitility.await;
 
 import com.google.gson.JsonObject;
 import com.google.protobuf.ByteString;
-import io.lockstep.cli.command.ClusterFile;
+import io.lockstep.cli.command.LocalClusterFile;
 import io.lockstep.client.KvClient;
-import io.lockstep.console.data.OneKey;
-import io.lockstep.console.fault.Faults;
+import io.lockstep.console.data.KeyEditor;
+import io.lockstep.console.fault.FaultInjector;
 import io.lockstep.node.embedded.EmbeddedCluster;
 import java.io.IOException;
 import java.net.Socket;
@@ -102,21 +102,23 @@ final class ConsoleCommandTest {
                 .endpoints(cluster.endpoints())
                 .timeout(RunningConsole.TIMEOUT)
                 .build()) {
-            OneKey key = new OneKey(client, ByteString.copyFromUtf8("lasting"));
+            KeyEditor key = new KeyEditor(client, ByteString.copyFromUtf8("lasting"));
             client.keys().put("lasting", "good");
             long good = key.read().modRevision();
             client.keys().put("lasting", "bad", Duration.ofHours(1));
-            OneKey.Seen leased =
-                    new OneKey.Seen(key.read().modRevision(), key.read().hash());
+            KeyEditor.ExpectedVersion leased = new KeyEditor.ExpectedVersion(
+                    key.read().modRevision(), key.read().hash());
 
-            assertThatThrownBy(() -> key.goBack(good, leased)).hasMessageContaining("has a lease now");
+            assertThatThrownBy(() -> key.revertTo(good, leased)).hasMessageContaining("has a lease now");
             key.delete(leased);
-            assertThat(key.goBack(good, new OneKey.Seen(0, "")).current().lease())
+            assertThat(key.revertTo(good, new KeyEditor.ExpectedVersion(0, ""))
+                            .current()
+                            .lease())
                     .isNull();
 
             List<Long> versions = new ArrayList<>();
             for (Long from = 0L; from != null; ) {
-                OneKey.Versions page = key.history(from);
+                KeyEditor.Versions page = key.history(from);
                 page.changes().forEach(change -> versions.add(change.version()));
                 from = page.older();
             }
@@ -156,11 +158,11 @@ final class ConsoleCommandTest {
                 .contains("not available here");
         assertThat(console.call("step", Map.of("step", "FAILOVER")).toString()).contains("has no call");
 
-        new ClusterFile("token", List.of(URI.create(cluster.endpoint(0)).getPort())).write(local);
+        new LocalClusterFile("token", List.of(URI.create(cluster.endpoint(0)).getPort())).write(local);
         try (RunningConsole own = new RunningConsole(folder, "console --dir " + local)) {
             own.site();
             assertThat(own.update().buttons().get(member).offered())
-                    .containsExactly(Faults.Action.KILL, Faults.Action.PAUSE, Faults.Action.HEAL);
+                    .containsExactly(FaultInjector.Action.KILL, FaultInjector.Action.PAUSE, FaultInjector.Action.HEAL);
             assertThat(own.call("fault", Map.of("action", "KILL", "id", member)).toString())
                     .contains("node1 does not run");
         }

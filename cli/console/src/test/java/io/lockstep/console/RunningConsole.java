@@ -8,8 +8,8 @@ import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import io.lockstep.cli.Kv;
 import io.lockstep.cli.command.Console;
-import io.lockstep.console.cluster.Monitor;
-import io.lockstep.console.cluster.Picture;
+import io.lockstep.console.cluster.ClusterMonitor;
+import io.lockstep.console.cluster.ClusterView;
 import java.io.ByteArrayOutputStream;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -86,21 +86,21 @@ final class RunningConsole implements AutoCloseable {
     }
 
     /** Waits until the console knows the first site's leader, and returns that site. */
-    Picture.SiteView site() {
+    ClusterView.SiteView site() {
         return await().atMost(TIMEOUT)
                 .until(
                         () -> {
-                            List<Monitor.Moment> moments = update().moments();
+                            List<ClusterMonitor.ViewSample> moments = update().moments();
                             return moments.get(moments.size() - 1)
                                     .picture()
                                     .sites()
                                     .get(0);
                         },
-                        Picture.SiteView::hasLeader);
+                        ClusterView.SiteView::hasLeader);
     }
 
-    Calls.Update update() {
-        return new Gson().fromJson(call("update", Map.of("after", 0)), Calls.Update.class);
+    ApiRoutes.Update update() {
+        return new Gson().fromJson(call("update", Map.of("after", 0)), ApiRoutes.Update.class);
     }
 
     @Override

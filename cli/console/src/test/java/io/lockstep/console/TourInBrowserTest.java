@@ -95,7 +95,7 @@ final class TourInBrowserTest {
     }
 
     @Test
-    void buttons_breakAndHealMembersAndSites_andTheDialShowsIt() throws IOException {
+    void buttons_breakAndHealMembersAndSites_andTheConsistencyShowsIt() throws IOException {
         page.open(tour.link()).click("Consistency").sees("Healthy").click("Start a steady load");
         String availability = ".charts .card:first-child .chart-legend";
         page.seesIn(availability, "linearizable 100", "bounded 100", "revision 100", "stale 100");

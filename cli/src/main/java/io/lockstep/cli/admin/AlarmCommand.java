@@ -4,9 +4,9 @@ import io.lockstep.api.AlarmMember;
 import io.lockstep.api.AlarmResponse;
 import io.lockstep.cli.command.ClientCommand;
 import io.lockstep.cli.command.Console;
-import io.lockstep.cli.command.Members;
-import io.lockstep.cli.command.Waiting;
-import io.lockstep.cli.output.Text;
+import io.lockstep.cli.command.InterruptibleWait;
+import io.lockstep.cli.command.MemberLookup;
+import io.lockstep.cli.output.OutputBuffer;
 import io.lockstep.cli.usage.CommandFailed;
 import io.lockstep.client.KvClient;
 import java.util.List;
@@ -28,12 +28,12 @@ abstract sealed class AlarmCommand extends ClientCommand {
         }
 
         @Override
-        public int run(KvClient client, Text out) {
-            AlarmResponse alarms = Waiting.on(client.maintenance().alarms());
+        public int run(KvClient client, OutputBuffer out) {
+            AlarmResponse alarms = InterruptibleWait.await(client.maintenance().alarms());
             output.printer().alarms(out, alarms);
             if (console().terminal()) { // The output is etcdctl's, which has only ids.
                 for (AlarmMember alarm : alarms.getAlarmsList()) {
-                    Members.names(client, List.of(alarm.getMemberID()))
+                    MemberLookup.names(client, List.of(alarm.getMemberID()))
                             .forEach(name -> console().note("kv: " + name + " has the alarm " + alarm.getAlarm()));
                 }
             }
@@ -51,11 +51,12 @@ abstract sealed class AlarmCommand extends ClientCommand {
         }
 
         @Override
-        public int run(KvClient client, Text out) {
+        public int run(KvClient client, OutputBuffer out) {
             AlarmResponse.Builder ended = AlarmResponse.newBuilder();
-            for (AlarmMember alarm : Waiting.on(client.maintenance().alarms()).getAlarmsList()) {
-                ended.addAllAlarms(
-                        Waiting.on(client.maintenance().disarm(alarm)).getAlarmsList());
+            for (AlarmMember alarm :
+                    InterruptibleWait.await(client.maintenance().alarms()).getAlarmsList()) {
+                ended.addAllAlarms(InterruptibleWait.await(client.maintenance().disarm(alarm))
+                        .getAlarmsList());
             }
             output.printer().alarms(out, ended.build());
             return CommandFailed.DONE;

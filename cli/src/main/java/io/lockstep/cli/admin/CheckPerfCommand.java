@@ -5,12 +5,12 @@ import io.lockstep.api.DeleteRangeRequest;
 import io.lockstep.api.DeleteRangeResponse;
 import io.lockstep.cli.command.ClientCommand;
 import io.lockstep.cli.command.Console;
-import io.lockstep.cli.command.Progress;
-import io.lockstep.cli.command.Waiting;
-import io.lockstep.cli.output.Text;
-import io.lockstep.cli.usage.Bytes;
+import io.lockstep.cli.command.InterruptibleWait;
+import io.lockstep.cli.command.ProgressIndicator;
+import io.lockstep.cli.output.OutputBuffer;
 import io.lockstep.cli.usage.CommandFailed;
 import io.lockstep.cli.usage.DurationConverter;
+import io.lockstep.cli.usage.RawArgumentBytes;
 import io.lockstep.client.GetOptions;
 import io.lockstep.client.KeyRange;
 import io.lockstep.client.KvClient;
@@ -72,13 +72,13 @@ final class CheckPerfCommand extends ClientCommand {
         super(console);
     }
 
-    private PerfLoad.Size size() {
+    private PerfCheckLoadGenerator.Size size() {
         return switch (load) {
-            case "s", "small" -> new PerfLoad.Size(150, 50);
-            case "m", "medium" -> new PerfLoad.Size(1_000, 200);
-            case "l", "large" -> new PerfLoad.Size(8_000, 500);
-            case "xl", "xLarge" -> new PerfLoad.Size(15_000, 1_000);
-            default -> throw CommandFailed.usage("--load " + Bytes.quoted(load) + " is none of s, m, l, xl");
+            case "s", "small" -> new PerfCheckLoadGenerator.Size(150, 50);
+            case "m", "medium" -> new PerfCheckLoadGenerator.Size(1_000, 200);
+            case "l", "large" -> new PerfCheckLoadGenerator.Size(8_000, 500);
+            case "xl", "xLarge" -> new PerfCheckLoadGenerator.Size(15_000, 1_000);
+            default -> throw CommandFailed.usage("--load " + RawArgumentBytes.quoted(load) + " is none of s, m, l, xl");
         };
     }
 
@@ -91,21 +91,21 @@ final class CheckPerfCommand extends ClientCommand {
     }
 
     @Override
-    public int run(KvClient client, Text out) {
-        ByteString keys = Bytes.of(prefix);
+    public int run(KvClient client, OutputBuffer out) {
+        ByteString keys = RawArgumentBytes.of(prefix);
         GetOptions one = GetOptions.DEFAULT.withPrefix().keysOnly().limit(1);
-        if (Waiting.on(client.raw().range(one.toRequest(keys))).getKvsCount() > 0) {
-            throw CommandFailed.usage("prefix \"" + Bytes.text(prefix)
+        if (InterruptibleWait.await(client.raw().range(one.toRequest(keys))).getKvsCount() > 0) {
+            throw CommandFailed.usage("prefix \"" + RawArgumentBytes.text(prefix)
                     + "\" has keys: they would be deleted. Give another --prefix, or see \"kv del --prefix\"");
         }
-        PerfLoad.Outcome seen;
+        PerfCheckLoadGenerator.Outcome seen;
         Thread cleanUp = new Thread(() -> delete(client, keys));
         Runtime.getRuntime().addShutdownHook(cleanUp);
-        try (Progress progress = Progress.of(console(), "writing")) {
-            seen = new PerfLoad(client, keys, size())
+        try (ProgressIndicator progress = ProgressIndicator.of(console(), "writing")) {
+            seen = new PerfCheckLoadGenerator(client, keys, size())
                     .run(duration, second -> progress.count(second, duration.toSeconds(), "seconds"));
         } finally {
-            Waiting.removeShutdownHook(cleanUp);
+            InterruptibleWait.removeShutdownHook(cleanUp);
             upkeep(client, delete(client, keys).getHeader().getRevision(), out);
         }
         return verdict(seen, out);
@@ -117,26 +117,26 @@ final class CheckPerfCommand extends ClientCommand {
                 .setKey(range.key())
                 .setRangeEnd(range.end())
                 .build();
-        return Waiting.on(client.withTimeout(UPKEEP).raw().delete(all));
+        return InterruptibleWait.await(client.withTimeout(UPKEEP).raw().delete(all));
     }
 
-    private void upkeep(KvClient client, long revision, Text out) {
-        KvClient patient = client.withTimeout(UPKEEP);
+    private void upkeep(KvClient client, long revision, OutputBuffer out) {
+        KvClient withLongTimeout = client.withTimeout(UPKEEP);
         if (compacts) {
             out.line("Compacting with revision " + revision);
-            Waiting.on(patient.maintenance().compact(revision, true));
+            InterruptibleWait.await(withLongTimeout.maintenance().compact(revision, true));
             out.line("Compacted with revision " + revision);
         }
         if (defragments) {
             connection.endpoints(console()).forEach((name, endpoint) -> {
                 out.line("Defragmenting \"" + name + "\"");
-                Waiting.on(patient.maintenance().defragment(endpoint));
+                InterruptibleWait.await(withLongTimeout.maintenance().defragment(endpoint));
                 out.line("Defragmented \"" + name + "\"");
             });
         }
     }
 
-    private int verdict(PerfLoad.Outcome seen, Text out) {
+    private int verdict(PerfCheckLoadGenerator.Outcome seen, OutputBuffer out) {
         boolean passes = seen.errors().isEmpty();
         if (!passes) {
             out.line("FAIL: too many errors");

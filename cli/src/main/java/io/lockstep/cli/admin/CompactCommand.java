@@ -3,13 +3,13 @@ package io.lockstep.cli.admin;
 import io.lockstep.api.RangeRequest;
 import io.lockstep.cli.command.ClientCommand;
 import io.lockstep.cli.command.Console;
-import io.lockstep.cli.command.Explain;
-import io.lockstep.cli.command.Progress;
-import io.lockstep.cli.command.Waiting;
-import io.lockstep.cli.output.Text;
-import io.lockstep.cli.scan.KeyPages;
-import io.lockstep.cli.usage.Bytes;
+import io.lockstep.cli.command.ErrorExplainer;
+import io.lockstep.cli.command.InterruptibleWait;
+import io.lockstep.cli.command.ProgressIndicator;
+import io.lockstep.cli.output.OutputBuffer;
+import io.lockstep.cli.scan.PagedKeyReader;
 import io.lockstep.cli.usage.CommandFailed;
+import io.lockstep.cli.usage.RawArgumentBytes;
 import io.lockstep.client.ClientException;
 import io.lockstep.client.KvClient;
 import picocli.CommandLine.Command;
@@ -44,8 +44,8 @@ final class CompactCommand extends ClientCommand {
     }
 
     @Override
-    public Progress progress() {
-        return Progress.of(console(), "compacting");
+    public ProgressIndicator progress() {
+        return ProgressIndicator.of(console(), "compacting");
     }
 
     @Override
@@ -59,33 +59,35 @@ final class CompactCommand extends ClientCommand {
         try {
             return Long.parseLong(wanted);
         } catch (NumberFormatException e) {
-            throw CommandFailed.usage("REVISION " + Bytes.quoted(wanted) + " is not a whole number, nor " + LATEST);
+            throw CommandFailed.usage(
+                    "REVISION " + RawArgumentBytes.quoted(wanted) + " is not a whole number, nor " + LATEST);
         }
     }
 
     private static long newest(KvClient client) {
         RangeRequest any = RangeRequest.newBuilder()
-                .setKey(KeyPages.ZERO)
+                .setKey(PagedKeyReader.ZERO)
                 .setCountOnly(true)
                 .build();
-        return Waiting.on(client.raw().range(any)).getHeader().getRevision();
+        return InterruptibleWait.await(client.raw().range(any)).getHeader().getRevision();
     }
 
     @Override
-    public int run(KvClient client, Text out) {
+    public int run(KvClient client, OutputBuffer out) {
         long revision = wanted.equals(LATEST) ? newest(client) : number();
         try {
-            Waiting.on(client.maintenance().compact(revision, physical));
+            InterruptibleWait.await(client.maintenance().compact(revision, physical));
         } catch (ClientException failed) {
-            if (Explain.isCompacted(failed) && wanted.equals(LATEST)) {
+            if (ErrorExplainer.isCompacted(failed) && wanted.equals(LATEST)) {
                 out.line("revision " + revision + " is already compacted");
                 return CommandFailed.DONE;
             }
-            if (Explain.isCompacted(failed)) {
-                throw Explain.advised(failed, "the history before revision " + revision + " is already discarded");
+            if (ErrorExplainer.isCompacted(failed)) {
+                throw ErrorExplainer.withAdvice(
+                        failed, "the history before revision " + revision + " is already discarded");
             }
-            if (Explain.isFuture(failed)) {
-                throw Explain.advised(
+            if (ErrorExplainer.isFutureRevision(failed)) {
+                throw ErrorExplainer.withAdvice(
                         failed,
                         "the store has not reached revision " + revision
                                 + ": \"kv compact latest\" takes the newest one");

@@ -4,13 +4,13 @@ import io.lockstep.api.RangeRequest;
 import io.lockstep.api.StatusResponse;
 import io.lockstep.cli.command.ClientCommand;
 import io.lockstep.cli.command.Console;
-import io.lockstep.cli.command.Members;
-import io.lockstep.cli.command.Progress;
+import io.lockstep.cli.command.MemberLookup;
+import io.lockstep.cli.command.ProgressIndicator;
 import io.lockstep.cli.output.Format;
-import io.lockstep.cli.output.Printer;
-import io.lockstep.cli.output.Text;
-import io.lockstep.cli.usage.Bytes;
+import io.lockstep.cli.output.OutputBuffer;
+import io.lockstep.cli.output.ResponsePrinter;
 import io.lockstep.cli.usage.CommandFailed;
+import io.lockstep.cli.usage.RawArgumentBytes;
 import io.lockstep.client.ClientException;
 import io.lockstep.client.Endpoint;
 import io.lockstep.client.KvClient;
@@ -38,7 +38,7 @@ public abstract sealed class EndpointCommand extends ClientCommand {
     }
 
     @Override
-    public boolean prints(Format format) {
+    public boolean supportsFormat(Format format) {
         return true;
     }
 
@@ -64,7 +64,7 @@ public abstract sealed class EndpointCommand extends ClientCommand {
     }
 
     private Map<String, Endpoint> targets(KvClient client) {
-        return wholeCluster ? Members.of(client) : connection.endpoints(console());
+        return wholeCluster ? MemberLookup.of(client) : connection.endpoints(console());
     }
 
     private <A, R> List<R> known(List<Answer<A>> answers, BiFunction<String, A, R> row) {
@@ -110,14 +110,14 @@ public abstract sealed class EndpointCommand extends ClientCommand {
         }
 
         @Override
-        public int run(KvClient client, Text out) {
+        public int run(KvClient client, OutputBuffer out) {
             var answers = super.askEach(client, client.maintenance()::status);
-            List<Printer.EndpointStatus> known = super.known(answers, Printer.EndpointStatus::new);
+            List<ResponsePrinter.EndpointStatus> known = super.known(answers, ResponsePrinter.EndpointStatus::new);
             output.printer().status(out, known);
             if (hasNotes) {
                 List<Optional<StatusResponse>> statuses =
                         known.stream().map(each -> Optional.of(each.status())).toList();
-                StatusNotes.of(statuses, at -> known.get(at).endpoint()).forEach(console()::note);
+                StatusWarnings.of(statuses, at -> known.get(at).endpoint()).forEach(console()::note);
             }
             return super.report(answers, "status");
         }
@@ -133,12 +133,12 @@ public abstract sealed class EndpointCommand extends ClientCommand {
         }
 
         @Override
-        public Progress progress() {
-            return Progress.of(console(), "defragmenting");
+        public ProgressIndicator progress() {
+            return ProgressIndicator.of(console(), "defragmenting");
         }
 
         @Override
-        public int run(KvClient client, Text out) {
+        public int run(KvClient client, OutputBuffer out) {
             var answers = super.askEach(client, client.maintenance()::defragment);
             int exitCode = CommandFailed.DONE;
             for (var answer : answers) {
@@ -173,9 +173,9 @@ public abstract sealed class EndpointCommand extends ClientCommand {
         }
 
         @Override
-        public int run(KvClient client, Text out) {
+        public int run(KvClient client, OutputBuffer out) {
             var answers = super.askEach(client, endpoint -> client.maintenance().hashKv(endpoint, revision));
-            List<Printer.EndpointHash> known = super.known(answers, Printer.EndpointHash::new);
+            List<ResponsePrinter.EndpointHash> known = super.known(answers, ResponsePrinter.EndpointHash::new);
             output.printer().hashes(out, known);
             return super.report(answers, "hash");
         }
@@ -188,7 +188,7 @@ public abstract sealed class EndpointCommand extends ClientCommand {
     static final class Health extends EndpointCommand {
         private static final String ALARM = "alarm:";
         private static final RangeRequest ANY_KEY = RangeRequest.newBuilder()
-                .setKey(Bytes.of("health"))
+                .setKey(RawArgumentBytes.of("health"))
                 .setCountOnly(true)
                 .build();
 
@@ -197,10 +197,10 @@ public abstract sealed class EndpointCommand extends ClientCommand {
         }
 
         @Override
-        public int run(KvClient client, Text out) {
+        public int run(KvClient client, OutputBuffer out) {
             var answers = super.askEach(client, endpoint -> check(client, endpoint));
-            List<Printer.EndpointHealth> results = answers.stream()
-                    .map(answer -> new Printer.EndpointHealth(
+            List<ResponsePrinter.EndpointHealth> results = answers.stream()
+                    .map(answer -> new ResponsePrinter.EndpointHealth(
                             answer.endpoint(),
                             "".equals(answer.message()),
                             answer.tookNanos(),
@@ -211,7 +211,7 @@ public abstract sealed class EndpointCommand extends ClientCommand {
                     answers.stream().filter(answer -> answer.message() == null).count();
             if (silent > 0) {
                 console().error(silent + " of " + results.size() + " servers cannot read with a quorum");
-            } else if (results.stream().allMatch(Printer.EndpointHealth::healthy)) {
+            } else if (results.stream().allMatch(ResponsePrinter.EndpointHealth::healthy)) {
                 return CommandFailed.DONE;
             } else {
                 console().error("an alarm is active: docs/operate/alarms.md says what to do");

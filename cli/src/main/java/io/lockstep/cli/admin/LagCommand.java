@@ -1,15 +1,15 @@
 package io.lockstep.cli.admin;
 
 import io.lockstep.api.StatusResponse;
-import io.lockstep.cli.command.Connection;
+import io.lockstep.cli.command.ConnectionOptions;
 import io.lockstep.cli.command.Console;
-import io.lockstep.cli.command.Explain;
-import io.lockstep.cli.command.Members;
-import io.lockstep.cli.output.SharePrinter;
-import io.lockstep.cli.output.Shown;
-import io.lockstep.cli.output.Text;
-import io.lockstep.cli.share.SharesLook;
-import io.lockstep.cli.site.SiteLook;
+import io.lockstep.cli.command.ErrorExplainer;
+import io.lockstep.cli.command.MemberLookup;
+import io.lockstep.cli.output.ControlCharEscaper;
+import io.lockstep.cli.output.OutputBuffer;
+import io.lockstep.cli.output.SharedPrefixPrinter;
+import io.lockstep.cli.share.SharedPrefixStatusReader;
+import io.lockstep.cli.site.SiteStatusReader;
 import io.lockstep.cli.usage.CommandFailed;
 import io.lockstep.cli.usage.DurationConverter;
 import io.lockstep.client.ClientException;
@@ -53,7 +53,7 @@ final class LagCommand implements Callable<Integer> {
     private static final String ROW = "%-22s  %-9s  %6s  %10s  %8s  %12s  %s";
 
     @Mixin
-    Connection connection = new Connection();
+    ConnectionOptions connection = new ConnectionOptions();
 
     @Option(
             names = "--interval",
@@ -78,7 +78,7 @@ final class LagCommand implements Callable<Integer> {
     }
 
     /** One member's status, which is null if the member did not answer. */
-    private record Look(String endpoint, @Nullable StatusResponse status) {}
+    private record MemberStatus(String endpoint, @Nullable StatusResponse status) {}
 
     /** The site that this standby follows. */
     private record Source(String name, Link link) {}
@@ -98,8 +98,8 @@ final class LagCommand implements Callable<Integer> {
                 }
                 KvClient quick = client.withTimeout(timeout(interval));
                 CompletableFuture<Optional<Source>> source = source(quick, members.values());
-                CompletableFuture<List<SharedPrefix>> shares = SharesLook.forDisplay(quick);
-                List<Look> looks = looks(quick, members);
+                CompletableFuture<List<SharedPrefix>> shares = SharedPrefixStatusReader.forDisplay(quick);
+                List<MemberStatus> looks = looks(quick, members);
                 allAnswer = looks.stream().allMatch(each -> each.status() != null);
                 draw(looks, source.join(), shares.join());
             }
@@ -116,11 +116,11 @@ final class LagCommand implements Callable<Integer> {
     private Map<String, Endpoint> members(KvClient client) {
         Map<String, Endpoint> found = new LinkedHashMap<>();
         try {
-            Members.of(client).values().forEach(endpoint -> found.put(endpoint.toString(), endpoint));
+            MemberLookup.of(client).values().forEach(endpoint -> found.put(endpoint.toString(), endpoint));
         } catch (ClientException failed) {
-            if (Explain.isRefusedCaller(failed)) {
-                throw new CommandFailed(
-                        Explain.failure(failed, connection.who(console).isPresent()));
+            if (ErrorExplainer.isAuthFailure(failed)) {
+                throw new CommandFailed(ErrorExplainer.failure(
+                        failed, connection.logInUser(console).isPresent()));
             }
             // Ignore any other failure: the table will show which endpoints don't answer.
         } catch (IllegalArgumentException badUrl) {
@@ -129,22 +129,23 @@ final class LagCommand implements Callable<Integer> {
         return found.isEmpty() ? connection.endpoints(console) : found;
     }
 
-    private static List<Look> looks(KvClient client, Map<String, Endpoint> members) {
-        List<CompletableFuture<Look>> asked = new ArrayList<>();
-        members.forEach((name, endpoint) ->
-                asked.add(client.maintenance().status(endpoint).handle((status, failure) -> new Look(name, status))));
+    private static List<MemberStatus> looks(KvClient client, Map<String, Endpoint> members) {
+        List<CompletableFuture<MemberStatus>> asked = new ArrayList<>();
+        members.forEach((name, endpoint) -> asked.add(
+                client.maintenance().status(endpoint).handle((status, failure) -> new MemberStatus(name, status))));
         return asked.stream().map(CompletableFuture::join).toList();
     }
 
     /** Returns the source as the best-informed member sees it. Empty for a leading site and for an etcd. */
     private CompletableFuture<Optional<Source>> source(KvClient client, Collection<Endpoint> members) {
-        return SiteLook.ask(client, members)
+        return SiteStatusReader.ask(client, members)
                 .thenApply(known -> known.flatMap(site -> site.source()
                         .flatMap(source -> site.link()
-                                .map(link -> new Source(new SiteLook(console).name(source.endpoints()), link)))));
+                                .map(link ->
+                                        new Source(new SiteStatusReader(console).name(source.endpoints()), link)))));
     }
 
-    private void draw(List<Look> looks, Optional<Source> source, List<SharedPrefix> shares) {
+    private void draw(List<MemberStatus> looks, Optional<Source> source, List<SharedPrefix> shares) {
         boolean again = drawnLines > 0;
         if (console.colour() && again) {
             console.out().print("\u001b[" + drawnLines + "A\u001b[J");
@@ -157,7 +158,7 @@ final class LagCommand implements Callable<Integer> {
                 .mapToLong(look -> look.status().getRaftAppliedIndex())
                 .max()
                 .orElse(0);
-        for (Look look : looks) {
+        for (MemberStatus look : looks) {
             line(row(look, farthest));
         }
         source.ifPresent(known -> line(row(known)));
@@ -167,7 +168,7 @@ final class LagCommand implements Callable<Integer> {
         peers.forEach(this::line);
         drawnLines = 1 + looks.size() + peers.size() + (source.isPresent() ? 1 : 0);
         if (console.out().checkError()) {
-            throw new CommandFailed(Text.LOST);
+            throw new CommandFailed(OutputBuffer.LOST);
         }
     }
 
@@ -175,7 +176,7 @@ final class LagCommand implements Callable<Integer> {
         console.out().println(console.colour() ? text + "\u001b[K" : text);
     }
 
-    private String row(Look look, long farthest) {
+    private String row(MemberStatus look, long farthest) {
         StatusResponse status = look.status();
         if (status == null) {
             return String.format(ROW, look.endpoint(), "-", "-", "-", "-", "-", console.bad("does not answer"));
@@ -211,8 +212,8 @@ final class LagCommand implements Callable<Integer> {
     }
 
     private String row(SharedPrefix share, Peer peer) {
-        String name = Shown.line(peer.name() + " " + share.prefix().toStringUtf8());
-        String link = SharePrinter.link(peer);
+        String name = ControlCharEscaper.line(peer.name() + " " + share.prefix().toStringUtf8());
+        String link = SharedPrefixPrinter.link(peer);
         return String.format(
                 ROW, name, "peer", "-", "-", "-", "-", peer.works() ? console.good(link) : console.bad(link));
     }

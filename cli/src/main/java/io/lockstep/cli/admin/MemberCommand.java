@@ -5,12 +5,12 @@ import io.lockstep.api.MemberAddResponse;
 import io.lockstep.api.ResponseHeader;
 import io.lockstep.cli.command.ClientCommand;
 import io.lockstep.cli.command.Console;
-import io.lockstep.cli.command.Waiting;
+import io.lockstep.cli.command.InterruptibleWait;
 import io.lockstep.cli.output.Format;
 import io.lockstep.cli.output.MemberPrinter;
-import io.lockstep.cli.output.Text;
-import io.lockstep.cli.usage.Bytes;
+import io.lockstep.cli.output.OutputBuffer;
 import io.lockstep.cli.usage.CommandFailed;
+import io.lockstep.cli.usage.RawArgumentBytes;
 import io.lockstep.client.KvClient;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -28,17 +28,17 @@ abstract sealed class MemberCommand extends ClientCommand {
         try {
             return Long.parseUnsignedLong(text, 16);
         } catch (NumberFormatException e) {
-            throw CommandFailed.usage(
-                    Bytes.quoted(text) + " is not the hexadecimal id of a member: \"kv member list\" shows them");
+            throw CommandFailed.usage(RawArgumentBytes.quoted(text)
+                    + " is not the hexadecimal id of a member: \"kv member list\" shows them");
         }
     }
 
     private static List<String> texts(List<String> arguments) {
-        return arguments.stream().map(Bytes::text).toList();
+        return arguments.stream().map(RawArgumentBytes::text).toList();
     }
 
     @Override
-    public boolean prints(Format format) {
+    public boolean supportsFormat(Format format) {
         return format == Format.simple || format == Format.json;
     }
 
@@ -82,15 +82,15 @@ abstract sealed class MemberCommand extends ClientCommand {
         }
 
         @Override
-        public int run(KvClient client, Text out) {
-            MemberAddResponse answer = Waiting.on(client.cluster().add(texts(peerUrls), learner));
-            Text added = console().text();
-            members().added(added, answer, Bytes.text(name), texts(peerUrls));
+        public int run(KvClient client, OutputBuffer out) {
+            MemberAddResponse answer = InterruptibleWait.await(client.cluster().add(texts(peerUrls), learner));
+            OutputBuffer added = console().text();
+            members().added(added, answer, RawArgumentBytes.text(name), texts(peerUrls));
             tryPrint(added);
             if (output.format == Format.simple) {
                 // Not on standard output: a script that exports them would override the URLs of a settings file.
                 MemberPrinter.listenVariables(answer).forEach(console()::note);
-                MemberPrinter.nodeCommand(answer, Bytes.text(name)).ifPresent(this::advise);
+                MemberPrinter.nodeCommand(answer, RawArgumentBytes.text(name)).ifPresent(this::advise);
             }
             return CommandFailed.DONE;
         }
@@ -105,11 +105,11 @@ abstract sealed class MemberCommand extends ClientCommand {
     }
 
     /** A command that acts on an existing member. */
-    abstract static sealed class Present extends MemberCommand {
+    abstract static sealed class OnExistingMember extends MemberCommand {
         @Parameters(index = "0", paramLabel = "MEMBER", description = "The member's id, in hexadecimal.")
         String member = "";
 
-        private Present(Console console) {
+        private OnExistingMember(Console console) {
             super(console);
         }
 
@@ -118,7 +118,7 @@ abstract sealed class MemberCommand extends ClientCommand {
             id(member);
         }
 
-        int done(Text out, ResponseHeader header, List<Member> members, String what) {
+        int done(OutputBuffer out, ResponseHeader header, List<Member> members, String what) {
             members().changed(out, header, members, id(member), what);
             return CommandFailed.DONE;
         }
@@ -128,14 +128,14 @@ abstract sealed class MemberCommand extends ClientCommand {
             name = "remove",
             description = "Removes a member from the cluster. Its node then stops.",
             footer = {"", "Examples:", "  kv member remove 8e9e05c52164694d"})
-    static final class Remove extends Present {
+    static final class Remove extends OnExistingMember {
         Remove(Console console) {
             super(console);
         }
 
         @Override
-        public int run(KvClient client, Text out) {
-            var answer = Waiting.on(client.cluster().remove(id(member)));
+        public int run(KvClient client, OutputBuffer out) {
+            var answer = InterruptibleWait.await(client.cluster().remove(id(member)));
             return done(out, answer.getHeader(), answer.getMembersList(), "removed from");
         }
     }
@@ -146,7 +146,7 @@ abstract sealed class MemberCommand extends ClientCommand {
                     "Changes the peer URL of a member that has not started yet, or switches any member between http"
                             + " and https.",
             footer = {"", "Examples:", "  kv member update 8e9e05c52164694d --peer-urls http://10.0.0.5:2380"})
-    static final class Update extends Present {
+    static final class Update extends OnExistingMember {
         @Option(
                 names = "--peer-urls",
                 required = true,
@@ -161,9 +161,9 @@ abstract sealed class MemberCommand extends ClientCommand {
         }
 
         @Override
-        public int run(KvClient client, Text out) {
-            var answer =
-                    Waiting.on(client.cluster().update(id(member), peerUrls == null ? List.of() : texts(peerUrls)));
+        public int run(KvClient client, OutputBuffer out) {
+            var answer = InterruptibleWait.await(
+                    client.cluster().update(id(member), peerUrls == null ? List.of() : texts(peerUrls)));
             return done(out, answer.getHeader(), answer.getMembersList(), "updated in");
         }
     }
@@ -172,14 +172,14 @@ abstract sealed class MemberCommand extends ClientCommand {
             name = "promote",
             description = "Makes a learner a voter. The learner must have caught up.",
             footer = {"", "Examples:", "  kv member promote 8e9e05c52164694d"})
-    static final class Promote extends Present {
+    static final class Promote extends OnExistingMember {
         Promote(Console console) {
             super(console);
         }
 
         @Override
-        public int run(KvClient client, Text out) {
-            var answer = Waiting.on(client.cluster().promote(id(member)));
+        public int run(KvClient client, OutputBuffer out) {
+            var answer = InterruptibleWait.await(client.cluster().promote(id(member)));
             return done(out, answer.getHeader(), answer.getMembersList(), "promoted in");
         }
     }

@@ -2,9 +2,9 @@ package io.lockstep.cli.admin;
 
 import io.lockstep.cli.command.ClientCommand;
 import io.lockstep.cli.command.Console;
-import io.lockstep.cli.command.Waiting;
+import io.lockstep.cli.command.InterruptibleWait;
 import io.lockstep.cli.output.Format;
-import io.lockstep.cli.output.Text;
+import io.lockstep.cli.output.OutputBuffer;
 import io.lockstep.cli.usage.CommandFailed;
 import io.lockstep.cli.usage.ConsistencyConverter;
 import io.lockstep.client.Consistency;
@@ -32,7 +32,7 @@ final class MemberListCommand extends ClientCommand {
     }
 
     @Override
-    public boolean prints(Format format) {
+    public boolean supportsFormat(Format format) {
         return true;
     }
 
@@ -42,8 +42,8 @@ final class MemberListCommand extends ClientCommand {
     }
 
     @Override
-    public int run(KvClient client, Text out) {
-        output.printer().members(out, Waiting.on(client.cluster().members(consistency)));
+    public int run(KvClient client, OutputBuffer out) {
+        output.printer().members(out, InterruptibleWait.await(client.cluster().members(consistency)));
         return CommandFailed.DONE;
     }
 }

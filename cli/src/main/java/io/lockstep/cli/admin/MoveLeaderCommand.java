@@ -4,10 +4,10 @@ import io.lockstep.api.MoveLeaderResponse;
 import io.lockstep.api.StatusResponse;
 import io.lockstep.cli.command.ClientCommand;
 import io.lockstep.cli.command.Console;
-import io.lockstep.cli.command.Explain;
-import io.lockstep.cli.command.Waiting;
+import io.lockstep.cli.command.ErrorExplainer;
+import io.lockstep.cli.command.InterruptibleWait;
 import io.lockstep.cli.output.Format;
-import io.lockstep.cli.output.Text;
+import io.lockstep.cli.output.OutputBuffer;
 import io.lockstep.cli.usage.CommandFailed;
 import io.lockstep.client.ClientException;
 import io.lockstep.client.Endpoint;
@@ -38,7 +38,7 @@ final class MoveLeaderCommand extends ClientCommand {
     }
 
     @Override
-    public boolean prints(Format format) {
+    public boolean supportsFormat(Format format) {
         return format == Format.simple || format == Format.json;
     }
 
@@ -50,7 +50,7 @@ final class MoveLeaderCommand extends ClientCommand {
 
     private MoveLeaderResponse move(KvClient client, Endpoint leader) {
         try {
-            return Waiting.on(client.maintenance().moveLeader(leader, MemberCommand.id(member)));
+            return InterruptibleWait.await(client.maintenance().moveLeader(leader, MemberCommand.id(member)));
         } catch (UnknownOutcome unknown) {
             throw new CommandFailed(
                     unknown.reason()
@@ -59,13 +59,13 @@ final class MoveLeaderCommand extends ClientCommand {
     }
 
     @Override
-    public int run(KvClient client, Text out) {
+    public int run(KvClient client, OutputBuffer out) {
         List<ClientException> failures = new ArrayList<>();
         Collection<Endpoint> endpoints = connection.endpoints(console()).values();
         for (Endpoint endpoint : endpoints) {
             StatusResponse status;
             try {
-                status = Waiting.on(client.maintenance().status(endpoint));
+                status = InterruptibleWait.await(client.maintenance().status(endpoint));
             } catch (ClientException failed) {
                 failures.add(failed);
                 continue;
@@ -77,7 +77,10 @@ final class MoveLeaderCommand extends ClientCommand {
             }
         }
         if (failures.size() == endpoints.size()) {
-            throw failures.stream().filter(Explain::isRefusedCaller).findFirst().orElse(failures.get(0));
+            throw failures.stream()
+                    .filter(ErrorExplainer::isAuthFailure)
+                    .findFirst()
+                    .orElse(failures.get(0));
         }
         throw new CommandFailed(
                 "no leader endpoint given at " + connection.endpoints(console()).keySet()

@@ -2,12 +2,12 @@ package io.lockstep.cli.admin;
 
 import io.grpc.Status;
 import io.lockstep.api.StatusResponse;
+import io.lockstep.cli.command.CliVersion;
 import io.lockstep.cli.command.ClientCommand;
 import io.lockstep.cli.command.Console;
-import io.lockstep.cli.command.Members;
-import io.lockstep.cli.command.OwnVersion;
-import io.lockstep.cli.command.Waiting;
-import io.lockstep.cli.output.Text;
+import io.lockstep.cli.command.InterruptibleWait;
+import io.lockstep.cli.command.MemberLookup;
+import io.lockstep.cli.output.OutputBuffer;
 import io.lockstep.cli.usage.CommandFailed;
 import io.lockstep.client.ClientException;
 import io.lockstep.client.KvClient;
@@ -33,11 +33,11 @@ final class UpgradeFinishCommand extends ClientCommand {
     }
 
     @Override
-    public int run(KvClient client, Text out) {
+    public int run(KvClient client, OutputBuffer out) {
         List<Optional<StatusResponse>> statuses = statuses(client);
         requireOneRelease(statuses);
         try {
-            Waiting.on(client.sites().finishUpgrade());
+            InterruptibleWait.await(client.sites().finishUpgrade());
         } catch (ClientException failed) {
             if (failed.code() == Status.Code.UNIMPLEMENTED) {
                 throw new CommandFailed(failed.endpoint() + " runs an older release, or is an etcd: upgrade all members"
@@ -46,21 +46,21 @@ final class UpgradeFinishCommand extends ClientCommand {
             throw failed;
         }
         out.line("the upgrade is finished: members can't go back to an older release");
-        UpgradeNote.olderThan(OwnVersion.text(), statuses).ifPresent(console()::note);
+        UnfinishedUpgradeWarning.olderThan(CliVersion.text(), statuses).ifPresent(console()::note);
         return CommandFailed.DONE;
     }
 
     private static List<Optional<StatusResponse>> statuses(KvClient client) {
-        List<CompletableFuture<Optional<StatusResponse>>> asked = Members.of(client).values().stream()
+        List<CompletableFuture<Optional<StatusResponse>>> asked = MemberLookup.of(client).values().stream()
                 .map(member ->
                         client.maintenance().status(member).handle((status, failure) -> Optional.ofNullable(status)))
                 .toList();
-        return asked.stream().map(Waiting::on).toList();
+        return asked.stream().map(InterruptibleWait::await).toList();
     }
 
     /** A member of an older release would report success, because the cluster uses the highest level that it knows. */
     private static void requireOneRelease(List<Optional<StatusResponse>> statuses) {
-        Optional<String> older = UpgradeNote.olderMembers(statuses);
+        Optional<String> older = UnfinishedUpgradeWarning.olderMembers(statuses);
         if (older.isPresent()) {
             throw new CommandFailed(
                     "the request needs newer software on every member: upgrade " + older.get() + " first");

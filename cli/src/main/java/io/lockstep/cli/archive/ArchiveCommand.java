@@ -2,8 +2,8 @@ package io.lockstep.cli.archive;
 
 import io.lockstep.cli.command.Console;
 import io.lockstep.cli.usage.CommandFailed;
+import io.lockstep.cli.usage.HumanTimeParser;
 import io.lockstep.cli.usage.RangeOptions;
-import io.lockstep.cli.usage.When;
 import java.util.Objects;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
@@ -29,8 +29,8 @@ abstract class ArchiveCommand implements Callable<Integer> {
         this.console = console;
     }
 
-    final Inspection inspection() {
-        return new Inspection(url, keyFile, console);
+    final ArchiveInspector inspector() {
+        return new ArchiveInspector(url, keyFile, console);
     }
 
     enum Form {
@@ -62,7 +62,7 @@ abstract class ArchiveCommand implements Callable<Integer> {
 
         @Override
         public Integer call() {
-            return inspection().status(form == Form.json);
+            return inspector().status(form == Form.json);
         }
     }
 
@@ -92,7 +92,7 @@ abstract class ArchiveCommand implements Callable<Integer> {
 
         @Override
         public Integer call() {
-            return inspection().verify(Asked.since(since));
+            return inspector().verify(PointInTimeArgument.since(since));
         }
     }
 
@@ -123,7 +123,7 @@ abstract class ArchiveCommand implements Callable<Integer> {
         @Option(
                 names = "--since",
                 paramLabel = "TIME",
-                description = "The first time, such as " + When.EXAMPLES + "; or a revision.")
+                description = "The first time, such as " + HumanTimeParser.EXAMPLES + "; or a revision.")
         @Nullable
         String since;
 
@@ -143,8 +143,9 @@ abstract class ArchiveCommand implements Callable<Integer> {
 
         @Override
         public Integer call() {
-            Asked from = Asked.since(since);
-            Asked to = until == null ? Asked.LATEST : Asked.of("--until", until);
+            PointInTimeArgument from = PointInTimeArgument.since(since);
+            PointInTimeArgument to =
+                    until == null ? PointInTimeArgument.LATEST : PointInTimeArgument.of("--until", until);
             if (from.isAfter(to)) {
                 throw CommandFailed.usage("--since is later than --until: swap them");
             }
@@ -152,7 +153,7 @@ abstract class ArchiveCommand implements Callable<Integer> {
                 key = Objects.requireNonNullElse(key, "");
                 keys.check(key, null);
             }
-            return inspection().log(from, to, key == null ? null : keys.of(key, null), form == Form.json);
+            return inspector().log(from, to, key == null ? null : keys.of(key, null), form == Form.json);
         }
     }
 }

@@ -1,9 +1,9 @@
 package io.lockstep.cli.archive;
 
-import io.lockstep.cli.usage.Bytes;
 import io.lockstep.cli.usage.CommandFailed;
-import io.lockstep.cli.usage.When;
-import io.lockstep.proto.text.ShellWord;
+import io.lockstep.cli.usage.HumanTimeParser;
+import io.lockstep.cli.usage.RawArgumentBytes;
+import io.lockstep.proto.text.ShellQuoting;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
@@ -12,7 +12,7 @@ import picocli.CommandLine.Option;
 public final class ArchiveOptions {
     static final String KEY_FILE = "The keys of an encrypted archive. Default: the variable LOCKSTEP_ARCHIVE_KEY_FILE.";
     public static final String AT =
-            "The time to take from --archive, such as " + When.EXAMPLES + "; or a revision; or latest.";
+            "The time to take from --archive, such as " + HumanTimeParser.EXAMPLES + "; or a revision; or latest.";
 
     @Option(
             names = "--archive",
@@ -31,7 +31,7 @@ public final class ArchiveOptions {
             description = "The history to use, if the archive has several. Without it, the error lists their ids.")
     String run = "";
 
-    Asked at = Asked.LATEST;
+    PointInTimeArgument at = PointInTimeArgument.LATEST;
 
     /** The command's own name for {@code --at}. */
     String atOption = "--at";
@@ -57,28 +57,28 @@ public final class ArchiveOptions {
             throw CommandFailed.usage("--archive needs " + option + " TIME, or " + option
                     + " latest: \"kv archive status URL\" shows the times");
         }
-        at = Asked.of(option, argument);
+        at = PointInTimeArgument.of(option, argument);
         atOption = option;
     }
 
     /** Returns the options as they can be typed again, on another machine and later. */
-    public String words() {
-        return "--archive " + ShellWord.of(Bytes.text(Objects.requireNonNull(url))) + " --at "
+    public String asTyped() {
+        return "--archive " + ShellQuoting.of(RawArgumentBytes.text(Objects.requireNonNull(url))) + " --at "
                 + at.moment()
-                + (run.isEmpty() ? "" : " --run " + ShellWord.of(run))
-                + (keyFile == null ? "" : " --archive-key-file " + ShellWord.of(Bytes.text(keyFile)));
+                + (run.isEmpty() ? "" : " --run " + ShellQuoting.of(run))
+                + (keyFile == null ? "" : " --archive-key-file " + ShellQuoting.of(RawArgumentBytes.text(keyFile)));
     }
 
     /** Fills in missing options from a member's settings, in which an empty text means none. An empty URL declines them. */
     public void inherit(String settingsUrl, String settingsKeyFile) {
-        String wanted = url == null ? Bytes.ofText(settingsUrl) : url;
+        String wanted = url == null ? RawArgumentBytes.ofText(settingsUrl) : url;
         url = wanted.isEmpty() ? null : wanted;
         if (url != null && keyFile == null && !settingsKeyFile.isEmpty()) {
-            keyFile = Bytes.ofText(settingsKeyFile);
+            keyFile = RawArgumentBytes.ofText(settingsKeyFile);
         }
     }
 
     public boolean isLatest() {
-        return at.equals(Asked.LATEST);
+        return at.equals(PointInTimeArgument.LATEST);
     }
 }

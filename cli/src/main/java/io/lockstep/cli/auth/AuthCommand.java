@@ -3,9 +3,9 @@ package io.lockstep.cli.auth;
 import io.lockstep.api.AuthEnableResponse;
 import io.lockstep.cli.command.ClientCommand;
 import io.lockstep.cli.command.Console;
-import io.lockstep.cli.command.Waiting;
+import io.lockstep.cli.command.InterruptibleWait;
 import io.lockstep.cli.output.AuthPrinter;
-import io.lockstep.cli.output.Text;
+import io.lockstep.cli.output.OutputBuffer;
 import io.lockstep.cli.usage.CommandFailed;
 import io.lockstep.client.DefiniteFailure;
 import io.lockstep.client.KvClient;
@@ -34,28 +34,28 @@ final class AuthCommand {
         }
 
         @Override
-        public int run(KvClient client, Text out) {
+        public int run(KvClient client, OutputBuffer out) {
             new AuthPrinter(output.format).done(out, enable(client).getHeader(), "Authentication Enabled");
             return CommandFailed.DONE;
         }
 
         private static AuthEnableResponse enable(KvClient client) {
             try {
-                return Waiting.on(client.auth().enable());
+                return InterruptibleWait.await(client.auth().enable());
             } catch (DefiniteFailure refused) {
                 if (!String.valueOf(refused.getMessage()).contains(WITHOUT_ROOT_ROLE)) {
                     throw refused;
                 }
                 addRootRole(client);
-                Waiting.on(client.auth().userGrantRole("root", "root"));
-                return Waiting.on(client.auth().enable());
+                InterruptibleWait.await(client.auth().userGrantRole("root", "root"));
+                return InterruptibleWait.await(client.auth().enable());
             }
         }
     }
 
     private static void addRootRole(KvClient client) {
         try {
-            Waiting.on(client.auth().roleAdd("root"));
+            InterruptibleWait.await(client.auth().roleAdd("root"));
         } catch (DefiniteFailure refused) {
             if (!String.valueOf(refused.getMessage()).contains("role name already exists")) {
                 throw refused;
@@ -73,8 +73,8 @@ final class AuthCommand {
         }
 
         @Override
-        public int run(KvClient client, Text out) {
-            var answer = Waiting.on(client.auth().disable());
+        public int run(KvClient client, OutputBuffer out) {
+            var answer = InterruptibleWait.await(client.auth().disable());
             new AuthPrinter(output.format).done(out, answer.getHeader(), "Authentication Disabled");
             return CommandFailed.DONE;
         }
@@ -90,8 +90,9 @@ final class AuthCommand {
         }
 
         @Override
-        public int run(KvClient client, Text out) {
-            new AuthPrinter(output.format).status(out, Waiting.on(client.auth().status()));
+        public int run(KvClient client, OutputBuffer out) {
+            new AuthPrinter(output.format)
+                    .status(out, InterruptibleWait.await(client.auth().status()));
             return CommandFailed.DONE;
         }
     }

@@ -4,12 +4,12 @@ import io.lockstep.api.ResponseHeader;
 import io.lockstep.api.auth.Permission;
 import io.lockstep.cli.command.ClientCommand;
 import io.lockstep.cli.command.Console;
-import io.lockstep.cli.command.Waiting;
+import io.lockstep.cli.command.InterruptibleWait;
 import io.lockstep.cli.output.AuthPrinter;
-import io.lockstep.cli.output.Text;
-import io.lockstep.cli.usage.Bytes;
+import io.lockstep.cli.output.OutputBuffer;
 import io.lockstep.cli.usage.CommandFailed;
 import io.lockstep.cli.usage.RangeOptions;
+import io.lockstep.cli.usage.RawArgumentBytes;
 import io.lockstep.client.KeyRange;
 import io.lockstep.client.KvClient;
 import org.jspecify.annotations.Nullable;
@@ -22,16 +22,16 @@ final class RoleCommand {
     private RoleCommand() {}
 
     /** A command that creates or deletes a role. */
-    private abstract static class Whole extends ClientCommand {
+    private abstract static class AddOrDelete extends ClientCommand {
         @Parameters(index = "0", paramLabel = "ROLE")
         String role = "";
 
-        Whole(Console console) {
+        AddOrDelete(Console console) {
             super(console);
         }
 
-        final void done(Text out, ResponseHeader header, String what) {
-            new AuthPrinter(output.format).done(out, header, "Role " + Bytes.text(role) + " " + what);
+        final void done(OutputBuffer out, ResponseHeader header, String what) {
+            new AuthPrinter(output.format).done(out, header, "Role " + RawArgumentBytes.text(role) + " " + what);
         }
     }
 
@@ -39,14 +39,18 @@ final class RoleCommand {
             name = "add",
             description = "Adds a role.",
             footer = {"", "Examples:", "  kv role add readers"})
-    static final class Add extends Whole {
+    static final class Add extends AddOrDelete {
         Add(Console console) {
             super(console);
         }
 
         @Override
-        public int run(KvClient client, Text out) {
-            done(out, Waiting.on(client.auth().roleAdd(Bytes.text(role))).getHeader(), "created");
+        public int run(KvClient client, OutputBuffer out) {
+            done(
+                    out,
+                    InterruptibleWait.await(client.auth().roleAdd(RawArgumentBytes.text(role)))
+                            .getHeader(),
+                    "created");
             return CommandFailed.DONE;
         }
     }
@@ -55,14 +59,18 @@ final class RoleCommand {
             name = "delete",
             description = "Deletes a role, and revokes it from all users.",
             footer = {"", "Examples:", "  kv role delete readers"})
-    static final class Delete extends Whole {
+    static final class Delete extends AddOrDelete {
         Delete(Console console) {
             super(console);
         }
 
         @Override
-        public int run(KvClient client, Text out) {
-            done(out, Waiting.on(client.auth().roleDelete(Bytes.text(role))).getHeader(), "deleted");
+        public int run(KvClient client, OutputBuffer out) {
+            done(
+                    out,
+                    InterruptibleWait.await(client.auth().roleDelete(RawArgumentBytes.text(role)))
+                            .getHeader(),
+                    "deleted");
             return CommandFailed.DONE;
         }
     }
@@ -80,9 +88,12 @@ final class RoleCommand {
         }
 
         @Override
-        public int run(KvClient client, Text out) {
+        public int run(KvClient client, OutputBuffer out) {
             new AuthPrinter(output.format)
-                    .role(out, Bytes.text(role), Waiting.on(client.auth().roleGet(Bytes.text(role))));
+                    .role(
+                            out,
+                            RawArgumentBytes.text(role),
+                            InterruptibleWait.await(client.auth().roleGet(RawArgumentBytes.text(role))));
             return CommandFailed.DONE;
         }
     }
@@ -97,8 +108,8 @@ final class RoleCommand {
         }
 
         @Override
-        public int run(KvClient client, Text out) {
-            var answer = Waiting.on(client.auth().roleList());
+        public int run(KvClient client, OutputBuffer out) {
+            var answer = InterruptibleWait.await(client.auth().roleList());
             new AuthPrinter(output.format).names(out, answer.getHeader(), "role", answer.getRolesList());
             return CommandFailed.DONE;
         }
@@ -142,19 +153,22 @@ final class RoleCommand {
         }
 
         private Permission.Type type() {
-            return switch (Bytes.text(type).toLowerCase(java.util.Locale.ROOT)) {
+            return switch (RawArgumentBytes.text(type).toLowerCase(java.util.Locale.ROOT)) {
                 case "read" -> Permission.Type.READ;
                 case "write" -> Permission.Type.WRITE;
                 case "readwrite" -> Permission.Type.READWRITE;
-                default -> throw CommandFailed.usage(Bytes.quoted(type) + " is none of read, write and readwrite");
+                default ->
+                    throw CommandFailed.usage(RawArgumentBytes.quoted(type) + " is none of read, write and readwrite");
             };
         }
 
         @Override
-        public int run(KvClient client, Text out) {
+        public int run(KvClient client, OutputBuffer out) {
             KeyRange keys = range.of(key, end);
-            var answer = Waiting.on(client.auth().roleGrantPermission(Bytes.text(role), type(), keys));
-            new AuthPrinter(output.format).done(out, answer.getHeader(), "Role " + Bytes.text(role) + " updated");
+            var answer = InterruptibleWait.await(
+                    client.auth().roleGrantPermission(RawArgumentBytes.text(role), type(), keys));
+            new AuthPrinter(output.format)
+                    .done(out, answer.getHeader(), "Role " + RawArgumentBytes.text(role) + " updated");
             return CommandFailed.DONE;
         }
     }
@@ -192,16 +206,16 @@ final class RoleCommand {
         }
 
         @Override
-        public int run(KvClient client, Text out) {
+        public int run(KvClient client, OutputBuffer out) {
             KeyRange keys = range.of(key, end);
-            var answer = Waiting.on(client.auth().roleRevokePermission(Bytes.text(role), keys));
+            var answer = InterruptibleWait.await(client.auth().roleRevokePermission(RawArgumentBytes.text(role), keys));
             String what = keys.end().isEmpty() ? "key " : "range ";
             new AuthPrinter(output.format)
                     .done(
                             out,
                             answer.getHeader(),
                             "Permission of " + what + AuthPrinter.keys(keys.key(), keys.end())
-                                    + " is revoked from role " + Bytes.text(role));
+                                    + " is revoked from role " + RawArgumentBytes.text(role));
             return CommandFailed.DONE;
         }
     }

@@ -3,12 +3,12 @@ package io.lockstep.cli.auth;
 import io.lockstep.api.ResponseHeader;
 import io.lockstep.cli.command.ClientCommand;
 import io.lockstep.cli.command.Console;
-import io.lockstep.cli.command.Passwords;
-import io.lockstep.cli.command.Waiting;
+import io.lockstep.cli.command.InterruptibleWait;
+import io.lockstep.cli.command.PasswordReader;
 import io.lockstep.cli.output.AuthPrinter;
-import io.lockstep.cli.output.Text;
-import io.lockstep.cli.usage.Bytes;
+import io.lockstep.cli.output.OutputBuffer;
 import io.lockstep.cli.usage.CommandFailed;
+import io.lockstep.cli.usage.RawArgumentBytes;
 import io.lockstep.client.Auth;
 import io.lockstep.client.KvClient;
 import org.jspecify.annotations.Nullable;
@@ -67,15 +67,15 @@ final class UserCommand {
         }
 
         @Override
-        public int run(KvClient client, Text out) {
-            String text = Bytes.text(user);
+        public int run(KvClient client, OutputBuffer out) {
+            String text = RawArgumentBytes.text(user);
             int colon = noPassword || password != null ? -1 : text.indexOf(':');
             String name = colon < 0 ? text : text.substring(0, colon);
             if (name.isEmpty()) {
                 throw CommandFailed.usage("the user's name is empty");
             }
             Auth auth = client.auth();
-            var answer = Waiting.on(
+            var answer = InterruptibleWait.await(
                     noPassword
                             ? auth.userAddWithoutPassword(name)
                             : auth.userAdd(name, colon < 0 ? fresh(name) : text.substring(colon + 1)));
@@ -84,7 +84,9 @@ final class UserCommand {
         }
 
         private String fresh(String name) {
-            return password != null ? Bytes.text(password) : Passwords.fresh(console(), name, asking.interactive);
+            return password != null
+                    ? RawArgumentBytes.text(password)
+                    : PasswordReader.readNew(console(), name, asking.interactive);
         }
     }
 
@@ -101,9 +103,10 @@ final class UserCommand {
         }
 
         @Override
-        public int run(KvClient client, Text out) {
-            var answer = Waiting.on(client.auth().userDelete(Bytes.text(user)));
-            new AuthPrinter(output.format).done(out, answer.getHeader(), "User " + Bytes.text(user) + " deleted");
+        public int run(KvClient client, OutputBuffer out) {
+            var answer = InterruptibleWait.await(client.auth().userDelete(RawArgumentBytes.text(user)));
+            new AuthPrinter(output.format)
+                    .done(out, answer.getHeader(), "User " + RawArgumentBytes.text(user) + " deleted");
             return CommandFailed.DONE;
         }
     }
@@ -124,17 +127,17 @@ final class UserCommand {
         }
 
         @Override
-        public int run(KvClient client, Text out) {
-            var answer = Waiting.on(client.auth().userGet(Bytes.text(user)));
+        public int run(KvClient client, OutputBuffer out) {
+            var answer = InterruptibleWait.await(client.auth().userGet(RawArgumentBytes.text(user)));
             AuthPrinter printer = new AuthPrinter(output.format);
             if (!detail) {
-                printer.user(out, Bytes.text(user), answer);
+                printer.user(out, RawArgumentBytes.text(user), answer);
                 return CommandFailed.DONE;
             }
-            out.line("User: " + Bytes.text(user));
+            out.line("User: " + RawArgumentBytes.text(user));
             for (String role : answer.getRolesList()) {
                 out.line("");
-                printer.role(out, role, Waiting.on(client.auth().roleGet(role)));
+                printer.role(out, role, InterruptibleWait.await(client.auth().roleGet(role)));
             }
             return CommandFailed.DONE;
         }
@@ -150,8 +153,8 @@ final class UserCommand {
         }
 
         @Override
-        public int run(KvClient client, Text out) {
-            var answer = Waiting.on(client.auth().userList());
+        public int run(KvClient client, OutputBuffer out) {
+            var answer = InterruptibleWait.await(client.auth().userList());
             new AuthPrinter(output.format).names(out, answer.getHeader(), "user", answer.getUsersList());
             return CommandFailed.DONE;
         }
@@ -180,30 +183,34 @@ final class UserCommand {
         }
 
         @Override
-        public int run(KvClient client, Text out) {
-            String name = Bytes.text(user);
-            String password = Passwords.fresh(console(), name, asking.interactive);
-            var answer = Waiting.on(client.auth().userChangePassword(name, password));
+        public int run(KvClient client, OutputBuffer out) {
+            String name = RawArgumentBytes.text(user);
+            String password = PasswordReader.readNew(console(), name, asking.interactive);
+            var answer = InterruptibleWait.await(client.auth().userChangePassword(name, password));
             new AuthPrinter(output.format).done(out, answer.getHeader(), "Password updated");
             return CommandFailed.DONE;
         }
     }
 
     /** A command that grants or revokes one role of a user. */
-    private abstract static class Membership extends ClientCommand {
+    private abstract static class GrantOrRevoke extends ClientCommand {
         @Parameters(index = "0", paramLabel = "NAME")
         String user = "";
 
         @Parameters(index = "1", paramLabel = "ROLE")
         String role = "";
 
-        Membership(Console console) {
+        GrantOrRevoke(Console console) {
             super(console);
         }
 
-        final void done(Text out, ResponseHeader header, String what) {
+        final void done(OutputBuffer out, ResponseHeader header, String what) {
             new AuthPrinter(output.format)
-                    .done(out, header, "Role " + Bytes.text(role) + " is " + what + " user " + Bytes.text(user));
+                    .done(
+                            out,
+                            header,
+                            "Role " + RawArgumentBytes.text(role) + " is " + what + " user "
+                                    + RawArgumentBytes.text(user));
         }
     }
 
@@ -211,14 +218,15 @@ final class UserCommand {
             name = "grant-role",
             description = "Grants a role to a user.",
             footer = {"", "Examples:", "  kv user grant-role ann readers"})
-    static final class GrantRole extends Membership {
+    static final class GrantRole extends GrantOrRevoke {
         GrantRole(Console console) {
             super(console);
         }
 
         @Override
-        public int run(KvClient client, Text out) {
-            var answer = Waiting.on(client.auth().userGrantRole(Bytes.text(user), Bytes.text(role)));
+        public int run(KvClient client, OutputBuffer out) {
+            var answer = InterruptibleWait.await(
+                    client.auth().userGrantRole(RawArgumentBytes.text(user), RawArgumentBytes.text(role)));
             done(out, answer.getHeader(), "granted to");
             return CommandFailed.DONE;
         }
@@ -228,14 +236,15 @@ final class UserCommand {
             name = "revoke-role",
             description = "Revokes a role from a user.",
             footer = {"", "Examples:", "  kv user revoke-role ann readers"})
-    static final class RevokeRole extends Membership {
+    static final class RevokeRole extends GrantOrRevoke {
         RevokeRole(Console console) {
             super(console);
         }
 
         @Override
-        public int run(KvClient client, Text out) {
-            var answer = Waiting.on(client.auth().userRevokeRole(Bytes.text(user), Bytes.text(role)));
+        public int run(KvClient client, OutputBuffer out) {
+            var answer = InterruptibleWait.await(
+                    client.auth().userRevokeRole(RawArgumentBytes.text(user), RawArgumentBytes.text(role)));
             done(out, answer.getHeader(), "revoked from");
             return CommandFailed.DONE;
         }

@@ -1,7 +1,7 @@
 package io.lockstep.cli.bulk;
 
 import io.lockstep.api.TxnRequest;
-import io.lockstep.cli.command.Explain;
+import io.lockstep.cli.command.ErrorExplainer;
 import io.lockstep.client.ClientException;
 import java.util.ArrayList;
 import java.util.List;
@@ -96,7 +96,7 @@ public final class TxnPacker<T> {
             }
         } catch (ClientException failed) {
             divided = items.size() == 1 ? parts.apply(items.get(0)) : items;
-            if (divided.size() == 1 || !Explain.isTooMuch(failed)) {
+            if (divided.size() == 1 || !ErrorExplainer.isRequestTooLarge(failed)) {
                 throw failed;
             }
         }

@@ -1,10 +1,10 @@
 package io.lockstep.cli.certs;
 
 import io.lockstep.cli.command.Console;
-import io.lockstep.cli.usage.Bytes;
 import io.lockstep.cli.usage.CommandFailed;
-import io.lockstep.proto.failure.Reason;
-import io.lockstep.proto.text.ShellWord;
+import io.lockstep.cli.usage.RawArgumentBytes;
+import io.lockstep.proto.failure.ExceptionMessages;
+import io.lockstep.proto.text.ShellQuoting;
 import io.lockstep.text.TextTable;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -77,7 +77,7 @@ final class CertsCommand implements Callable<Integer> {
     String authorities;
 
     private final Console console;
-    private final Map<String, Signed> made = new LinkedHashMap<>();
+    private final Map<String, CertificateWithKey> made = new LinkedHashMap<>();
 
     CertsCommand(Console console) {
         this.console = console;
@@ -88,47 +88,54 @@ final class CertsCommand implements Callable<Integer> {
         if (days < 1 || days > MAX_DAYS) {
             throw CommandFailed.usage("--days is " + days + "; it must be 1 to " + MAX_DAYS);
         }
-        Path folder = console.resolve(Bytes.text(out));
+        Path folder = console.resolve(RawArgumentBytes.text(out));
         try {
             make();
             requireAbsent(folder);
             Files.createDirectories(folder);
-            for (Map.Entry<String, Signed> entry : made.entrySet()) {
+            for (Map.Entry<String, CertificateWithKey> entry : made.entrySet()) {
                 entry.getValue().write(certificate(folder, entry.getKey()), key(folder, entry.getKey()));
             }
         } catch (IllegalArgumentException bad) {
             throw CommandFailed.usage(String.valueOf(bad.getMessage()));
         } catch (IOException e) {
-            throw new CommandFailed("the certificates can't be made: " + Reason.of(e));
+            throw new CommandFailed("the certificates can't be made: " + ExceptionMessages.of(e));
         } catch (GeneralSecurityException e) {
             throw new CommandFailed("this Java can't make certificates: " + e.getMessage());
         }
-        report(Bytes.text(out));
+        report(RawArgumentBytes.text(out));
         return CommandFailed.DONE;
     }
 
     private void make() throws IOException, GeneralSecurityException {
         Duration validity = Duration.ofDays(days);
-        List<String> names = List.of(Bytes.text(hosts).split(",")).stream()
+        List<String> names = List.of(RawArgumentBytes.text(hosts).split(",")).stream()
                 .map(String::strip)
                 .toList();
-        Authority ofClients = authority(CA, "Lockstep development CA");
-        Authority ofMembers = authority(PEER_CA, "Lockstep development CA of members");
-        made.put(SERVER, ofClients.sign(new Holder("server", names, Holder.Use.SERVER), validity));
-        made.put(CLIENT, ofClients.sign(new Holder(Bytes.text(clientName), List.of(), Holder.Use.CLIENT), validity));
-        made.put(PEER, ofMembers.sign(new Holder("member", names, Holder.Use.BOTH), validity));
+        CertificateAuthority ofClients = authority(CA, "Lockstep development CA");
+        CertificateAuthority ofMembers = authority(PEER_CA, "Lockstep development CA of members");
+        made.put(
+                SERVER,
+                ofClients.sign(new CertificateSubject("server", names, CertificateSubject.Use.SERVER), validity));
+        made.put(
+                CLIENT,
+                ofClients.sign(
+                        new CertificateSubject(
+                                RawArgumentBytes.text(clientName), List.of(), CertificateSubject.Use.CLIENT),
+                        validity));
+        made.put(PEER, ofMembers.sign(new CertificateSubject("member", names, CertificateSubject.Use.BOTH), validity));
     }
 
-    private Authority authority(String file, String name) throws IOException, GeneralSecurityException {
+    private CertificateAuthority authority(String file, String name) throws IOException, GeneralSecurityException {
         if (authorities != null) {
-            Path folder = console.resolve(Bytes.text(authorities));
+            Path folder = console.resolve(RawArgumentBytes.text(authorities));
             if (!Files.isReadable(certificate(folder, file)) || !Files.isReadable(key(folder, file))) {
-                throw new IllegalArgumentException("--ca: \"" + Bytes.text(authorities) + "\" has no " + file
+                throw new IllegalArgumentException("--ca: \"" + RawArgumentBytes.text(authorities) + "\" has no " + file
                         + ".crt and " + file + ".key that can be read");
             }
-            return Authority.load(certificate(folder, file), key(folder, file));
+            return CertificateAuthority.load(certificate(folder, file), key(folder, file));
         }
-        Authority fresh = Authority.create(name, Duration.ofDays(days));
+        CertificateAuthority fresh = CertificateAuthority.create(name, Duration.ofDays(days));
         made.put(file, fresh.own());
         return fresh;
     }
@@ -160,25 +167,26 @@ final class CertsCommand implements Callable<Integer> {
                 holder(name),
                 name.equals(CA) || name.equals(PEER_CA) ? "itself" : name.equals(PEER) ? PEER_CA : CA,
                 LocalDate.ofInstant(signed.certificate().getNotAfter().toInstant(), ZoneOffset.UTC)));
-        console.say(files.toString());
-        String own = ShellWord.of(shown);
-        String authority = authorities == null ? own : ShellWord.of(Bytes.of(authorities));
-        console.say("Nodes, with https:// in their URLs:");
-        console.say("  --cert-file " + own + "/server.crt --key-file " + own + "/server.key --trusted-ca-file "
+        console.printLine(files.toString());
+        String own = ShellQuoting.of(shown);
+        String authority = authorities == null ? own : ShellQuoting.of(RawArgumentBytes.of(authorities));
+        console.printLine("Nodes, with https:// in their URLs:");
+        console.printLine("  --cert-file " + own + "/server.crt --key-file " + own + "/server.key --trusted-ca-file "
                 + authority + "/ca.crt \\");
-        console.say("  --peer-cert-file " + own + "/peer.crt --peer-key-file " + own
+        console.printLine("  --peer-cert-file " + own + "/peer.crt --peer-key-file " + own
                 + "/peer.key --peer-trusted-ca-file " + authority + "/peer-ca.crt");
-        console.say("Clients (kv, etcdctl, curl):");
-        console.say("  --cacert " + authority + "/ca.crt --cert " + own + "/client.crt --key " + own + "/client.key");
+        console.printLine("Clients (kv, etcdctl, curl):");
+        console.printLine(
+                "  --cacert " + authority + "/ca.crt --cert " + own + "/client.crt --key " + own + "/client.key");
     }
 
     private String holder(String name) {
         return switch (name) {
             case CA -> "the CA of servers and clients";
             case PEER_CA -> "the CA of members";
-            case SERVER -> "the client port of " + Bytes.text(hosts);
-            case PEER -> "the peer port of " + Bytes.text(hosts);
-            default -> "a client, CN " + Bytes.text(clientName);
+            case SERVER -> "the client port of " + RawArgumentBytes.text(hosts);
+            case PEER -> "the peer port of " + RawArgumentBytes.text(hosts);
+            default -> "a client, CN " + RawArgumentBytes.text(clientName);
         };
     }
 }

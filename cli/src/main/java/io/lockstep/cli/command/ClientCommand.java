@@ -1,11 +1,11 @@
 package io.lockstep.cli.command;
 
 import io.lockstep.cli.output.Format;
-import io.lockstep.cli.output.Text;
+import io.lockstep.cli.output.OutputBuffer;
 import io.lockstep.cli.usage.CommandFailed;
 import io.lockstep.client.ClientException;
 import io.lockstep.client.KvClient;
-import io.lockstep.proto.failure.Reason;
+import io.lockstep.proto.failure.ExceptionMessages;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.concurrent.Callable;
@@ -17,7 +17,7 @@ import picocli.CommandLine.Mixin;
  */
 public abstract class ClientCommand implements Callable<Integer> {
     @Mixin
-    public Connection connection = new Connection();
+    public ConnectionOptions connection = new ConnectionOptions();
 
     @Mixin
     public OutputOptions output = new OutputOptions();
@@ -33,7 +33,7 @@ public abstract class ClientCommand implements Callable<Integer> {
     }
 
     /** @return the exit code */
-    public abstract int run(KvClient client, Text out);
+    public abstract int run(KvClient client, OutputBuffer out);
 
     @Override
     public Integer call() throws IOException {
@@ -43,59 +43,64 @@ public abstract class ClientCommand implements Callable<Integer> {
             check();
             return ask(open());
         } catch (CommandFailed failed) {
-            throw failed.reworded(Hints.with(connection.typed(), String.valueOf(failed.getMessage())));
+            throw failed.reworded(
+                    SuggestedCommandRewriter.with(connection.typed(), String.valueOf(failed.getMessage())));
         }
     }
 
     private int ask(KvClient client) throws IOException {
-        Text out = console.text();
+        OutputBuffer out = console.text();
         // A closed pipe ends a command silently, so it must not hide another failure.
         boolean hasFailed = true;
-        try (Progress unused = progress()) {
+        try (ProgressIndicator unused = progress()) {
             int exitCode = run(client, out);
-            hasFailed = exitCode != CommandFailed.DONE && StandardStreams.isPiped(console);
+            hasFailed = exitCode != CommandFailed.DONE && TerminalDetector.isPiped(console);
             return exitCode;
         } catch (ClientException failed) {
-            boolean loggedIn = connection.who(console).isPresent();
+            boolean loggedIn = connection.logInUser(console).isPresent();
             throw new CommandFailed(
-                    offersStaleReads() ? Explain.ofRead(failed, loggedIn) : Explain.failure(failed, loggedIn));
+                    offersStaleReads()
+                            ? ErrorExplainer.ofRead(failed, loggedIn)
+                            : ErrorExplainer.failure(failed, loggedIn));
         } catch (CommandFailed | UncheckedIOException failed) {
-            hasFailed = !Reason.of(failed).contains(Text.LOST);
+            hasFailed = !ExceptionMessages.of(failed).contains(OutputBuffer.LOST);
             throw failed;
         } finally {
             finish(client, out, hasFailed);
         }
     }
 
-    private void finish(KvClient client, Text out, boolean hasFailed) throws IOException {
+    private void finish(KvClient client, OutputBuffer out, boolean hasFailed) throws IOException {
         boolean isPrinted = tryPrint(out);
         // Close the client even just before exit, or the JVM would wait 300 ms for its network thread.
         if (console.shared().isEmpty()) {
             client.close();
         }
         if (!isPrinted && !hasFailed) {
-            throw new IOException(Text.LOST);
+            throw new IOException(OutputBuffer.LOST);
         }
     }
 
     /** Returns the progress line that a terminal shows during a slow {@link #run}. A nested progress replaces it. */
-    public Progress progress() {
-        return lasts() ? Progress.paused(console) : Progress.of(console, "waiting for the cluster");
+    public ProgressIndicator progress() {
+        return isLongRunning()
+                ? ProgressIndicator.paused(console)
+                : ProgressIndicator.of(console, "waiting for the cluster");
     }
 
     /** Whether the command supports this output format. */
-    public boolean prints(Format format) {
+    public boolean supportsFormat(Format format) {
         return format != Format.table;
     }
 
     private KvClient open() {
         return console.shared().isPresent()
                 ? console.shared().get().client(console, connection, readsInput())
-                : connection.open(console, readsInput(), lasts());
+                : connection.open(console, readsInput(), isLongRunning());
     }
 
     /** Prints the text immediately. A closed pipe ends the command silently, so it must have nothing left to change. */
-    public final void print(Text text) {
+    public final void print(OutputBuffer text) {
         try {
             text.writeTo(console.out());
         } catch (IOException closed) {
@@ -108,7 +113,7 @@ public abstract class ClientCommand implements Callable<Integer> {
      *
      * @param undone what the command leaves undone if it ends here
      */
-    public final void print(Text text, String undone) {
+    public final void print(OutputBuffer text, String undone) {
         if (!tryPrint(text)) {
             throw new CommandFailed(undone
                     + ": standard output is closed, or full; send it to a file, or to a program that reads all of it");
@@ -116,7 +121,7 @@ public abstract class ClientCommand implements Callable<Integer> {
     }
 
     /** Prints the text immediately, and returns false if standard output is closed or full. */
-    public final boolean tryPrint(Text text) {
+    public final boolean tryPrint(OutputBuffer text) {
         try {
             text.writeTo(console.out());
             return true;
@@ -136,7 +141,7 @@ public abstract class ClientCommand implements Callable<Integer> {
     }
 
     /** Whether the command waits indefinitely, as a watch or a lock does. */
-    public boolean lasts() {
+    public boolean isLongRunning() {
         return false;
     }
 

@@ -1,8 +1,8 @@
 package io.lockstep.cli.command;
 
-import io.lockstep.cli.input.Script;
-import io.lockstep.cli.output.Shown;
-import io.lockstep.cli.output.Text;
+import io.lockstep.cli.input.ScriptLineReader;
+import io.lockstep.cli.output.ControlCharEscaper;
+import io.lockstep.cli.output.OutputBuffer;
 import java.io.InputStream;
 import java.io.PrintStream;
 import java.nio.file.Path;
@@ -20,7 +20,7 @@ import java.util.Optional;
  */
 public record Console(
         InputStream in,
-        Script lines,
+        ScriptLineReader lines,
         PrintStream out,
         PrintStream err,
         Map<String, String> environment,
@@ -37,7 +37,7 @@ public record Console(
             Map<String, String> environment,
             Path folder,
             boolean colour) {
-        this(in, new Script(in), out, err, environment, folder, colour, colour, Optional.empty());
+        this(in, new ScriptLineReader(in), out, err, environment, folder, colour, colour, Optional.empty());
     }
 
     /** Returns this process's console. The launcher reports which streams are terminals, since the JVM can't tell. */
@@ -46,7 +46,7 @@ public record Console(
         String folder = System.getProperty("kv.folder", "");
         return new Console(
                 System.in,
-                new Script(System.in),
+                new ScriptLineReader(System.in),
                 System.out,
                 System.err,
                 System.getenv(),
@@ -59,7 +59,15 @@ public record Console(
     /** Returns a copy of this console for the commands of a shell. */
     public Console within(ShellSession shell, InputStream input) {
         return new Console(
-                input, new Script(input), out, err, environment, folder, colour, terminal, Optional.of(shell));
+                input,
+                new ScriptLineReader(input),
+                out,
+                err,
+                environment,
+                folder,
+                colour,
+                terminal,
+                Optional.of(shell));
     }
 
     /** Returns the value of the first of these variables that is set and not empty. */
@@ -80,36 +88,36 @@ public record Console(
 
     /** Prints a one-line error on standard error. */
     public void error(String line) {
-        err.println((colour ? "\u001b[31mkv:\u001b[0m " : "kv: ") + Shown.line(line.replace('\n', ' ')));
+        err.println((colour ? "\u001b[31mkv:\u001b[0m " : "kv: ") + ControlCharEscaper.line(line.replace('\n', ' ')));
     }
 
     /** Prints a line that is not part of the result on standard error. */
     public void note(String line) {
-        err.println(Shown.line(line));
+        err.println(ControlCharEscaper.line(line));
         err.flush();
     }
 
     /** Whether a person types the input. */
-    public boolean isTyped() {
+    public boolean isInteractive() {
         return shared.isPresent() ? shared.get().prompter().isPresent() : Boolean.getBoolean("kv.typed");
     }
 
     /** Prints what input the command expects, but only if a person types it. */
     public void prompt(String line) {
-        if (isTyped()) {
+        if (isInteractive()) {
             note(line);
         }
     }
 
     /** Prints a line on standard output immediately. */
-    public void say(String line) {
+    public void printLine(String line) {
         out.println(line);
         out.flush();
     }
 
     /** Returns an empty buffer for the command's result. */
-    public Text text() {
-        return new Text(terminal);
+    public OutputBuffer text() {
+        return new OutputBuffer(terminal);
     }
 
     public String good(String text) {

@@ -1,9 +1,9 @@
 package io.lockstep.cli.command;
 
 import io.lockstep.cli.usage.BooleanConverter;
-import io.lockstep.cli.usage.Bytes;
 import io.lockstep.cli.usage.CommandFailed;
 import io.lockstep.cli.usage.DurationConverter;
+import io.lockstep.cli.usage.RawArgumentBytes;
 import java.time.Duration;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -71,8 +71,8 @@ public final class EtcdctlOptions {
         if (given != null) {
             return given;
         }
-        return Variables.has(console, "DIAL_TIMEOUT")
-                ? Variables.read(console, "DIAL_TIMEOUT", new DurationConverter.OrZero())
+        return EnvironmentVariables.has(console, "DIAL_TIMEOUT")
+                ? EnvironmentVariables.read(console, "DIAL_TIMEOUT", new DurationConverter.OrZero())
                 : Duration.ZERO;
     }
 
@@ -88,14 +88,15 @@ public final class EtcdctlOptions {
         if (given != null) {
             return !given;
         }
-        return Variables.has(console, "INSECURE_TRANSPORT")
-                && !Variables.read(console, "INSECURE_TRANSPORT", new BooleanConverter());
+        return EnvironmentVariables.has(console, "INSECURE_TRANSPORT")
+                && !EnvironmentVariables.read(console, "INSECURE_TRANSPORT", new BooleanConverter());
     }
 
     /** Refuses DNS discovery, since ignoring the domain would send the command to another cluster. */
     void requireNoDomain(Console console) {
-        Optional<String> named =
-                domain != null ? Optional.of(Bytes.text(domain)) : console.environment("ETCDCTL_DISCOVERY_SRV");
+        Optional<String> named = domain != null
+                ? Optional.of(RawArgumentBytes.text(domain))
+                : console.environment("ETCDCTL_DISCOVERY_SRV");
         if (named.isPresent() && !named.get().isEmpty()) {
             throw CommandFailed.usage("kv does not look up the members of \"" + named.get()
                     + "\" in DNS (--discovery-srv): name them with --endpoints");

@@ -1,6 +1,6 @@
 package io.lockstep.cli.command;
 
-import io.lockstep.cli.input.Words;
+import io.lockstep.cli.input.TokenizedLine;
 import io.lockstep.cli.usage.CommandFailed;
 import io.lockstep.client.Endpoint;
 import java.io.IOException;
@@ -56,7 +56,7 @@ public record LocalSite(Path root, String name, String folder) {
         }
         sites.sort((one, other) -> one.name.compareTo(other.name));
         sites.add(0, new LocalSite(root, FIRST));
-        sites.removeIf(site -> !Files.exists(site.directory().resolve(ClusterFile.FILE)));
+        sites.removeIf(site -> !Files.exists(site.directory().resolve(LocalClusterFile.FILE)));
         return sites;
     }
 
@@ -69,15 +69,15 @@ public record LocalSite(Path root, String name, String folder) {
     }
 
     /** Reads the site's cluster file, and fails if there is none. */
-    public ClusterFile cluster() throws IOException {
-        return ClusterFile.read(directory())
+    public LocalClusterFile cluster() throws IOException {
+        return LocalClusterFile.read(directory())
                 .orElseThrow(() -> new CommandFailed("there is no local cluster in " + directory() + ": make one with "
                         + command("up") + ", or say where with --dir"));
     }
 
     /** Returns a command such as {@code kv down}, with the options that select this site. */
     public String typed(String words) {
-        return "kv " + words + (folder.isEmpty() ? "" : " --dir " + Words.escape(folder))
+        return "kv " + words + (folder.isEmpty() ? "" : " --dir " + TokenizedLine.escape(folder))
                 + (isFirst() ? "" : " --site " + name);
     }
 
@@ -109,7 +109,7 @@ public record LocalSite(Path root, String name, String folder) {
     /** Returns the name of the local site that has one of these endpoints. */
     public static Optional<String> nameOf(List<Endpoint> endpoints, Console console) {
         try {
-            for (LocalSite site : all(console.resolve(ClusterFile.FOLDER))) {
+            for (LocalSite site : all(console.resolve(LocalClusterFile.FOLDER))) {
                 if (endpoints.stream()
                         .map(Endpoint::toString)
                         .anyMatch(site.cluster().endpoints()::contains)) {
@@ -125,7 +125,7 @@ public record LocalSite(Path root, String name, String folder) {
     /** Returns the endpoints in an argument, which lists them or names a local site. */
     public static List<String> endpointsOf(String argument, Console console) {
         try {
-            for (LocalSite site : all(console.resolve(ClusterFile.FOLDER))) {
+            for (LocalSite site : all(console.resolve(LocalClusterFile.FOLDER))) {
                 if (site.name().equals(argument)) {
                     return site.cluster().endpoints();
                 }

@@ -1,8 +1,8 @@
 package io.lockstep.cli.command;
 
-import io.lockstep.cli.output.Text;
+import io.lockstep.cli.output.OutputBuffer;
 import io.lockstep.cli.usage.CommandFailed;
-import io.lockstep.proto.file.Posix;
+import io.lockstep.proto.file.PosixFiles;
 import java.io.BufferedOutputStream;
 import java.io.FilterOutputStream;
 import java.io.IOException;
@@ -130,7 +130,7 @@ public final class OutputFile {
                 channel.force(true);
             }
             Files.move(part, target, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
-            Posix.sync(target.resolveSibling("."));
+            PosixFiles.sync(target.resolveSibling("."));
         } finally {
             Files.deleteIfExists(part);
         }
@@ -158,7 +158,7 @@ public final class OutputFile {
 
         private void check() throws IOException {
             if (stream.checkError()) {
-                throw new IOException(Text.LOST);
+                throw new IOException(OutputBuffer.LOST);
             }
         }
     }

@@ -1,7 +1,7 @@
 package io.lockstep.cli.command;
 
 import io.lockstep.cli.output.Format;
-import io.lockstep.cli.output.Printer;
+import io.lockstep.cli.output.ResponsePrinter;
 import io.lockstep.cli.usage.BooleanConverter;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.ITypeConverter;
@@ -33,12 +33,14 @@ public final class OutputOptions {
         Console console = command.console();
         if (given != null) {
             format = given;
-        } else if (Variables.has(console, "WRITE_OUT")) {
-            Format preferred = Variables.read(console, "WRITE_OUT", new Named());
-            format = command.prints(preferred) ? preferred : Format.simple;
+        } else if (EnvironmentVariables.has(console, "WRITE_OUT")) {
+            Format preferred = EnvironmentVariables.read(console, "WRITE_OUT", new Named());
+            format = command.supportsFormat(preferred) ? preferred : Format.simple;
         }
         isHexGiven = hex;
-        hex = hex || (Variables.has(console, "HEX") && Variables.read(console, "HEX", new BooleanConverter()));
+        hex = hex
+                || (EnvironmentVariables.has(console, "HEX")
+                        && EnvironmentVariables.read(console, "HEX", new BooleanConverter()));
     }
 
     /** Whether the command line has {@code --hex}. The variable applies to all commands, so none refuses it. */
@@ -58,7 +60,7 @@ public final class OutputOptions {
         }
     }
 
-    public Printer printer() {
+    public ResponsePrinter printer() {
         return format.printer(hex, false);
     }
 }

@@ -1,6 +1,6 @@
 package io.lockstep.cli.command;
 
-import io.lockstep.cli.command.Passwords.Prompter;
+import io.lockstep.cli.command.PasswordReader.Prompter;
 import io.lockstep.client.KvClient;
 import java.util.List;
 import java.util.Optional;
@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * may still be running when the next one starts.
  */
 public final class ShellSession implements AutoCloseable {
-    private final Connection shell;
+    private final ConnectionOptions shell;
     private final Optional<Prompter> prompter;
     /** The settings that the client was opened with. */
     private List<String> settings = List.of();
@@ -23,7 +23,7 @@ public final class ShellSession implements AutoCloseable {
      * @param shell the connection options of the shell itself
      * @param prompter asks for passwords at the shell's terminal, if it has one
      */
-    public ShellSession(Connection shell, Optional<Prompter> prompter) {
+    public ShellSession(ConnectionOptions shell, Optional<Prompter> prompter) {
         this.shell = shell;
         this.prompter = prompter;
     }
@@ -32,17 +32,17 @@ public final class ShellSession implements AutoCloseable {
         return prompter;
     }
 
-    public Connection options() {
+    public ConnectionOptions options() {
         return shell;
     }
 
     /** Fills in the command's missing options from those of the shell. */
-    public void fill(Connection command) {
+    public void fill(ConnectionOptions command) {
         command.inherit(shell);
     }
 
     /** Returns the open client if its settings match, and otherwise replaces it. The caller must not close it. */
-    public synchronized KvClient client(Console console, Connection command, boolean inputIsTaken) {
+    public synchronized KvClient client(Console console, ConnectionOptions command, boolean inputIsTaken) {
         List<String> wanted = command.settings(console);
         KvClient kept = client;
         if (kept == null || !settings.equals(wanted)) {

@@ -1,13 +1,13 @@
 package io.lockstep.cli.command;
 
-import io.lockstep.cli.output.Shown;
+import io.lockstep.cli.output.ControlCharEscaper;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
 import java.util.Deque;
 
 /**
- * Standard error on a terminal, whose last line may show a {@link Progress}. Any other output erases that line first,
+ * Standard error on a terminal, whose last line may show a {@link ProgressIndicator}. Any other output erases that line first,
  * so commands need not know about it. The methods are synchronized, because the command's thread prints while the
  * progress thread draws.
  */
@@ -19,7 +19,7 @@ public final class StatusLine extends PrintStream {
 
     private final PrintStream terminal;
     /** The open progresses, newest first. Only the newest is drawn. */
-    private final Deque<Progress> running = new ArrayDeque<>();
+    private final Deque<ProgressIndicator> running = new ArrayDeque<>();
 
     private boolean isDrawn;
     /** Whether other output has left a line unfinished, which drawing would overwrite. */
@@ -64,19 +64,19 @@ public final class StatusLine extends PrintStream {
         }
     }
 
-    synchronized void begin(Progress progress) {
+    synchronized void begin(ProgressIndicator progress) {
         erase();
         running.push(progress);
     }
 
-    synchronized void draw(Progress progress, String text) {
+    synchronized void draw(ProgressIndicator progress, String text) {
         if (running.peek() == progress && !isInLine) {
-            send(ERASE + NO_WRAP + Shown.line(text) + WRAP);
+            send(ERASE + NO_WRAP + ControlCharEscaper.line(text) + WRAP);
             isDrawn = true;
         }
     }
 
-    synchronized void end(Progress progress) {
+    synchronized void end(ProgressIndicator progress) {
         running.remove(progress);
         isInLine = false; // the user's reply to a prompt ends the line without passing through this stream
         erase();

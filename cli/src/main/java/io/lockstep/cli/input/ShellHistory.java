@@ -1,6 +1,6 @@
 package io.lockstep.cli.input;
 
-import io.lockstep.proto.file.Posix;
+import io.lockstep.proto.file.PosixFiles;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -21,11 +21,11 @@ final class ShellHistory extends DefaultHistory {
     /** Creates the file with owner-only permissions, or restricts an existing file to its owner. */
     static void makeFile(Path file) {
         try {
-            Posix.createPrivateDirectories(file.toAbsolutePath().resolveSibling(""));
+            PosixFiles.createPrivateDirectories(file.toAbsolutePath().resolveSibling(""));
             if (Files.exists(file)) {
-                Posix.removePermissions(file, 0177);
+                PosixFiles.removePermissions(file, 0177);
             } else {
-                Files.createFile(file, Posix.permissions(file, "rw-------"));
+                Files.createFile(file, PosixFiles.permissions(file, "rw-------"));
             }
         } catch (IOException unusable) {
             throw new UncheckedIOException("cannot keep the shell's history in " + file, unusable);

@@ -44,7 +44,7 @@ final class AckOption {
                     + String.join(", ", header.getAckMissingSitesList()) + "; it reaches them when their links work");
             return CommandFailed.FAILED;
         }
-        String missing = HeaderNotes.missing(header, client);
+        String missing = ResponseHeaderNotes.missing(header, client);
         if (!missing.isEmpty()) {
             console.error(missing);
         }

@@ -4,13 +4,13 @@ import io.lockstep.api.DeleteRangeRequest;
 import io.lockstep.api.DeleteRangeResponse;
 import io.lockstep.cli.command.ClientCommand;
 import io.lockstep.cli.command.Console;
-import io.lockstep.cli.command.Waiting;
+import io.lockstep.cli.command.InterruptibleWait;
 import io.lockstep.cli.output.Format;
+import io.lockstep.cli.output.OutputBuffer;
 import io.lockstep.cli.output.SitePrinter;
-import io.lockstep.cli.output.Text;
-import io.lockstep.cli.usage.Bytes;
 import io.lockstep.cli.usage.CommandFailed;
 import io.lockstep.cli.usage.RangeOptions;
+import io.lockstep.cli.usage.RawArgumentBytes;
 import io.lockstep.client.KeyRange;
 import io.lockstep.client.KvClient;
 import org.jspecify.annotations.Nullable;
@@ -64,8 +64,8 @@ final class DelCommand extends ClientCommand {
     }
 
     @Override
-    public int run(KvClient client, Text out) {
-        DeleteRangeResponse answer = Waiting.on(client.raw().delete(request()));
+    public int run(KvClient client, OutputBuffer out) {
+        DeleteRangeResponse answer = InterruptibleWait.await(client.raw().delete(request()));
         if (answer.getHeader().hasRevisionKnown() && output.format == Format.simple) {
             out.line("accepted"); // the number of deleted keys is not known yet
         } else {
@@ -79,12 +79,12 @@ final class DelCommand extends ClientCommand {
         if (end != null && !range && console().terminal()) {
             console()
                     .note("kv: two keys are a range: deleted " + SitePrinter.number(deleted) + " from "
-                            + Bytes.quoted(key) + " up to " + Bytes.quoted(end)
+                            + RawArgumentBytes.quoted(key) + " up to " + RawArgumentBytes.quoted(end)
                             + ", which itself stays. For separate keys, run kv del for each");
         } else if (deleted == 0 && keys.isSingle(end)) {
-            new NearMiss(client, console()).ofKey(key);
+            new MissingPrefixFlagHint(client, console()).ofKey(key);
         } else if (deleted == 0 && keys.prefix) {
-            new NearMiss(client, console()).ofPrefix(key);
+            new MissingPrefixFlagHint(client, console()).ofPrefix(key);
         }
     }
 

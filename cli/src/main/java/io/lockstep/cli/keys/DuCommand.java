@@ -2,14 +2,14 @@ package io.lockstep.cli.keys;
 
 import io.lockstep.cli.command.ClientCommand;
 import io.lockstep.cli.command.Console;
-import io.lockstep.cli.command.Progress;
+import io.lockstep.cli.command.ProgressIndicator;
 import io.lockstep.cli.output.Format;
-import io.lockstep.cli.output.KeyLines;
-import io.lockstep.cli.output.Text;
-import io.lockstep.cli.output.UsageLines;
+import io.lockstep.cli.output.LsAndHistoryPrinter;
+import io.lockstep.cli.output.OutputBuffer;
+import io.lockstep.cli.output.PrefixUsagePrinter;
 import io.lockstep.cli.scan.UsageTree;
-import io.lockstep.cli.usage.Bytes;
 import io.lockstep.cli.usage.CommandFailed;
+import io.lockstep.cli.usage.RawArgumentBytes;
 import io.lockstep.client.ClientException;
 import io.lockstep.client.KeyRange;
 import io.lockstep.client.KvClient;
@@ -63,8 +63,8 @@ final class DuCommand extends ClientCommand {
     }
 
     @Override
-    public boolean prints(Format format) {
-        return KeyLines.has(format);
+    public boolean supportsFormat(Format format) {
+        return LsAndHistoryPrinter.has(format);
     }
 
     @Override
@@ -87,26 +87,31 @@ final class DuCommand extends ClientCommand {
     }
 
     @Override
-    public int run(KvClient client, Text out) {
-        UsageLines lines = new UsageLines(new KeyLines(output.format, output.hex));
+    public int run(KvClient client, OutputBuffer out) {
+        PrefixUsagePrinter lines = new PrefixUsagePrinter(new LsAndHistoryPrinter(output.format, output.hex));
         UsageTree tree = new UsageTree(
-                Bytes.of(prefix), new UsageTree.Shape(separator, depth, limit == 0 ? Integer.MAX_VALUE : limit));
+                RawArgumentBytes.of(prefix),
+                new UsageTree.Shape(separator, depth, limit == 0 ? Integer.MAX_VALUE : limit));
         AtomicLong keys = new AtomicLong();
-        try (Progress progress = Progress.of(console(), "counting")) {
-            client.raw().scan(read.first(KeyRange.prefix(Bytes.of(prefix))).build(), chunk -> {
-                chunk.getKvsList().forEach(tree::add);
-                progress.count(keys.addAndGet(chunk.getKvsCount()), 0, "keys");
-            });
+        try (ProgressIndicator progress = ProgressIndicator.of(console(), "counting")) {
+            client.raw()
+                    .scan(
+                            read.first(KeyRange.prefix(RawArgumentBytes.of(prefix)))
+                                    .build(),
+                            chunk -> {
+                                chunk.getKvsList().forEach(tree::add);
+                                progress.count(keys.addAndGet(chunk.getKvsCount()), 0, "keys");
+                            });
         } catch (ClientException failed) {
             if (keys.get() == 0) {
                 throw failed;
             }
             throw ReadOptions.incomplete(
-                    "count", failed, connection.who(console()).isPresent());
+                    "count", failed, connection.logInUser(console()).isPresent());
         }
         lines.print(out, tree.result());
         if (keys.get() == 0) {
-            new NearMiss(client, console()).ofPrefix(prefix);
+            new MissingPrefixFlagHint(client, console()).ofPrefix(prefix);
         }
         return CommandFailed.DONE;
     }

@@ -5,20 +5,20 @@ import io.lockstep.api.RangeResponse;
 import io.lockstep.api.mvcc.KeyValue;
 import io.lockstep.cli.command.ClientCommand;
 import io.lockstep.cli.command.Console;
+import io.lockstep.cli.command.InterruptibleWait;
 import io.lockstep.cli.command.OutputFile;
-import io.lockstep.cli.command.Progress;
-import io.lockstep.cli.command.Waiting;
+import io.lockstep.cli.command.ProgressIndicator;
 import io.lockstep.cli.output.ExportedKey;
+import io.lockstep.cli.output.OutputBuffer;
 import io.lockstep.cli.output.SitePrinter;
-import io.lockstep.cli.output.Text;
-import io.lockstep.cli.scan.KeyPages;
 import io.lockstep.cli.scan.LeaseLookup;
-import io.lockstep.cli.usage.Bytes;
+import io.lockstep.cli.scan.PagedKeyReader;
 import io.lockstep.cli.usage.CommandFailed;
+import io.lockstep.cli.usage.RawArgumentBytes;
 import io.lockstep.client.ClientException;
 import io.lockstep.client.KeyRange;
 import io.lockstep.client.KvClient;
-import io.lockstep.proto.failure.Reason;
+import io.lockstep.proto.failure.ExceptionMessages;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
@@ -79,7 +79,7 @@ final class ExportCommand extends ClientCommand {
         } catch (CommandFailed failed) {
             if (!hasBegun
                     && !console().terminal()
-                    && OutputFile.ofText(Bytes.text(file), console()).isStandardOutput()) {
+                    && OutputFile.ofText(RawArgumentBytes.text(file), console()).isStandardOutput()) {
                 markIncomplete(console().out());
             }
             throw failed;
@@ -97,39 +97,40 @@ final class ExportCommand extends ClientCommand {
     }
 
     @Override
-    public int run(KvClient client, Text out) {
-        KeyRange range = KeyRange.prefix(Bytes.of(prefix));
-        RangeResponse counted = Waiting.on(
+    public int run(KvClient client, OutputBuffer out) {
+        KeyRange range = KeyRange.prefix(RawArgumentBytes.of(prefix));
+        RangeResponse counted = InterruptibleWait.await(
                 client.raw().range(read.first(range).setCountOnly(true).build()));
         long revision = read.revisionOf(counted);
-        OutputFile target = OutputFile.ofText(Bytes.text(file), console());
+        OutputFile target = OutputFile.ofText(RawArgumentBytes.text(file), console());
         if (counted.getCount() == 0 && target.hasContent()) {
-            throw new CommandFailed("no key has the prefix " + Bytes.quoted(prefix) + ", so " + Bytes.text(file)
-                    + " stays as it is: check the prefix, or delete the file");
+            throw new CommandFailed("no key has the prefix " + RawArgumentBytes.quoted(prefix) + ", so "
+                    + RawArgumentBytes.text(file) + " stays as it is: check the prefix, or delete the file");
         }
         hasBegun = true;
         try {
-            target.write(stream -> write(client, new KeyPages(client, revision, range), counted.getCount(), stream));
+            target.write(
+                    stream -> write(client, new PagedKeyReader(client, revision, range), counted.getCount(), stream));
         } catch (ClientException failed) {
             throw ReadOptions.incomplete(
-                    "export", failed, connection.who(console()).isPresent());
+                    "export", failed, connection.logInUser(console()).isPresent());
         } catch (IOException failed) {
             throw target.isStandardOutput()
                     ? new UncheckedIOException(failed)
-                    : new CommandFailed("nothing was exported: " + Reason.of(failed));
+                    : new CommandFailed("nothing was exported: " + ExceptionMessages.of(failed));
         }
         if (!target.isStandardOutput()) {
             out.line("exported " + SitePrinter.number(counted.getCount()) + " keys at revision " + revision + " to "
-                    + Bytes.text(file));
+                    + RawArgumentBytes.text(file));
         }
         if (counted.getCount() == 0) {
-            console().note("no key has the prefix " + Bytes.quoted(prefix));
+            console().note("no key has the prefix " + RawArgumentBytes.quoted(prefix));
         }
         return CommandFailed.DONE;
     }
 
-    private void write(KvClient client, KeyPages pages, long total, OutputStream stream) throws IOException {
-        try (Progress progress = Progress.of(console(), "exporting")) {
+    private void write(KvClient client, PagedKeyReader pages, long total, OutputStream stream) throws IOException {
+        try (ProgressIndicator progress = ProgressIndicator.of(console(), "exporting")) {
             long done = 0;
             for (List<KeyValue> page = pages.next(); !page.isEmpty(); page = pages.next()) {
                 lines(client, page).writeTo(stream);
@@ -149,7 +150,7 @@ final class ExportCommand extends ClientCommand {
         stream.flush();
     }
 
-    private Text lines(KvClient client, List<KeyValue> page) {
+    private OutputBuffer lines(KvClient client, List<KeyValue> page) {
         Map<Long, LeaseTimeToLiveResponse> leases = LeaseLookup.of(
                 client,
                 page.stream()
@@ -157,7 +158,7 @@ final class ExportCommand extends ClientCommand {
                         .filter(id -> id != 0)
                         .distinct()
                         .toList());
-        Text lines = console().text();
+        OutputBuffer lines = console().text();
         for (KeyValue key : page) {
             // A lease that has ended since the exported revision has no TTL, so it is exported with a TTL of one
             // second.

@@ -4,9 +4,9 @@ import static io.lockstep.cli.input.JsonFields.require;
 
 import com.google.protobuf.ByteString;
 import io.lockstep.cli.input.JsonFields;
-import io.lockstep.cli.input.JsonObjects;
+import io.lockstep.cli.input.JsonObjectReader;
 import io.lockstep.cli.output.ExportedKey;
-import io.lockstep.cli.output.Go;
+import io.lockstep.cli.output.GoStyleFormat;
 import java.io.InputStream;
 import java.util.Optional;
 
@@ -18,13 +18,13 @@ final class ExportReader {
     /** The longest lease that a server grants. */
     private static final long MAX_TTL_SECONDS = 9_000_000_000L;
 
-    private final JsonObjects objects;
+    private final JsonObjectReader objects;
     private final ByteString prefix;
     private final ByteString newPrefix;
 
     /** @param prefix the prefix that every key must have; it is replaced by {@code newPrefix} */
     ExportReader(InputStream file, ByteString prefix, ByteString newPrefix) {
-        this.objects = new JsonObjects(file);
+        this.objects = new JsonObjectReader(file);
         this.prefix = prefix;
         this.newPrefix = newPrefix;
     }
@@ -53,7 +53,8 @@ final class ExportReader {
                 "\"lease\" and \"ttl\" belong together; remove both for a key that never expires");
         require(ttl <= MAX_TTL_SECONDS, "\"ttl\" is " + ttl + "; it may be " + MAX_TTL_SECONDS + " seconds at most");
         if (!key.startsWith(prefix)) {
-            throw new IllegalArgumentException("the key " + Go.quote(key) + " lacks the prefix " + Go.quote(prefix));
+            throw new IllegalArgumentException(
+                    "the key " + GoStyleFormat.quote(key) + " lacks the prefix " + GoStyleFormat.quote(prefix));
         }
         ByteString renamed = newPrefix.concat(key.substring(prefix.size()));
         require(!renamed.isEmpty(), "the key is empty without its prefix");

@@ -6,16 +6,16 @@ import io.lockstep.api.RangeRequest.SortTarget;
 import io.lockstep.api.RangeResponse;
 import io.lockstep.cli.command.ClientCommand;
 import io.lockstep.cli.command.Console;
-import io.lockstep.cli.command.Explain;
-import io.lockstep.cli.command.Moments;
+import io.lockstep.cli.command.ErrorExplainer;
+import io.lockstep.cli.command.TimeToRevisionLookup;
 import io.lockstep.cli.output.Format;
-import io.lockstep.cli.output.Text;
-import io.lockstep.cli.usage.Bytes;
+import io.lockstep.cli.output.OutputBuffer;
 import io.lockstep.cli.usage.CommandFailed;
 import io.lockstep.cli.usage.ConsistencyConverter;
-import io.lockstep.cli.usage.Past;
+import io.lockstep.cli.usage.HumanTimeParser;
 import io.lockstep.cli.usage.RangeOptions;
-import io.lockstep.cli.usage.When;
+import io.lockstep.cli.usage.RawArgumentBytes;
+import io.lockstep.cli.usage.TimeOrRevision;
 import io.lockstep.client.ClientException;
 import io.lockstep.client.Consistency;
 import io.lockstep.client.GetOptions;
@@ -75,7 +75,7 @@ final class GetCommand extends ClientCommand {
     @Option(
             names = "--at",
             paramLabel = "TIME|N",
-            description = "Read as of this time, such as " + When.EXAMPLES + "; or at this revision.")
+            description = "Read as of this time, such as " + HumanTimeParser.EXAMPLES + "; or at this revision.")
     @Nullable
     String at;
 
@@ -122,15 +122,15 @@ final class GetCommand extends ClientCommand {
             description = "Print on standard error how stale the result may be, and how it was served.")
     boolean showStaleness;
 
-    private @Nullable Past past;
+    private @Nullable TimeOrRevision past;
 
     GetCommand(Console console) {
         super(console);
     }
 
     @Override
-    public boolean prints(Format format) {
-        return !valueOnly && !raw && super.prints(format);
+    public boolean supportsFormat(Format format) {
+        return !valueOnly && !raw && super.supportsFormat(format);
     }
 
     @Override
@@ -146,7 +146,7 @@ final class GetCommand extends ClientCommand {
         if (at != null && revision != 0) {
             throw CommandFailed.usage("--at and --rev both select a revision: choose one");
         }
-        past = at == null ? null : Past.of("--at", at);
+        past = at == null ? null : TimeOrRevision.of("--at", at);
         if (limit < 0) {
             throw CommandFailed.usage("--limit is " + limit + "; it must be 0 (no limit) or more");
         }
@@ -192,17 +192,18 @@ final class GetCommand extends ClientCommand {
     }
 
     @Override
-    public int run(KvClient client, Text out) {
+    public int run(KvClient client, OutputBuffer out) {
         if (past != null) {
-            revision = new Moments(client, console()).revisionAt(past, "only a backup or an archive has older values");
+            revision = new TimeToRevisionLookup(client, console())
+                    .revisionAt(past, "only a backup or an archive has older values");
         }
         RangeResponse answer;
         try {
             answer = read(client);
         } catch (ClientException failed) {
             long atLeast = request().getMinRevision();
-            if (Explain.isFuture(failed) && atLeast > Math.max(0, revision)) {
-                throw Explain.advised(
+            if (ErrorExplainer.isFutureRevision(failed) && atLeast > Math.max(0, revision)) {
+                throw ErrorExplainer.withAdvice(
                         failed,
                         "the store has not reached revision " + atLeast
                                 + ": give --consistency a revision that this cluster has returned");
@@ -211,8 +212,8 @@ final class GetCommand extends ClientCommand {
         }
         if (raw) {
             if (answer.getKvsCount() == 0) {
-                throw new CommandFailed(
-                        "there is no key " + Bytes.quoted(key) + (revision > 0 ? " at revision " + revision : ""));
+                throw new CommandFailed("there is no key " + RawArgumentBytes.quoted(key)
+                        + (revision > 0 ? " at revision " + revision : ""));
             }
             out.addLines(answer.getKvs(0).getValue());
         } else if (countOnly && output.format == Format.simple) {
@@ -222,16 +223,16 @@ final class GetCommand extends ClientCommand {
             output.format.printer(output.hex, valueOnly).get(out, answer);
         }
         if (answer.getCount() == 0 && revision <= 0 && keys.isSingle(end)) {
-            new NearMiss(client, console()).ofKey(key);
+            new MissingPrefixFlagHint(client, console()).ofKey(key);
         } else if (answer.getCount() == 0 && keys.prefix) {
-            new NearMiss(client, console()).ofPrefix(key);
+            new MissingPrefixFlagHint(client, console()).ofPrefix(key);
         } else if (answer.getCount() == 0 && end != null && console().terminal()) {
             console()
-                    .note("kv: no key is in the range from " + Bytes.quoted(key) + " up to " + Bytes.quoted(end)
-                            + ": a second word is the end of a range, not another key");
+                    .note("kv: no key is in the range from " + RawArgumentBytes.quoted(key) + " up to "
+                            + RawArgumentBytes.quoted(end) + ": a second word is the end of a range, not another key");
         }
         if (showStaleness) {
-            console().note(HeaderNotes.staleness(answer.getHeader(), client));
+            console().note(ResponseHeaderNotes.staleness(answer.getHeader(), client));
         }
         return CommandFailed.DONE;
     }
@@ -241,7 +242,7 @@ final class GetCommand extends ClientCommand {
         RangeResponse.Builder answer = RangeResponse.newBuilder();
         client.raw().scan(request(), chunk -> {
             if (output.format == Format.simple && !raw) {
-                Text keys = console().text();
+                OutputBuffer keys = console().text();
                 output.format.printer(output.hex, valueOnly).get(keys, chunk);
                 print(keys);
                 answer.mergeFrom(chunk).clearKvs();
@@ -253,7 +254,7 @@ final class GetCommand extends ClientCommand {
     }
 
     RangeRequest request() {
-        return options().toRequest(Bytes.of(key));
+        return options().toRequest(RawArgumentBytes.of(key));
     }
 
     private GetOptions options() {
@@ -267,7 +268,7 @@ final class GetCommand extends ClientCommand {
         } else if (keys.fromKey) {
             options = options.fromKey();
         } else if (end != null) {
-            options = options.range(Bytes.of(end));
+            options = options.range(RawArgumentBytes.of(end));
         }
         options = keysOnly ? options.keysOnly() : options;
         return countOnly ? options.countOnly() : options;

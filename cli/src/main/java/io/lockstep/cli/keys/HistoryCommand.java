@@ -3,17 +3,17 @@ package io.lockstep.cli.keys;
 import io.lockstep.api.RangeResponse;
 import io.lockstep.cli.command.ClientCommand;
 import io.lockstep.cli.command.Console;
-import io.lockstep.cli.command.Moments;
-import io.lockstep.cli.command.Progress;
-import io.lockstep.cli.command.Waiting;
+import io.lockstep.cli.command.InterruptibleWait;
+import io.lockstep.cli.command.ProgressIndicator;
+import io.lockstep.cli.command.TimeToRevisionLookup;
 import io.lockstep.cli.output.Format;
-import io.lockstep.cli.output.KeyLines;
-import io.lockstep.cli.output.Text;
-import io.lockstep.cli.usage.Bytes;
+import io.lockstep.cli.output.LsAndHistoryPrinter;
+import io.lockstep.cli.output.OutputBuffer;
 import io.lockstep.cli.usage.CommandFailed;
-import io.lockstep.cli.usage.Past;
+import io.lockstep.cli.usage.HumanTimeParser;
 import io.lockstep.cli.usage.RangeOptions;
-import io.lockstep.cli.usage.When;
+import io.lockstep.cli.usage.RawArgumentBytes;
+import io.lockstep.cli.usage.TimeOrRevision;
 import io.lockstep.client.Change;
 import io.lockstep.client.ClientException;
 import io.lockstep.client.KeyRange;
@@ -53,8 +53,8 @@ final class HistoryCommand extends ClientCommand {
     @Option(
             names = "--since",
             paramLabel = "TIME|N",
-            description =
-                    "Print only changes from this time on, such as " + When.EXAMPLES + "; or from this revision on.")
+            description = "Print only changes from this time on, such as " + HumanTimeParser.EXAMPLES
+                    + "; or from this revision on.")
     @Nullable
     String since;
 
@@ -71,27 +71,27 @@ final class HistoryCommand extends ClientCommand {
 
     private final Deque<Change> lastChanges = new ArrayDeque<>();
     private long changes;
-    private @Nullable Past start;
+    private @Nullable TimeOrRevision start;
 
     HistoryCommand(Console console) {
         super(console);
     }
 
     @Override
-    public boolean prints(Format format) {
-        return KeyLines.has(format);
+    public boolean supportsFormat(Format format) {
+        return LsAndHistoryPrinter.has(format);
     }
 
     @Override
-    public Progress progress() {
-        return Progress.of(console(), "searching the history");
+    public ProgressIndicator progress() {
+        return ProgressIndicator.of(console(), "searching the history");
     }
 
     @Override
     public void check() {
         read.check();
         keys.check(key, null);
-        start = since == null ? null : Past.of("--since", since);
+        start = since == null ? null : TimeOrRevision.of("--since", since);
         if (start != null && read.revision > 0 && start.revision() > read.revision) {
             throw CommandFailed.usage(
                     "--since " + start.revision() + " lies after --rev " + read.revision + ", where the list ends");
@@ -111,25 +111,25 @@ final class HistoryCommand extends ClientCommand {
     }
 
     @Override
-    public int run(KvClient client, Text out) {
-        KeyLines lines = new KeyLines(output.format, output.hex);
-        RangeResponse now = Waiting.on(client.raw()
+    public int run(KvClient client, OutputBuffer out) {
+        LsAndHistoryPrinter lines = new LsAndHistoryPrinter(output.format, output.hex);
+        RangeResponse now = InterruptibleWait.await(client.raw()
                 .range(read.first(KeyRange.single(keys.of(key, null).key()))
                         .setKeysOnly(true)
                         .build()));
-        long first = start == null ? 0 : new Moments(client, console()).firstSince(start);
+        long first = start == null ? 0 : new TimeToRevisionLookup(client, console()).firstSince(start);
         long compacted;
         try {
             compacted = client.keys()
                     .history(keys.of(key, null), first, read.revisionOf(now), change -> take(change, lines));
         } catch (ClientException failed) {
             throw ReadOptions.incomplete(
-                    "history", failed, connection.who(console()).isPresent());
+                    "history", failed, connection.logInUser(console()).isPresent());
         }
         lastChanges.forEach(change -> print(change, lines));
         if (changes == 0) {
             String what = (keys.isSingle(null) ? "the key " : keys.prefix ? "the prefix " : "the range from ")
-                    + Bytes.quoted(key);
+                    + RawArgumentBytes.quoted(key);
             console()
                     .note(what + " has no history" + (start == null ? "" : " since " + start.inWords())
                             + (keys.isSingle(null) && key.endsWith("/")
@@ -142,7 +142,7 @@ final class HistoryCommand extends ClientCommand {
         return CommandFailed.DONE;
     }
 
-    private void take(Change change, KeyLines lines) {
+    private void take(Change change, LsAndHistoryPrinter lines) {
         changes++;
         if (limit == 0) {
             print(change, lines);
@@ -154,8 +154,8 @@ final class HistoryCommand extends ClientCommand {
         }
     }
 
-    private void print(Change change, KeyLines lines) {
-        Text line = console().text();
+    private void print(Change change, LsAndHistoryPrinter lines) {
+        OutputBuffer line = console().text();
         lines.change(line, change, isLong);
         print(line);
     }

@@ -1,20 +1,20 @@
 package io.lockstep.cli.keys;
 
-import io.lockstep.cli.bulk.WriteCheck;
+import io.lockstep.cli.bulk.WritePreflightCheck;
 import io.lockstep.cli.command.ClientCommand;
 import io.lockstep.cli.command.Console;
-import io.lockstep.cli.command.Explain;
-import io.lockstep.cli.command.Progress;
-import io.lockstep.cli.input.InputFile;
+import io.lockstep.cli.command.ErrorExplainer;
+import io.lockstep.cli.command.ProgressIndicator;
+import io.lockstep.cli.input.RereadableInput;
 import io.lockstep.cli.output.ExportedKey;
+import io.lockstep.cli.output.OutputBuffer;
 import io.lockstep.cli.output.SitePrinter;
-import io.lockstep.cli.output.Text;
-import io.lockstep.cli.usage.Bytes;
 import io.lockstep.cli.usage.CommandFailed;
+import io.lockstep.cli.usage.RawArgumentBytes;
 import io.lockstep.client.ClientException;
 import io.lockstep.client.KvClient;
 import io.lockstep.client.UnknownOutcome;
-import io.lockstep.proto.failure.Reason;
+import io.lockstep.proto.failure.ExceptionMessages;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
@@ -69,13 +69,14 @@ final class ImportKeysCommand extends ClientCommand {
     }
 
     @Override
-    public int run(KvClient client, Text out) {
-        KeyWriter writer = new KeyWriter(client);
-        try (InputFile input = open()) {
-            CheckedExport checked = check(
+    public int run(KvClient client, OutputBuffer out) {
+        ImportBatchWriter writer = new ImportBatchWriter(client);
+        try (RereadableInput input = open()) {
+            ExportFileValidation checked = check(
                     input,
                     writer,
-                    new WriteCheck(client, connection.who(console()).isPresent()));
+                    new WritePreflightCheck(
+                            client, connection.logInUser(console()).isPresent()));
             if (!dryRun) {
                 write(input, writer, checked.keys());
             }
@@ -85,28 +86,35 @@ final class ImportKeysCommand extends ClientCommand {
                             : ", of which " + SitePrinter.number(checked.leased()) + " end with their leases"));
             return CommandFailed.DONE;
         } catch (IOException | UncheckedIOException unreadable) {
-            throw stopped(writer, Reason.of(unreadable));
+            throw stopped(writer, ExceptionMessages.of(unreadable));
         }
     }
 
-    private InputFile open() throws IOException {
+    private RereadableInput open() throws IOException {
         if (!readsInput()) {
-            return InputFile.of(console().resolve(Bytes.text(file)));
+            return RereadableInput.of(console().resolve(RawArgumentBytes.text(file)));
         }
         console().prompt("Paste the lines, and end them with Ctrl-D:");
-        return InputFile.copyOf(console().in());
+        return RereadableInput.copyOf(console().in());
     }
 
-    private ExportReader reader(InputFile input) throws IOException {
-        return new ExportReader(input.fromStart(), Bytes.of(prefix), Bytes.of(newPrefix == null ? prefix : newPrefix));
+    private ExportReader reader(RereadableInput input) throws IOException {
+        return new ExportReader(
+                input.fromStart(),
+                RawArgumentBytes.of(prefix),
+                RawArgumentBytes.of(newPrefix == null ? prefix : newPrefix));
     }
 
-    private CheckedExport check(InputFile input, KeyWriter writer, WriteCheck check) throws IOException {
-        boolean isTyped = readsInput() && console().isTyped();
-        try (Progress progress = isTyped ? Progress.paused(console()) : Progress.of(console(), "checking")) {
+    private ExportFileValidation check(RereadableInput input, ImportBatchWriter writer, WritePreflightCheck check)
+            throws IOException {
+        boolean isTyped = readsInput() && console().isInteractive();
+        try (ProgressIndicator progress =
+                isTyped ? ProgressIndicator.paused(console()) : ProgressIndicator.of(console(), "checking")) {
             ExportReader reader = reader(input);
-            CheckedExport checked = CheckedExport.of(
-                    reader, progress, key -> check.add(KeyWriter.planned(key, name() + ": line " + reader.line())));
+            ExportFileValidation checked = ExportFileValidation.of(
+                    reader,
+                    progress,
+                    key -> check.add(ImportBatchWriter.planned(key, name() + ": line " + reader.line())));
             check.finish();
             return checked;
         } catch (IllegalArgumentException wrong) {
@@ -120,14 +128,14 @@ final class ImportKeysCommand extends ClientCommand {
     }
 
     /** Recognises a backup of Lockstep by its first line, and a snapshot of etcd by bbolt's magic number. */
-    private static boolean isBackup(InputFile input) throws IOException {
+    private static boolean isBackup(RereadableInput input) throws IOException {
         String head = new String(input.fromStart().readNBytes(20), StandardCharsets.ISO_8859_1);
         return head.startsWith("LOCKSTEP BACKUP\n") || head.startsWith("\u00ed\u00da\f\u00ed", 16);
     }
 
-    private void write(InputFile input, KeyWriter writer, long total) throws IOException {
+    private void write(RereadableInput input, ImportBatchWriter writer, long total) throws IOException {
         ExportReader reader = reader(input);
-        try (Progress progress = Progress.of(console(), "importing")) {
+        try (ProgressIndicator progress = ProgressIndicator.of(console(), "importing")) {
             for (Optional<ExportedKey> key = reader.next(); key.isPresent(); key = reader.next()) {
                 writer.add(key.get());
                 progress.count(writer.written(), total, "keys");
@@ -138,7 +146,9 @@ final class ImportKeysCommand extends ClientCommand {
                     + " keys: " + explained(unknown));
         } catch (ClientException failed) {
             throw stopped(
-                    writer, Explain.midway(failed, connection.who(console()).isPresent()));
+                    writer,
+                    ErrorExplainer.afterEarlierSuccess(
+                            failed, connection.logInUser(console()).isPresent()));
         } catch (IllegalArgumentException wrong) {
             throw stopped(writer, name() + " has changed since it was checked: " + wrong.getMessage());
         }
@@ -148,16 +158,16 @@ final class ImportKeysCommand extends ClientCommand {
     }
 
     private String explained(ClientException failed) {
-        return failed instanceof UnknownOutcome && !Explain.isNoSpace(failed)
+        return failed instanceof UnknownOutcome && !ErrorExplainer.isNoSpace(failed)
                 ? failed.reason() + "; it is safe to run the command again"
-                : Explain.failure(failed, connection.who(console()).isPresent());
+                : ErrorExplainer.failure(failed, connection.logInUser(console()).isPresent());
     }
 
     private String name() {
-        return readsInput() ? "standard input" : Bytes.text(file);
+        return readsInput() ? "standard input" : RawArgumentBytes.text(file);
     }
 
-    private static CommandFailed stopped(KeyWriter writer, String why) {
+    private static CommandFailed stopped(ImportBatchWriter writer, String why) {
         return new CommandFailed((writer.written() == 0
                         ? "nothing was written: "
                         : "the import stopped after " + SitePrinter.number(writer.written()) + " keys: ")

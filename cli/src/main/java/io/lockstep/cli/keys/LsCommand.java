@@ -4,15 +4,15 @@ import io.lockstep.api.RangeRequest;
 import io.lockstep.api.RangeResponse;
 import io.lockstep.cli.command.ClientCommand;
 import io.lockstep.cli.command.Console;
-import io.lockstep.cli.command.Waiting;
+import io.lockstep.cli.command.InterruptibleWait;
 import io.lockstep.cli.output.Format;
-import io.lockstep.cli.output.KeyLines;
-import io.lockstep.cli.output.Text;
-import io.lockstep.cli.scan.Children;
-import io.lockstep.cli.scan.Children.Child;
-import io.lockstep.cli.scan.KeyPages;
-import io.lockstep.cli.usage.Bytes;
+import io.lockstep.cli.output.LsAndHistoryPrinter;
+import io.lockstep.cli.output.OutputBuffer;
+import io.lockstep.cli.scan.PagedKeyReader;
+import io.lockstep.cli.scan.PrefixChildrenScan;
+import io.lockstep.cli.scan.PrefixChildrenScan.Child;
 import io.lockstep.cli.usage.CommandFailed;
+import io.lockstep.cli.usage.RawArgumentBytes;
 import io.lockstep.client.ClientException;
 import io.lockstep.client.KvClient;
 import java.util.List;
@@ -60,8 +60,8 @@ final class LsCommand extends ClientCommand {
     }
 
     @Override
-    public boolean prints(Format format) {
-        return KeyLines.has(format);
+    public boolean supportsFormat(Format format) {
+        return LsAndHistoryPrinter.has(format);
     }
 
     @Override
@@ -81,34 +81,34 @@ final class LsCommand extends ClientCommand {
     }
 
     @Override
-    public int run(KvClient client, Text out) {
-        KeyLines lines = new KeyLines(output.format, output.hex);
-        Children children = new Children(Bytes.of(prefix), separator);
+    public int run(KvClient client, OutputBuffer out) {
+        LsAndHistoryPrinter lines = new LsAndHistoryPrinter(output.format, output.hex);
+        PrefixChildrenScan children = new PrefixChildrenScan(RawArgumentBytes.of(prefix), separator);
         RangeResponse first = page(client, read.first(children.range()), children);
         long revision = read.revisionOf(first);
         if (first.getKvsCount() == 0) {
-            new NearMiss(client, console()).ofPrefix(prefix);
+            new MissingPrefixFlagHint(client, console()).ofPrefix(prefix);
         }
         long left = limit == 0 ? Long.MAX_VALUE : limit;
         try {
             for (List<Child> found = children.onPage(first); ; ) {
-                Text text = console().text();
+                OutputBuffer text = console().text();
                 found.stream().limit(left).forEach(child -> lines.child(text, child.name(), child.isPrefix()));
                 print(text);
                 left -= found.size();
                 if (children.isComplete() || left <= 0) {
                     return CommandFailed.DONE;
                 }
-                found = children.onPage(page(client, KeyPages.at(revision, children.range()), children));
+                found = children.onPage(page(client, PagedKeyReader.at(revision, children.range()), children));
             }
         } catch (ClientException failed) {
             throw ReadOptions.incomplete(
-                    "list", failed, connection.who(console()).isPresent());
+                    "list", failed, connection.logInUser(console()).isPresent());
         }
     }
 
-    private static RangeResponse page(KvClient client, RangeRequest.Builder request, Children children) {
-        return Waiting.on(client.raw()
+    private static RangeResponse page(KvClient client, RangeRequest.Builder request, PrefixChildrenScan children) {
+        return InterruptibleWait.await(client.raw()
                 .range(request.setKeysOnly(true).setLimit(children.limit()).build()));
     }
 }

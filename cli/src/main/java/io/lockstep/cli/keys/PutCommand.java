@@ -5,13 +5,13 @@ import io.lockstep.api.PutRequest;
 import io.lockstep.api.PutResponse;
 import io.lockstep.cli.command.ClientCommand;
 import io.lockstep.cli.command.Console;
-import io.lockstep.cli.command.Progress;
-import io.lockstep.cli.command.Waiting;
-import io.lockstep.cli.output.Text;
-import io.lockstep.cli.usage.Bytes;
+import io.lockstep.cli.command.InterruptibleWait;
+import io.lockstep.cli.command.ProgressIndicator;
+import io.lockstep.cli.output.OutputBuffer;
 import io.lockstep.cli.usage.CommandFailed;
-import io.lockstep.cli.usage.LeaseId;
-import io.lockstep.cli.usage.SecondsConverter;
+import io.lockstep.cli.usage.LeaseIdParser;
+import io.lockstep.cli.usage.RawArgumentBytes;
+import io.lockstep.cli.usage.TtlSecondsConverter;
 import io.lockstep.client.KvClient;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -58,7 +58,7 @@ final class PutCommand extends ClientCommand {
     @Option(
             names = "--ttl",
             paramLabel = "TIME",
-            converter = SecondsConverter.class,
+            converter = TtlSecondsConverter.class,
             description = "Delete the key after this time: seconds, or a duration such as 30m.")
     @Nullable
     Long ttlSeconds;
@@ -102,8 +102,8 @@ final class PutCommand extends ClientCommand {
     }
 
     @Override
-    public int run(KvClient client, Text out) {
-        PutResponse answer = Waiting.on(client.raw().put(request()));
+    public int run(KvClient client, OutputBuffer out) {
+        PutResponse answer = InterruptibleWait.await(client.raw().put(request()));
         output.printer().put(out, answer);
         if ("-".equals(value) && console().terminal()) {
             console().note("kv: the value is now \"-\"; to read it from standard input, leave VALUE out");
@@ -113,8 +113,8 @@ final class PutCommand extends ClientCommand {
 
     PutRequest request() {
         return PutRequest.newBuilder()
-                .setKey(Bytes.of(key))
-                .setValue(keepValue ? ByteString.EMPTY : value == null ? fromInput() : Bytes.of(value))
+                .setKey(RawArgumentBytes.of(key))
+                .setValue(keepValue ? ByteString.EMPTY : value == null ? fromInput() : RawArgumentBytes.of(value))
                 .setLease(leaseId())
                 .setTtl(ttlSeconds == null ? 0 : ttlSeconds)
                 .setPrevKv(previous)
@@ -129,15 +129,16 @@ final class PutCommand extends ClientCommand {
             return 0;
         }
         try {
-            return LeaseId.parse(lease);
+            return LeaseIdParser.parse(lease);
         } catch (NumberFormatException bad) {
-            throw CommandFailed.usage("--lease " + Bytes.quoted(lease) + " is not a lease id: write it in hexadecimal");
+            throw CommandFailed.usage(
+                    "--lease " + RawArgumentBytes.quoted(lease) + " is not a lease id: write it in hexadecimal");
         }
     }
 
     private ByteString fromInput() {
         console().prompt("Type the value, and end it with Ctrl-D:");
-        try (Progress unused = Progress.paused(console())) {
+        try (ProgressIndicator unused = ProgressIndicator.paused(console())) {
             // ByteString.readFrom reads again after the end of input, and so would need a second Ctrl-D.
             ByteString read = ByteString.copyFrom(console().in().readNBytes(MAX_VALUE_BYTES + 1));
             if (read.size() > MAX_VALUE_BYTES) {

@@ -3,7 +3,7 @@ package io.lockstep.cli.keys;
 import io.grpc.Status;
 import io.lockstep.api.RangeRequest;
 import io.lockstep.api.RangeResponse;
-import io.lockstep.cli.command.Explain;
+import io.lockstep.cli.command.ErrorExplainer;
 import io.lockstep.cli.usage.CommandFailed;
 import io.lockstep.cli.usage.ConsistencyConverter;
 import io.lockstep.client.ClientException;
@@ -51,6 +51,6 @@ final class ReadOptions {
         return new CommandFailed("the " + what + " is incomplete: "
                 + (failed.code() == Status.Code.OUT_OF_RANGE
                         ? "the cluster compacted its history while it was read; run the command again"
-                        : Explain.midway(failed, loggedIn)));
+                        : ErrorExplainer.afterEarlierSuccess(failed, loggedIn)));
     }
 }

@@ -3,9 +3,9 @@ package io.lockstep.cli.keys;
 import io.lockstep.api.TxnRequest;
 import io.lockstep.cli.command.ClientCommand;
 import io.lockstep.cli.command.Console;
-import io.lockstep.cli.command.Progress;
-import io.lockstep.cli.command.Waiting;
-import io.lockstep.cli.output.Text;
+import io.lockstep.cli.command.InterruptibleWait;
+import io.lockstep.cli.command.ProgressIndicator;
+import io.lockstep.cli.output.OutputBuffer;
 import io.lockstep.cli.usage.CommandFailed;
 import io.lockstep.client.KvClient;
 import java.io.IOException;
@@ -50,14 +50,14 @@ final class TxnCommand extends ClientCommand {
     }
 
     @Override
-    public int run(KvClient client, Text out) {
+    public int run(KvClient client, OutputBuffer out) {
         TxnRequest request;
-        try (Progress unused = Progress.paused(console())) {
-            request = new TxnInput(console(), interactive).read();
+        try (ProgressIndicator unused = ProgressIndicator.paused(console())) {
+            request = new TxnParser(console(), interactive).read();
         } catch (IOException unreadable) {
             throw new UncheckedIOException("cannot read the transaction from standard input", unreadable);
         }
-        output.printer().txn(out, Waiting.on(client.raw().txn(request)));
+        output.printer().txn(out, InterruptibleWait.await(client.raw().txn(request)));
         return CommandFailed.DONE;
     }
 }

@@ -5,14 +5,14 @@ import io.lockstep.api.WatchResponse;
 import io.lockstep.api.mvcc.Event;
 import io.lockstep.cli.command.ClientCommand;
 import io.lockstep.cli.command.Console;
-import io.lockstep.cli.command.Waiting;
+import io.lockstep.cli.command.InterruptibleWait;
 import io.lockstep.cli.output.Format;
-import io.lockstep.cli.output.Go;
-import io.lockstep.cli.output.Text;
+import io.lockstep.cli.output.GoStyleFormat;
+import io.lockstep.cli.output.OutputBuffer;
 import io.lockstep.cli.usage.BooleanConverter;
-import io.lockstep.cli.usage.Bytes;
 import io.lockstep.cli.usage.CommandFailed;
 import io.lockstep.cli.usage.RangeOptions;
+import io.lockstep.cli.usage.RawArgumentBytes;
 import io.lockstep.client.ConnectionState;
 import io.lockstep.client.KeyRange;
 import io.lockstep.client.KvClient;
@@ -94,13 +94,13 @@ public final class WatchCommand extends ClientCommand {
             return before; // The full parse of the arguments reports the mistake later.
         }
         command = words.subList(dashes + 1, words.size()).stream()
-                .map(Bytes::text)
+                .map(RawArgumentBytes::text)
                 .toList();
         return before;
     }
 
     @Override
-    public boolean lasts() {
+    public boolean isLongRunning() {
         return true;
     }
 
@@ -113,7 +113,7 @@ public final class WatchCommand extends ClientCommand {
     }
 
     @Override
-    public int run(KvClient client, Text out) {
+    public int run(KvClient client, OutputBuffer out) {
         if (output.format == Format.table) {
             output.printer().watch(console().text(), WatchResponse.getDefaultInstance());
         }
@@ -128,7 +128,7 @@ public final class WatchCommand extends ClientCommand {
         CompletableFuture<String> ended = new CompletableFuture<>();
         try (Watch watch = client.raw().watch(request, new Printing(ended));
                 Registration unused = client.onConnectionChange(this::noteOutage)) {
-            throw new CommandFailed("watch was canceled (" + Waiting.on(ended) + ")");
+            throw new CommandFailed("watch was canceled (" + InterruptibleWait.await(ended) + ")");
         }
     }
 
@@ -174,7 +174,7 @@ public final class WatchCommand extends ClientCommand {
     }
 
     private void print(WatchResponse answer) {
-        Text text = console().text();
+        OutputBuffer text = console().text();
         if (answer.getEventsCount() == 0 && !answer.getCanceled()) {
             text.line("progress notify: " + answer.getHeader().getRevision());
         }
@@ -202,8 +202,8 @@ public final class WatchCommand extends ClientCommand {
         Map<String, String> environment = builder.environment();
         environment.put("ETCD_WATCH_REVISION", Long.toString(revision));
         environment.put("ETCD_WATCH_EVENT_TYPE", '"' + event.getType().name() + '"');
-        environment.put("ETCD_WATCH_KEY", Go.quote(event.getKv().getKey()));
-        environment.put("ETCD_WATCH_VALUE", Go.quote(event.getKv().getValue()));
+        environment.put("ETCD_WATCH_KEY", GoStyleFormat.quote(event.getKv().getKey()));
+        environment.put("ETCD_WATCH_VALUE", GoStyleFormat.quote(event.getKv().getValue()));
         int exitCode = builder.start().onExit().join().exitValue();
         if (exitCode != 0) {
             console().note("\"" + command.get(0) + "\" ended with " + exitCode);

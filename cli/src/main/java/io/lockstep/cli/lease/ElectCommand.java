@@ -3,12 +3,12 @@ package io.lockstep.cli.lease;
 import io.lockstep.api.RangeResponse;
 import io.lockstep.cli.command.ClientCommand;
 import io.lockstep.cli.command.Console;
-import io.lockstep.cli.command.Progress;
-import io.lockstep.cli.command.Waiting;
-import io.lockstep.cli.output.Text;
-import io.lockstep.cli.usage.Bytes;
+import io.lockstep.cli.command.InterruptibleWait;
+import io.lockstep.cli.command.ProgressIndicator;
+import io.lockstep.cli.output.OutputBuffer;
 import io.lockstep.cli.usage.CommandFailed;
-import io.lockstep.cli.usage.SecondsConverter;
+import io.lockstep.cli.usage.RawArgumentBytes;
+import io.lockstep.cli.usage.TtlSecondsConverter;
 import io.lockstep.client.GetOptions;
 import io.lockstep.client.KeyValue;
 import io.lockstep.client.KvClient;
@@ -53,7 +53,7 @@ final class ElectCommand extends ClientCommand {
             names = "--ttl",
             paramLabel = "SECONDS",
             defaultValue = "10",
-            converter = SecondsConverter.class,
+            converter = TtlSecondsConverter.class,
             description = "If this process dies, its leadership ends after this many seconds. Default: 10.")
     long ttlSeconds;
 
@@ -62,7 +62,7 @@ final class ElectCommand extends ClientCommand {
     }
 
     @Override
-    public boolean lasts() {
+    public boolean isLongRunning() {
         return true;
     }
 
@@ -78,7 +78,7 @@ final class ElectCommand extends ClientCommand {
     }
 
     @Override
-    public int run(KvClient client, Text out) {
+    public int run(KvClient client, OutputBuffer out) {
         String proposal = value;
         return proposal == null ? observe(client) : campaign(client, proposal);
     }
@@ -88,18 +88,19 @@ final class ElectCommand extends ClientCommand {
             Thread onShutdown = new Thread(lease::close);
             Runtime.getRuntime().addShutdownHook(onShutdown);
             try (Leadership leadership = win(client, proposal, lease)) {
-                print(Waiting.on(client.raw()
+                print(InterruptibleWait.await(client.raw()
                         .range(GetOptions.DEFAULT.toRequest(leadership.key().getKey()))));
                 return LockCommand.awaitLoss("leadership", leadership.lost());
             } finally {
-                Waiting.removeShutdownHook(onShutdown);
+                InterruptibleWait.removeShutdownHook(onShutdown);
             }
         }
     }
 
     private Leadership win(KvClient client, String proposal, Lease lease) {
-        try (Progress unused = Progress.of(console(), "waiting to be elected")) {
-            return client.keys().campaign(Bytes.text(name), Bytes.text(proposal), lease, LockCommand.FOREVER);
+        try (ProgressIndicator unused = ProgressIndicator.of(console(), "waiting to be elected")) {
+            return client.keys()
+                    .campaign(RawArgumentBytes.text(name), RawArgumentBytes.text(proposal), lease, LockCommand.FOREVER);
         }
     }
 
@@ -107,7 +108,7 @@ final class ElectCommand extends ClientCommand {
         BlockingQueue<Runnable> told = new LinkedBlockingQueue<>();
         try (Observer observer = client.keys()
                 .observeLeader(
-                        Bytes.text(name),
+                        RawArgumentBytes.text(name),
                         leader -> told.add(() -> leader.ifPresentOrElse(
                                 key -> print(client, key), () -> console().note("kv: nobody leads now"))),
                         refusal -> told.add(() -> {
@@ -117,20 +118,21 @@ final class ElectCommand extends ClientCommand {
                 told.take().run();
             }
         } catch (InterruptedException ended) {
-            throw Waiting.interrupted();
+            throw InterruptibleWait.interrupted();
         }
     }
 
     /** Reads the leader's key for the header that the formats print. If it has changed again, a notification follows. */
     private void print(KvClient client, KeyValue leader) {
-        RangeResponse now = Waiting.on(client.raw().range(GetOptions.DEFAULT.toRequest(leader.keyBytes())));
+        RangeResponse now =
+                InterruptibleWait.await(client.raw().range(GetOptions.DEFAULT.toRequest(leader.keyBytes())));
         if (now.getKvsCount() > 0 && now.getKvs(0).getModRevision() == leader.modRevision()) {
             print(now.toBuilder().clearCount().build());
         }
     }
 
     private void print(RangeResponse answer) {
-        Text line = console().text();
+        OutputBuffer line = console().text();
         output.printer().get(line, answer);
         if (listen) {
             print(line);

@@ -3,14 +3,14 @@ package io.lockstep.cli.lease;
 import io.lockstep.api.LeaseKeepAliveResponse;
 import io.lockstep.cli.command.ClientCommand;
 import io.lockstep.cli.command.Console;
-import io.lockstep.cli.command.Progress;
-import io.lockstep.cli.command.Waiting;
+import io.lockstep.cli.command.InterruptibleWait;
+import io.lockstep.cli.command.ProgressIndicator;
 import io.lockstep.cli.output.LeasePrinter;
-import io.lockstep.cli.output.Text;
-import io.lockstep.cli.usage.Bytes;
+import io.lockstep.cli.output.OutputBuffer;
 import io.lockstep.cli.usage.CommandFailed;
-import io.lockstep.cli.usage.LeaseId;
-import io.lockstep.cli.usage.SecondsConverter;
+import io.lockstep.cli.usage.LeaseIdParser;
+import io.lockstep.cli.usage.RawArgumentBytes;
+import io.lockstep.cli.usage.TtlSecondsConverter;
 import io.lockstep.client.ClientException;
 import io.lockstep.client.KvClient;
 import java.util.concurrent.CompletableFuture;
@@ -25,9 +25,9 @@ final class LeaseCommand {
 
     static long id(String text) {
         try {
-            return LeaseId.parse(text);
+            return LeaseIdParser.parse(text);
         } catch (NumberFormatException bad) {
-            throw CommandFailed.usage(Bytes.quoted(text) + " is not a lease id: write it in hexadecimal");
+            throw CommandFailed.usage(RawArgumentBytes.quoted(text) + " is not a lease id: write it in hexadecimal");
         }
     }
 
@@ -39,7 +39,7 @@ final class LeaseCommand {
         @Parameters(
                 index = "0",
                 paramLabel = "SECONDS",
-                converter = SecondsConverter.class,
+                converter = TtlSecondsConverter.class,
                 description = "The lease's time to live (TTL), such as 90, 90s or 1m30s.")
         long seconds;
 
@@ -48,9 +48,9 @@ final class LeaseCommand {
         }
 
         @Override
-        public int run(KvClient client, Text out) {
+        public int run(KvClient client, OutputBuffer out) {
             new LeasePrinter(output.format)
-                    .granted(out, Waiting.on(client.leases().grant(seconds, 0)));
+                    .granted(out, InterruptibleWait.await(client.leases().grant(seconds, 0)));
             return CommandFailed.DONE;
         }
     }
@@ -68,10 +68,10 @@ final class LeaseCommand {
         }
 
         @Override
-        public int run(KvClient client, Text out) {
+        public int run(KvClient client, OutputBuffer out) {
             long id = id(lease);
             new LeasePrinter(output.format)
-                    .revoked(out, id, Waiting.on(client.leases().revoke(id)));
+                    .revoked(out, id, InterruptibleWait.await(client.leases().revoke(id)));
             return CommandFailed.DONE;
         }
     }
@@ -92,9 +92,9 @@ final class LeaseCommand {
         }
 
         @Override
-        public int run(KvClient client, Text out) {
+        public int run(KvClient client, OutputBuffer out) {
             new LeasePrinter(output.format)
-                    .timeToLive(out, Waiting.on(client.leases().timeToLive(id(lease), keys)), keys);
+                    .timeToLive(out, InterruptibleWait.await(client.leases().timeToLive(id(lease), keys)), keys);
             return CommandFailed.DONE;
         }
     }
@@ -109,8 +109,9 @@ final class LeaseCommand {
         }
 
         @Override
-        public int run(KvClient client, Text out) {
-            new LeasePrinter(output.format).list(out, Waiting.on(client.leases().list()));
+        public int run(KvClient client, OutputBuffer out) {
+            new LeasePrinter(output.format)
+                    .list(out, InterruptibleWait.await(client.leases().list()));
             return CommandFailed.DONE;
         }
     }
@@ -136,12 +137,12 @@ final class LeaseCommand {
         }
 
         @Override
-        public Progress progress() {
-            return once ? super.progress() : Progress.paused(console());
+        public ProgressIndicator progress() {
+            return once ? super.progress() : ProgressIndicator.paused(console());
         }
 
         @Override
-        public int run(KvClient client, Text out) {
+        public int run(KvClient client, OutputBuffer out) {
             long id = id(lease);
             LeasePrinter printer = new LeasePrinter(output.format);
             long ttlSeconds = 0;
@@ -149,7 +150,7 @@ final class LeaseCommand {
                 LeaseKeepAliveResponse answer = renew(client, id, ttlSeconds);
                 ttlSeconds = answer.getTTL();
                 if (ttlSeconds <= 0) {
-                    LeasePrinter.over(out, id);
+                    LeasePrinter.ended(out, id);
                     throw new CommandFailed("the lease " + lease + " has ended with its keys, or never existed:"
                             + " \"kv lease grant SECONDS\" creates a new one");
                 }
@@ -157,7 +158,7 @@ final class LeaseCommand {
                     printer.keptAlive(out, answer);
                     return CommandFailed.DONE;
                 }
-                Text line = console().text();
+                OutputBuffer line = console().text();
                 printer.keptAlive(line, answer);
                 print(line, "the lease " + lease + " is not renewed any more");
                 pause(ttlSeconds);
@@ -168,16 +169,16 @@ final class LeaseCommand {
         private LeaseKeepAliveResponse renew(KvClient client, long id, long ttlSeconds) {
             CompletableFuture<LeaseKeepAliveResponse> answer = client.leases().keepAliveOnce(id);
             if (ttlSeconds == 0) {
-                return Waiting.on(answer);
+                return InterruptibleWait.await(answer);
             }
             try {
-                if (!Waiting.on(answer.thenApply(inTime -> true)
+                if (!InterruptibleWait.await(answer.thenApply(inTime -> true)
                         .completeOnTimeout(false, ttlSeconds * 2000 / 3, TimeUnit.MILLISECONDS))) {
                     console()
                             .error("the lease " + lease
                                     + " was not renewed in time, and may have expired; still trying");
                 }
-                return Waiting.on(answer);
+                return InterruptibleWait.await(answer);
             } catch (ClientException failed) {
                 throw new CommandFailed("the lease " + lease + " is not renewed any more: " + failed.reason()
                         + "; see \"kv endpoint status\", then run the command again");
@@ -189,7 +190,7 @@ final class LeaseCommand {
             try {
                 TimeUnit.MILLISECONDS.sleep(ttlSeconds * 1000 / 3);
             } catch (InterruptedException ended) {
-                throw Waiting.interrupted();
+                throw InterruptibleWait.interrupted();
             }
         }
     }

@@ -3,12 +3,12 @@ package io.lockstep.cli.lease;
 import io.lockstep.api.RangeResponse;
 import io.lockstep.cli.command.ClientCommand;
 import io.lockstep.cli.command.Console;
-import io.lockstep.cli.command.Progress;
-import io.lockstep.cli.command.Waiting;
-import io.lockstep.cli.output.Text;
-import io.lockstep.cli.usage.Bytes;
+import io.lockstep.cli.command.InterruptibleWait;
+import io.lockstep.cli.command.ProgressIndicator;
+import io.lockstep.cli.output.OutputBuffer;
 import io.lockstep.cli.usage.CommandFailed;
-import io.lockstep.cli.usage.SecondsConverter;
+import io.lockstep.cli.usage.RawArgumentBytes;
+import io.lockstep.cli.usage.TtlSecondsConverter;
 import io.lockstep.client.ClientException;
 import io.lockstep.client.GetOptions;
 import io.lockstep.client.KvClient;
@@ -57,7 +57,7 @@ final class LockCommand extends ClientCommand {
             names = "--ttl",
             paramLabel = "SECONDS",
             defaultValue = "10",
-            converter = SecondsConverter.class,
+            converter = TtlSecondsConverter.class,
             description = "If this process dies, the lock is released after this many seconds. Default: 10.")
     long ttlSeconds;
 
@@ -78,7 +78,7 @@ final class LockCommand extends ClientCommand {
     }
 
     @Override
-    public boolean lasts() {
+    public boolean isLongRunning() {
         return true;
     }
 
@@ -92,7 +92,7 @@ final class LockCommand extends ClientCommand {
     }
 
     @Override
-    public int run(KvClient client, Text out) {
+    public int run(KvClient client, OutputBuffer out) {
         try (Lease lease = client.keys().openLease(Duration.ofSeconds(ttlSeconds))) {
             Thread onShutdown = new Thread(() -> {
                 awaitCommand();
@@ -100,32 +100,33 @@ final class LockCommand extends ClientCommand {
             });
             Runtime.getRuntime().addShutdownHook(onShutdown);
             try (Lock lock = acquire(client, lease)) {
-                RangeResponse held = Waiting.on(client.raw().range(GetOptions.DEFAULT.toRequest(lock.key())));
+                RangeResponse held =
+                        InterruptibleWait.await(client.raw().range(GetOptions.DEFAULT.toRequest(lock.key())));
                 if (held.getKvsCount() == 0 || !lock.isHeld()) {
                     throw new CommandFailed(lost("lock"));
                 }
                 return command == null ? hold(held, lock) : supervise(start(command, held), lock, client);
             } finally {
-                Waiting.removeShutdownHook(onShutdown);
+                InterruptibleWait.removeShutdownHook(onShutdown);
             }
         }
     }
 
     private Lock acquire(KvClient client, Lease lease) {
-        try (Progress unused = Progress.of(console(), "waiting for the lock")) {
-            return client.keys().lock(Bytes.text(name), lease, FOREVER);
+        try (ProgressIndicator unused = ProgressIndicator.of(console(), "waiting for the lock")) {
+            return client.keys().lock(RawArgumentBytes.text(name), lease, FOREVER);
         }
     }
 
     private int hold(RangeResponse held, Lock lock) {
-        Text line = console().text();
+        OutputBuffer line = console().text();
         output.printer().get(line, held);
         print(line, "the lock was released");
         return awaitLoss("lock", lock.lost());
     }
 
     static int awaitLoss(String what, CompletableFuture<Void> lost) {
-        var unused = Waiting.on(lost);
+        var unused = InterruptibleWait.await(lost);
         throw new CommandFailed(lost(what));
     }
 
@@ -148,27 +149,28 @@ final class LockCommand extends ClientCommand {
 
     private Process start(List<String> command, RangeResponse held) {
         ProcessBuilder builder =
-                new ProcessBuilder(command.stream().map(Bytes::text).toList()).inheritIO();
+                new ProcessBuilder(command.stream().map(RawArgumentBytes::text).toList()).inheritIO();
         builder.environment().put(KEY_VARIABLE, held.getKvs(0).getKey().toStringUtf8());
         builder.environment()
                 .put("ETCD_LOCK_REV", Long.toString(held.getHeader().getRevision()));
         try {
             synchronized (starting) {
                 if (ending) {
-                    throw Waiting.interrupted(); // the shutdown hook is releasing the lock
+                    throw InterruptibleWait.interrupted(); // the shutdown hook is releasing the lock
                 }
                 running = builder.start();
                 return running;
             }
         } catch (IOException notThere) {
-            throw new CommandFailed("cannot run \"" + Bytes.text(command.get(0)) + "\": " + notThere.getMessage());
+            throw new CommandFailed(
+                    "cannot run \"" + RawArgumentBytes.text(command.get(0)) + "\": " + notThere.getMessage());
         }
     }
 
     /** Waits for the command. Its success counts only if the lock was held to the end. */
     private int supervise(Process process, Lock lock, KvClient client) {
         try {
-            Waiting.on(CompletableFuture.anyOf(process.onExit(), lock.lost()));
+            InterruptibleWait.await(CompletableFuture.anyOf(process.onExit(), lock.lost()));
             if (!process.isAlive()) {
                 // Ask isEnding last: the shutdown hook may release the lock during the check.
                 if (isStillHeld(lock, client) || isEnding()) {
@@ -182,11 +184,11 @@ final class LockCommand extends ClientCommand {
             } else {
                 console().error(lost("lock") + "; the command continues without it (--stop-on-loss would stop it)");
             }
-            int exitCode = Waiting.on(process.onExit()).exitValue();
+            int exitCode = InterruptibleWait.await(process.onExit()).exitValue();
             return exitCode == CommandFailed.DONE ? CommandFailed.FAILED : exitCode;
         } finally {
             process.destroy();
-            Waiting.on(process.onExit());
+            InterruptibleWait.await(process.onExit());
         }
     }
 
@@ -194,7 +196,7 @@ final class LockCommand extends ClientCommand {
     private static boolean isStillHeld(Lock lock, KvClient client) {
         try {
             return lock.isHeld()
-                    && Waiting.on(client.raw()
+                    && InterruptibleWait.await(client.raw()
                                     .txn(Txn.when(lock.held())
                                             .then(Op.get(lock.key()))
                                             .toRequest()))

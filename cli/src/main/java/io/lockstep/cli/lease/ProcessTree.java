@@ -2,7 +2,7 @@ package io.lockstep.cli.lease;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.lockstep.cli.command.Waiting;
+import io.lockstep.cli.command.InterruptibleWait;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -30,7 +30,7 @@ final class ProcessTree {
                 .toList());
         all.forEach(ProcessHandle::destroy);
         try {
-            Waiting.on(CompletableFuture.allOf(
+            InterruptibleWait.await(CompletableFuture.allOf(
                             all.stream().map(ProcessHandle::onExit).toArray(CompletableFuture<?>[]::new))
                     .completeOnTimeout(null, GRACE_SECONDS, TimeUnit.SECONDS));
         } finally {

@@ -1,12 +1,12 @@
 package io.lockstep.cli.local;
 
-import io.lockstep.cli.command.ClusterFile;
-import io.lockstep.cli.command.Connection;
+import io.lockstep.cli.command.ConnectionOptions;
 import io.lockstep.cli.command.Console;
+import io.lockstep.cli.command.LocalClusterFile;
 import io.lockstep.cli.command.LocalSite;
-import io.lockstep.cli.command.Progress;
-import io.lockstep.cli.usage.Bytes;
+import io.lockstep.cli.command.ProgressIndicator;
 import io.lockstep.cli.usage.CommandFailed;
+import io.lockstep.cli.usage.RawArgumentBytes;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -33,7 +33,7 @@ final class ClusterOptions {
 
     /** Returns the folder of the first site. */
     Path directory(Console console) {
-        return console.resolve(directory == null ? ClusterFile.FOLDER : Bytes.text(directory));
+        return console.resolve(directory == null ? LocalClusterFile.FOLDER : RawArgumentBytes.text(directory));
     }
 
     /** Returns the site that {@code --site} names, on this command or on the enclosing shell. */
@@ -41,7 +41,7 @@ final class ClusterOptions {
         return Optional.ofNullable(site)
                 .or(() -> console.shared().map(shared -> shared.options().site))
                 .map(name -> first(console)
-                        .withName(LocalSite.named(directory(console), Bytes.text(name))
+                        .withName(LocalSite.named(directory(console), RawArgumentBytes.text(name))
                                 .name()));
     }
 
@@ -50,7 +50,8 @@ final class ClusterOptions {
     }
 
     LocalSite first(Console console) {
-        return new LocalSite(directory(console), LocalSite.FIRST, directory == null ? "" : Bytes.text(directory));
+        return new LocalSite(
+                directory(console), LocalSite.FIRST, directory == null ? "" : RawArgumentBytes.text(directory));
     }
 
     /** Returns the site of {@code --site}, or else all sites. Without any it returns the first, which fails to open. */
@@ -73,8 +74,8 @@ final class ClusterOptions {
         }
         boolean mayElect = !local.majority(local.faults().read()).isEmpty();
         OptionalInt leader;
-        try (Readiness readiness = readiness(local, console);
-                Progress unused = Progress.of(console, "waiting for a leader")) {
+        try (ReadinessCheck readiness = readiness(local, console);
+                ProgressIndicator unused = ProgressIndicator.of(console, "waiting for a leader")) {
             leader = readiness.awaitLeader(mayElect ? ELECTION_TIMEOUT : Duration.ZERO);
         }
         return local.node(Integer.toString(leader.orElseThrow(
@@ -82,11 +83,11 @@ final class ClusterOptions {
     }
 
     /** Returns a readiness check that logs in as the user from the environment, if there is one. */
-    static Readiness readiness(LocalCluster cluster, Console console) {
-        return new Readiness(
+    static ReadinessCheck readiness(LocalCluster cluster, Console console) {
+        return new ReadinessCheck(
                 cluster,
-                client -> new Connection()
-                        .who(console)
+                client -> new ConnectionOptions()
+                        .logInUser(console)
                         .filter(who -> who.given().isPresent())
                         .map(who -> client.credentials(who.name(), who.given().orElseThrow()))
                         .orElse(client));

@@ -2,11 +2,11 @@ package io.lockstep.cli.local;
 
 import io.lockstep.cli.command.Console;
 import io.lockstep.cli.command.LocalSite;
-import io.lockstep.cli.command.Progress;
+import io.lockstep.cli.command.ProgressIndicator;
 import io.lockstep.cli.usage.CommandFailed;
 import io.lockstep.cli.usage.DurationConverter;
-import io.lockstep.proto.fault.FaultFiles;
-import io.lockstep.proto.fault.FaultFiles.Receipt;
+import io.lockstep.proto.fault.LinkFaultFiles;
+import io.lockstep.proto.fault.LinkFaultFiles.Receipt;
 import io.lockstep.proto.fault.LinkFaults;
 import java.io.IOException;
 import java.time.Duration;
@@ -60,7 +60,8 @@ final class CutCommand implements Callable<Integer> {
     @Override
     public Integer call() throws IOException {
         try (LocalCluster local = LocalCluster.open(cluster.site(console), console);
-                LocalLinks links = new LocalLinks(local, LocalLinks.CHANGE_TIMEOUT, console)) {
+                LinkFaultController links =
+                        new LinkFaultController(local, LinkFaultController.CHANGE_TIMEOUT, console)) {
             requireCuttable(local);
             Set<Integer> named = new TreeSet<>();
             for (String word : nodes) {
@@ -68,12 +69,14 @@ final class CutCommand implements Callable<Integer> {
             }
             LinkFaults before = local.faults().read();
             LinkFaults after = add(named, before, local.site());
-            try (Progress unused = Progress.of(console, "waiting for the nodes")) {
+            try (ProgressIndicator unused = ProgressIndicator.of(console, "waiting for the nodes")) {
                 links.catchUp(before);
                 links.change(after);
             }
-            named.forEach(node -> console.say(FaultFiles.name(node) + " is " + FaultText.of(after, node)));
-            console.say(outcome(local, after) + "; undo with " + local.site().command("heal"));
+            named.forEach(
+                    node -> console.printLine(LinkFaultFiles.name(node) + " is " + LinkFaultFormatter.of(after, node)));
+            console.printLine(
+                    outcome(local, after) + "; undo with " + local.site().command("heal"));
         }
         return CommandFailed.DONE;
     }
@@ -110,7 +113,7 @@ final class CutCommand implements Callable<Integer> {
         try {
             LinkFaults cut = before.cut(named);
             if (delay != null && cut.equals(before)) {
-                throw new CommandFailed("the links of " + FaultText.names(List.copyOf(named))
+                throw new CommandFailed("the links of " + LinkFaultFormatter.names(List.copyOf(named))
                         + " are cut, so they can't be slow: run " + site.command("heal") + " first");
             }
             return delay == null ? cut : before.slow(named, delay);
@@ -124,13 +127,13 @@ final class CutCommand implements Callable<Integer> {
         if (majority.isEmpty()) {
             return "no side has a majority, so only stale reads are answered";
         }
-        if (!local.majority(faults.cuttingDelaysAbove(LocalLinks.RELIABLE_DELAY))
+        if (!local.majority(faults.cuttingDelaysAbove(LinkFaultController.RELIABLE_DELAY))
                 .equals(majority)) {
-            return "links slower than " + LocalLinks.RELIABLE_DELAY.toMillis()
+            return "links slower than " + LinkFaultController.RELIABLE_DELAY.toMillis()
                     + " ms may time out, and then act like a cut";
         }
         return delay == null
-                ? FaultText.names(majority) + " have the majority and a leader"
+                ? LinkFaultFormatter.names(majority) + " have the majority and a leader"
                 : "writes and linearizable reads wait for these links, stale reads do not";
     }
 }

@@ -2,7 +2,7 @@ package io.lockstep.cli.local;
 
 import io.lockstep.cli.command.Console;
 import io.lockstep.cli.command.LocalSite;
-import io.lockstep.cli.command.Progress;
+import io.lockstep.cli.command.ProgressIndicator;
 import io.lockstep.cli.usage.CommandFailed;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -53,20 +53,21 @@ final class DownCommand implements Callable<Integer> {
     private void stopOne(LocalSite site) throws IOException {
         int stopped = stop(site);
         if (wipe) {
-            console.say("stopped " + nodes(stopped) + (stopped == 1 ? "; its" : "; their") + " data is removed");
+            console.printLine("stopped " + nodes(stopped) + (stopped == 1 ? "; its" : "; their") + " data is removed");
         } else if (stopped == 0) {
-            console.say("no node runs; the data is in " + site.directory() + " (" + site.removal() + " removes it)");
+            console.printLine(
+                    "no node runs; the data is in " + site.directory() + " (" + site.removal() + " removes it)");
         } else {
-            console.say("stopped " + nodes(stopped) + "; the data stays in " + site.directory() + " ("
+            console.printLine("stopped " + nodes(stopped) + "; the data stays in " + site.directory() + " ("
                     + site.command("up") + " starts again, " + site.removal() + " removes it)");
         }
     }
 
     private void stopAll(List<LocalSite> sites) throws IOException {
         for (LocalSite site : sites) {
-            console.say("site " + site.name() + ": stopped " + nodes(stop(site)));
+            console.printLine("site " + site.name() + ": stopped " + nodes(stop(site)));
         }
-        console.say(
+        console.printLine(
                 wipe
                         ? "their data is removed"
                         : "the data stays in " + cluster.directory(console) + " ("
@@ -85,7 +86,7 @@ final class DownCommand implements Callable<Integer> {
 
     private int stop(LocalSite site) throws IOException {
         try (LocalCluster local = LocalCluster.open(site, console);
-                Progress unused = Progress.of(console, "waiting for the nodes to stop")) {
+                ProgressIndicator unused = ProgressIndicator.of(console, "waiting for the nodes to stop")) {
             int stopped = local.stop();
             local.unarchived()
                     .ifPresent(line -> console.note(wipe ? LocalCluster.UNARCHIVED + ", which --wipe removes" : line));

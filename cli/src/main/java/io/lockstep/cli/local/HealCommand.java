@@ -2,7 +2,7 @@ package io.lockstep.cli.local;
 
 import io.lockstep.cli.command.Console;
 import io.lockstep.cli.command.LocalSite;
-import io.lockstep.cli.command.Progress;
+import io.lockstep.cli.command.ProgressIndicator;
 import io.lockstep.cli.usage.CommandFailed;
 import io.lockstep.proto.fault.LinkFaults;
 import java.io.IOException;
@@ -37,7 +37,7 @@ final class HealCommand implements Callable<Integer> {
         List<LocalSite> sites = cluster.namedOrAll(console);
         for (LocalSite site : sites) {
             try (LocalCluster local = LocalCluster.open(site, console)) {
-                console.say((sites.size() > 1 ? "site " + site.name() + ": " : "") + heal(local) + absent(local));
+                console.printLine((sites.size() > 1 ? "site " + site.name() + ": " : "") + heal(local) + absent(local));
             }
         }
         if (cluster.all(console).size() > 1) {
@@ -47,17 +47,17 @@ final class HealCommand implements Callable<Integer> {
     }
 
     private String heal(LocalCluster local) throws IOException {
-        if (isSound(local)) {
+        if (isHealthy(local)) {
             return "nothing to heal: no link between the nodes is cut or slow";
         }
-        try (LocalLinks links = new LocalLinks(local, LocalLinks.CHANGE_TIMEOUT, console);
-                Progress unused = Progress.of(console, "waiting for the nodes")) {
+        try (LinkFaultController links = new LinkFaultController(local, LinkFaultController.CHANGE_TIMEOUT, console);
+                ProgressIndicator unused = ProgressIndicator.of(console, "waiting for the nodes")) {
             links.change(LinkFaults.none(local.file().size()));
         }
         return "healed: the nodes reach each other again";
     }
 
-    private static boolean isSound(LocalCluster local) {
+    private static boolean isHealthy(LocalCluster local) {
         try {
             return local.faults().read().isEmpty();
         } catch (IOException damaged) {
@@ -72,6 +72,6 @@ final class HealCommand implements Callable<Integer> {
                 .toList();
         return absent.isEmpty()
                 ? ""
-                : "; " + local.site().command("start all") + " brings back " + FaultText.names(absent);
+                : "; " + local.site().command("start all") + " brings back " + LinkFaultFormatter.names(absent);
     }
 }

@@ -40,7 +40,8 @@ final class KillCommand implements Callable<Integer> {
             if (pid.isEmpty()) {
                 throw new CommandFailed(target.name() + " does not run: " + back(local, target) + " starts it");
             }
-            console.say("killed " + target.name() + " (pid " + pid.get() + "); restart it with " + back(local, target));
+            console.printLine(
+                    "killed " + target.name() + " (pid " + pid.get() + "); restart it with " + back(local, target));
         }
         return CommandFailed.DONE;
     }

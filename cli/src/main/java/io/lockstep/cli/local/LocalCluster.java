@@ -1,12 +1,12 @@
 package io.lockstep.cli.local;
 
-import io.lockstep.cli.command.ClusterFile;
 import io.lockstep.cli.command.Console;
+import io.lockstep.cli.command.LocalClusterFile;
 import io.lockstep.cli.command.LocalSite;
-import io.lockstep.cli.usage.Bytes;
 import io.lockstep.cli.usage.CommandFailed;
-import io.lockstep.proto.failure.Reason;
-import io.lockstep.proto.fault.FaultFiles;
+import io.lockstep.cli.usage.RawArgumentBytes;
+import io.lockstep.proto.failure.ExceptionMessages;
+import io.lockstep.proto.fault.LinkFaultFiles;
 import io.lockstep.proto.fault.LinkFaults;
 import io.lockstep.proto.file.DurableFiles;
 import java.io.IOException;
@@ -41,12 +41,12 @@ public final class LocalCluster implements AutoCloseable {
     private final Path directory;
     private final Console console;
     private final @Nullable FileChannel lock;
-    private final ClusterFile file;
+    private final LocalClusterFile file;
 
     /** The threads that stop the nodes add to this, and the command's thread reads it. */
     private final Queue<String> unarchived = new ConcurrentLinkedQueue<>();
 
-    private LocalCluster(LocalSite site, Console console, @Nullable FileChannel lock, ClusterFile file) {
+    private LocalCluster(LocalSite site, Console console, @Nullable FileChannel lock, LocalClusterFile file) {
         this.site = site;
         this.directory = site.directory();
         this.console = console;
@@ -56,12 +56,12 @@ public final class LocalCluster implements AutoCloseable {
 
     /** Opens the site's cluster for changes, and takes its lock. */
     public static LocalCluster open(LocalSite site, Console console) throws IOException {
-        ClusterFile file = site.cluster();
+        LocalClusterFile file = site.cluster();
         return new LocalCluster(site, console, lock(site.directory()), file);
     }
 
     /** Opens the site's cluster for reading, without its lock. */
-    public static LocalCluster look(LocalSite site, Console console) throws IOException {
+    public static LocalCluster openReadOnly(LocalSite site, Console console) throws IOException {
         return new LocalCluster(site, console, null, site.cluster());
     }
 
@@ -78,7 +78,7 @@ public final class LocalCluster implements AutoCloseable {
         Files.createDirectories(directory);
         requireOwn(directory);
         FileChannel lock = lock(directory);
-        Optional<ClusterFile> found = ClusterFile.read(directory);
+        Optional<LocalClusterFile> found = LocalClusterFile.read(directory);
         boolean others = found.isPresent()
                 && clientPorts.isPresent()
                 && !clientPorts.get().equals(found.get().clientPorts());
@@ -93,7 +93,7 @@ public final class LocalCluster implements AutoCloseable {
                     + " to make another");
         }
         if (found.isEmpty()) {
-            ClusterFile made = new ClusterFile(newToken(), clientPorts.orElse(defaultPorts));
+            LocalClusterFile made = new LocalClusterFile(newToken(), clientPorts.orElse(defaultPorts));
             made.write(directory);
             // The folder may be inside a git repository, and must not be committed.
             Files.writeString(directory.resolve(".gitignore"), "*\n");
@@ -104,7 +104,7 @@ public final class LocalCluster implements AutoCloseable {
 
     /** Refuses a folder with foreign files, since wiping the cluster could delete them. */
     private static void requireOwn(Path directory) throws IOException {
-        if (ClusterFile.read(directory).isPresent()) {
+        if (LocalClusterFile.read(directory).isPresent()) {
             return;
         }
         try (DirectoryStream<Path> files = Files.newDirectoryStream(directory)) {
@@ -113,7 +113,7 @@ public final class LocalCluster implements AutoCloseable {
                 // Allow lost+found, which every new disk has.
                 boolean harmless =
                         List.of(LOCK_FILE, LocalSite.FOLDER, "lost+found").contains(name);
-                if (!harmless && !name.startsWith(ClusterFile.FILE)) {
+                if (!harmless && !name.startsWith(LocalClusterFile.FILE)) {
                     throw new CommandFailed(directory + " is not empty, and is not a cluster of \"kv up\": it has "
                             + file.getFileName() + "; give a folder of its own with --dir");
                 }
@@ -154,7 +154,7 @@ public final class LocalCluster implements AutoCloseable {
         return site;
     }
 
-    public ClusterFile file() {
+    public LocalClusterFile file() {
         return file;
     }
 
@@ -166,8 +166,8 @@ public final class LocalCluster implements AutoCloseable {
         return nodes;
     }
 
-    public FaultFiles faults() {
-        return new FaultFiles(directory, file.size());
+    public LinkFaultFiles faults() {
+        return new LinkFaultFiles(directory, file.size());
     }
 
     /** Returns the nodes that are up and reach a majority under these faults, by their {@link LocalNode#index}. */
@@ -184,7 +184,7 @@ public final class LocalCluster implements AutoCloseable {
             }
         }
         throw CommandFailed.usage(
-                "there is no node " + Bytes.quoted(text) + ": the cluster has nodes 1 to " + file.size());
+                "there is no node " + RawArgumentBytes.quoted(text) + ": the cluster has nodes 1 to " + file.size());
     }
 
     /** Starts the given nodes that are not running, lets the paused ones continue, and returns both. */
@@ -200,20 +200,20 @@ public final class LocalCluster implements AutoCloseable {
                                 : ""));
             }
         }
-        LocalArchive.in(directory).noteIgnoredVariables(console);
+        LocalArchiveSettings.in(directory).noteIgnoredVariables(console);
         for (LocalNode node : stopped) {
-            if (node.isStale()) {
-                console.say(node.name() + " ended without \"kv down\" or \"kv kill\": starting it again");
+            if (node.hasCrashed()) {
+                console.printLine(node.name() + " ended without \"kv down\" or \"kv kill\": starting it again");
             }
             faults().deleteReceipt(node.index());
             long pid = node.start();
-            console.say(node.name() + " starts: pid " + pid + ", client port " + node.clientPort());
+            console.printLine(node.name() + " starts: pid " + pid + ", client port " + node.clientPort());
         }
         List<LocalNode> started = new ArrayList<>(stopped);
         for (LocalNode node : nodes) {
             if (node.isPaused()) {
                 node.setPaused(false);
-                console.say(node.name() + " was paused, and continues");
+                console.printLine(node.name() + " was paused, and continues");
                 started.add(node);
             }
         }
@@ -264,7 +264,8 @@ public final class LocalCluster implements AutoCloseable {
                     .filter(line -> line.contains(UNARCHIVED))
                     .forEach(line -> unarchived.add(line.substring(line.indexOf(UNARCHIVED))));
         } catch (IOException unwritable) {
-            console.error("cannot stop " + node.name() + " or remove its pid file: " + Reason.of(unwritable));
+            console.error(
+                    "cannot stop " + node.name() + " or remove its pid file: " + ExceptionMessages.of(unwritable));
         }
     }
 
@@ -281,9 +282,9 @@ public final class LocalCluster implements AutoCloseable {
         for (String own : List.of(
                 "cluster.properties",
                 ".gitignore",
-                LocalPeer.MARK,
-                LocalArchive.URL_FILE,
-                LocalArchive.KEY_PATH_FILE,
+                SharingSiteSetup.MARKER_FILE,
+                LocalArchiveSettings.URL_FILE,
+                LocalArchiveSettings.KEY_PATH_FILE,
                 LOCK_FILE)) {
             Files.deleteIfExists(directory.resolve(own));
         }

@@ -1,8 +1,8 @@
 package io.lockstep.cli.local;
 
-import io.lockstep.cli.command.ClusterFile;
-import io.lockstep.proto.failure.Reason;
-import io.lockstep.proto.fault.FaultFiles;
+import io.lockstep.cli.command.LocalClusterFile;
+import io.lockstep.proto.failure.ExceptionMessages;
+import io.lockstep.proto.fault.LinkFaultFiles;
 import io.lockstep.proto.fault.LinkFaults;
 import java.io.File;
 import java.io.IOException;
@@ -40,11 +40,11 @@ public final class LocalNode {
 
     private final int number;
     private final Path directory;
-    private final ClusterFile cluster;
+    private final LocalClusterFile cluster;
 
-    LocalNode(int number, Path clusterDirectory, ClusterFile cluster) {
+    LocalNode(int number, Path clusterDirectory, LocalClusterFile cluster) {
         this.number = number;
-        this.directory = clusterDirectory.resolve(FaultFiles.name(number - 1));
+        this.directory = clusterDirectory.resolve(LinkFaultFiles.name(number - 1));
         this.cluster = cluster;
     }
 
@@ -58,7 +58,7 @@ public final class LocalNode {
     }
 
     public String name() {
-        return FaultFiles.name(index());
+        return LinkFaultFiles.name(index());
     }
 
     public int clientPort() {
@@ -118,7 +118,7 @@ public final class LocalNode {
     }
 
     /** Whether the node has died without {@code kv down} or {@code kv kill}. */
-    public boolean isStale() {
+    public boolean hasCrashed() {
         return Files.exists(pidFile()) && pid().isEmpty();
     }
 
@@ -146,7 +146,7 @@ public final class LocalNode {
         Map<String, String> environment = builder.environment();
         String options = environment.getOrDefault(JVM_OPTIONS, "");
         environment.keySet().removeIf(name -> name.startsWith("LOCKSTEP_") || name.startsWith("ETCD_"));
-        String self = "-D" + FaultFiles.NODE_PROPERTY + "=" + index();
+        String self = "-D" + LinkFaultFiles.NODE_PROPERTY + "=" + index();
         environment.put(JVM_OPTIONS, String.join(" ", compiler(Path.of(program())), FILES, self, options));
         Process process = builder.start();
         PidFile.of(process.pid()).write(pidFile());
@@ -165,7 +165,7 @@ public final class LocalNode {
         command.addAll(List.of("--listen-peer-urls", peer, "--initial-advertise-peer-urls", peer));
         command.addAll(List.of("--initial-cluster", cluster.initialCluster()));
         command.addAll(List.of("--initial-cluster-state", "new", "--initial-cluster-token", cluster.token()));
-        command.addAll(LocalArchive.in(directory.resolveSibling("")).flags());
+        command.addAll(LocalArchiveSettings.in(directory.resolveSibling("")).flags());
         return command;
     }
 
@@ -229,7 +229,7 @@ public final class LocalNode {
     }
 
     /** Returns the last line that the node printed or logged, which usually says why it exited. */
-    String lastWords() {
+    String lastLogLine() {
         try {
             for (Path file : List.of(console(), log())) {
                 List<String> lines = LogTail.lastLines(file, 20);
@@ -240,7 +240,7 @@ public final class LocalNode {
                 }
             }
         } catch (IOException unreadable) {
-            return "its log cannot be read: " + Reason.of(unreadable);
+            return "its log cannot be read: " + ExceptionMessages.of(unreadable);
         }
         return "its log is empty";
     }

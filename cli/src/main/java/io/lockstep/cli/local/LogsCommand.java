@@ -1,8 +1,8 @@
 package io.lockstep.cli.local;
 
 import io.lockstep.cli.command.Console;
-import io.lockstep.cli.output.Shown;
-import io.lockstep.cli.output.Text;
+import io.lockstep.cli.output.ControlCharEscaper;
+import io.lockstep.cli.output.OutputBuffer;
 import io.lockstep.cli.usage.CommandFailed;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -67,7 +67,7 @@ final class LogsCommand implements Callable<Integer> {
             throw CommandFailed.usage("--lines is " + lines + "; it must be 0 or more");
         }
         Map<String, Path> logs = new LinkedHashMap<>();
-        try (LocalCluster local = LocalCluster.look(cluster.site(console), console)) {
+        try (LocalCluster local = LocalCluster.openReadOnly(cluster.site(console), console)) {
             List<LocalNode> wanted = node == null ? local.nodes() : List.of(local.node(node));
             wanted.forEach(one -> logs.put(one.name(), one.log()));
         }
@@ -90,9 +90,9 @@ final class LogsCommand implements Callable<Integer> {
     private void print(String name, List<String> text, boolean withName) {
         List<String> whole = new ArrayList<>();
         text.forEach(line -> whole.add(withName ? name + " | " + line : line));
-        whole.forEach(line -> console.out().println(console.terminal() ? Shown.line(line) : line));
+        whole.forEach(line -> console.out().println(console.terminal() ? ControlCharEscaper.line(line) : line));
         if (console.out().checkError()) {
-            throw new CommandFailed(Text.LOST);
+            throw new CommandFailed(OutputBuffer.LOST);
         }
     }
 }

@@ -1,7 +1,7 @@
 package io.lockstep.cli.local;
 
 import io.lockstep.cli.command.Console;
-import io.lockstep.cli.command.Progress;
+import io.lockstep.cli.command.ProgressIndicator;
 import io.lockstep.cli.usage.CommandFailed;
 import io.lockstep.cli.usage.DurationConverter;
 import io.lockstep.proto.fault.LinkFaults;
@@ -46,19 +46,19 @@ final class StartCommand implements Callable<Integer> {
             LinkFaults faults = local.faults().read();
             List<LocalNode> started = local.start(wanted);
             if (started.isEmpty()) {
-                console.say(
+                console.printLine(
                         node.equals("all")
                                 ? "all nodes run already"
                                 : wanted.get(0).name() + " runs already");
             }
             long running = local.nodes().stream().filter(LocalNode::isUp).count();
             if (running * 2 <= local.nodes().size()) {
-                console.say(running + " of " + local.nodes().size() + " nodes run: no quorum, so only stale reads"
+                console.printLine(running + " of " + local.nodes().size() + " nodes run: no quorum, so only stale reads"
                         + " are answered; " + local.site().command("start all") + " starts the rest");
                 return CommandFailed.DONE;
             }
-            try (LocalLinks links = new LocalLinks(local, timeout, console);
-                    Progress unused = Progress.of(console, "waiting for the nodes")) {
+            try (LinkFaultController links = new LinkFaultController(local, timeout, console);
+                    ProgressIndicator unused = ProgressIndicator.of(console, "waiting for the nodes")) {
                 links.awaitStarted(started, faults);
             }
         }

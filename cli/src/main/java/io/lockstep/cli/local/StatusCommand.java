@@ -2,13 +2,13 @@ package io.lockstep.cli.local;
 
 import io.lockstep.api.StatusResponse;
 import io.lockstep.cli.admin.EndpointCommand;
-import io.lockstep.cli.admin.StatusNotes;
-import io.lockstep.cli.command.ClusterFile;
-import io.lockstep.cli.command.Connection;
+import io.lockstep.cli.admin.StatusWarnings;
+import io.lockstep.cli.command.ConnectionOptions;
 import io.lockstep.cli.command.Console;
+import io.lockstep.cli.command.LocalClusterFile;
 import io.lockstep.cli.command.LocalSite;
-import io.lockstep.cli.command.Progress;
-import io.lockstep.cli.output.Shown;
+import io.lockstep.cli.command.ProgressIndicator;
+import io.lockstep.cli.output.ControlCharEscaper;
 import io.lockstep.cli.usage.CommandFailed;
 import io.lockstep.proto.fault.LinkFaults;
 import io.lockstep.text.TextTable;
@@ -47,10 +47,10 @@ final class StatusCommand implements Callable<Integer> {
         }
         boolean allAnswer = true;
         LocalSite site = cluster.site(console);
-        try (LocalCluster local = LocalCluster.look(site, console)) {
+        try (LocalCluster local = LocalCluster.openReadOnly(site, console)) {
             List<Optional<StatusResponse>> statuses;
-            try (Readiness readiness = ClusterOptions.readiness(local, console);
-                    Progress unused = Progress.of(console, "waiting for the nodes")) {
+            try (ReadinessCheck readiness = ClusterOptions.readiness(local, console);
+                    ProgressIndicator unused = ProgressIndicator.of(console, "waiting for the nodes")) {
                 statuses = readiness.statuses();
             }
             LinkFaults faults = local.faults().read();
@@ -70,7 +70,7 @@ final class StatusCommand implements Callable<Integer> {
             String compact = "kv compact --endpoints "
                     + String.join(
                             ",", local.nodes().stream().map(LocalNode::endpoint).toList());
-            StatusNotes.of(statuses, at -> local.nodes().get(at).name())
+            StatusWarnings.of(statuses, at -> local.nodes().get(at).name())
                     .forEach(line -> console.note(line.replace("kv compact", compact)));
         }
         return allAnswer ? CommandFailed.DONE : CommandFailed.FAILED;
@@ -82,11 +82,11 @@ final class StatusCommand implements Callable<Integer> {
                 && cluster.named(console).isEmpty()
                 && console.environment("LOCKSTEP_ENDPOINTS", "ETCDCTL_ENDPOINTS")
                         .isPresent()
-                && ClusterFile.read(cluster.directory(console)).isEmpty();
+                && LocalClusterFile.read(cluster.directory(console)).isEmpty();
     }
 
     private Object[] row(LocalSite site, LocalNode node, Optional<StatusResponse> answer, LinkFaults faults) {
-        String fault = FaultText.of(faults, node.index());
+        String fault = LinkFaultFormatter.of(faults, node.index());
         String links = fault.isEmpty() ? "" : "; " + fault;
         String pid = node.pid().map(String::valueOf).orElse("-");
         if (answer.isEmpty()) {
@@ -110,7 +110,7 @@ final class StatusCommand implements Callable<Integer> {
                 : console.bad(
                         status.getErrorsList().isEmpty()
                                 ? "knows no leader"
-                                : Shown.line(String.join("; ", status.getErrorsList())));
+                                : ControlCharEscaper.line(String.join("; ", status.getErrorsList())));
         return new Object[] {
             node.name(),
             pid,
@@ -129,11 +129,11 @@ final class StatusCommand implements Callable<Integer> {
         }
         if (node.pid().isPresent()) {
             boolean isCutOff = !faults.majority(any -> true).contains(node.index());
-            return isCutOff && new Connection().who(console).isPresent()
+            return isCutOff && new ConnectionOptions().logInUser(console).isPresent()
                     ? "no log-in without a majority"
                     : "does not answer: " + site.typed("logs " + node.number());
         }
-        return node.isStale()
+        return node.hasCrashed()
                 ? "crashed: " + site.typed("logs " + node.number())
                 : "stopped: " + site.typed("start " + node.number());
     }

@@ -1,12 +1,12 @@
 package io.lockstep.cli.local;
 
 import io.lockstep.api.StatusResponse;
-import io.lockstep.cli.admin.UpgradeNote;
-import io.lockstep.cli.command.ClusterFile;
+import io.lockstep.cli.admin.UnfinishedUpgradeWarning;
 import io.lockstep.cli.command.Console;
+import io.lockstep.cli.command.LocalClusterFile;
 import io.lockstep.cli.command.LocalSite;
-import io.lockstep.cli.command.Progress;
-import io.lockstep.cli.share.Sharing;
+import io.lockstep.cli.command.ProgressIndicator;
+import io.lockstep.cli.share.PrefixSharingSetup;
 import io.lockstep.cli.usage.CommandFailed;
 import io.lockstep.cli.usage.DurationConverter;
 import io.lockstep.client.ShareOptions;
@@ -114,44 +114,45 @@ final class UpCommand implements Callable<Integer> {
         LocalSite site = cluster.site(console);
         checkShare(site);
         Optional<List<Integer>> wanted = wantedPorts(site);
-        LocalArchive wantedArchive = LocalArchive.in(site.directory()).with(archive, keyFile, console);
+        LocalArchiveSettings wantedArchive =
+                LocalArchiveSettings.in(site.directory()).with(archive, keyFile, console);
         if (archive != null || keyFile != null) {
             wantedArchive.check(site);
         }
-        boolean isNew = ClusterFile.read(site.directory()).isEmpty();
+        boolean isNew = LocalClusterFile.read(site.directory()).isEmpty();
         if (isNew && !site.isFirst()) {
-            LocalStandby.requireSource(site, share == null ? "follow" : "share with", console);
+            StandbySiteSetup.requireSource(site, share == null ? "follow" : "share with", console);
         }
         List<Integer> usual = wanted.isEmpty() && isNew ? ports(site, DEFAULT_NODES) : List.of();
         try (LocalCluster local = LocalCluster.openOrCreate(site, wanted, usual, console)) {
             if (isNew && share != null) {
-                new LocalPeer(site, console).mark();
+                new SharingSiteSetup(site, console).writeMarkerFile();
             }
             useArchive(wantedArchive, local);
             LinkFaults faults = local.faults().read();
             List<LocalNode> started = local.start(local.nodes());
             if (started.isEmpty()) {
-                console.say("the cluster in " + site.directory() + " already runs");
+                console.printLine("the cluster in " + site.directory() + " already runs");
             }
-            try (Readiness readiness = ClusterOptions.readiness(local, console);
-                    LocalLinks links = new LocalLinks(local, timeout, console);
-                    Progress unused = Progress.of(console, "waiting for the nodes")) {
+            try (ReadinessCheck readiness = ClusterOptions.readiness(local, console);
+                    LinkFaultController links = new LinkFaultController(local, timeout, console);
+                    ProgressIndicator unused = ProgressIndicator.of(console, "waiting for the nodes")) {
                 links.awaitStarted(started.isEmpty() ? local.nodes() : started, faults);
                 if (isNew) {
                     awaitFeatureLevel(readiness, timeout);
                 }
             }
-            console.say("");
-            console.say(summary(local, faults));
+            console.printLine("");
+            console.printLine(summary(local, faults));
             boolean isAsAsked = wantedArchive.url().isEmpty() || reportArchive(wantedArchive, local, faults);
             if (site.isFirst()) {
-                console.say("Next: " + site.typedCall("put greeting hello", console) + "; "
+                console.printLine("Next: " + site.typedCall("put greeting hello", console) + "; "
                         + site.typedCall("get greeting", console) + "; " + site.typed("status") + "; "
                         + site.typed("down"));
             } else {
                 connect(site);
             }
-            console.say("See it in the browser: " + site.typed("console"));
+            console.printLine("See it in the browser: " + site.typed("console"));
             return isAsAsked ? CommandFailed.DONE : CommandFailed.FAILED;
         }
     }
@@ -165,8 +166,8 @@ final class UpCommand implements Callable<Integer> {
                         + local.site().command("heal") + ".";
     }
 
-    private void useArchive(LocalArchive wanted, LocalCluster local) throws IOException {
-        LocalArchive present = LocalArchive.in(local.site().directory());
+    private void useArchive(LocalArchiveSettings wanted, LocalCluster local) throws IOException {
+        LocalArchiveSettings present = LocalArchiveSettings.in(local.site().directory());
         if (wanted.equals(present)) {
             return;
         }
@@ -178,12 +179,12 @@ final class UpCommand implements Callable<Integer> {
     }
 
     /** Returns false if the archive that this command has asked for fails. The nodes run either way. */
-    private boolean reportArchive(LocalArchive used, LocalCluster local, LinkFaults faults) {
-        FirstUpload.Outcome outcome;
+    private boolean reportArchive(LocalArchiveSettings used, LocalCluster local, LinkFaults faults) {
+        ArchiveUploadWaiter.Outcome outcome;
         String problem;
-        try (Readiness readiness = ClusterOptions.readiness(local, console);
-                Progress unused = Progress.of(console, "waiting for the archive")) {
-            FirstUpload upload = new FirstUpload(local, readiness);
+        try (ReadinessCheck readiness = ClusterOptions.readiness(local, console);
+                ProgressIndicator unused = ProgressIndicator.of(console, "waiting for the archive")) {
+            ArchiveUploadWaiter upload = new ArchiveUploadWaiter(local, readiness);
             outcome = upload.await(faults.isEmpty() ? timeout : Duration.ZERO);
             problem = upload.problem(outcome);
         }
@@ -191,8 +192,8 @@ final class UpCommand implements Callable<Integer> {
             console.error(problem);
             return archive == null && keyFile == null;
         }
-        if (outcome == FirstUpload.Outcome.WRITTEN) {
-            console.say(
+        if (outcome == ArchiveUploadWaiter.Outcome.WRITTEN) {
+            console.printLine(
                     "It archives to " + used.url() + (used.keyFile().isEmpty() ? ", without a key." : ", encrypted."));
         } else {
             console.note("the archive has no base yet: see " + local.site().command("status"));
@@ -209,21 +210,21 @@ final class UpCommand implements Callable<Integer> {
                     "--share starts a further site, which shares with the first: name it, as in --site b");
         }
         if (share != null) {
-            var unused = Sharing.prefix(share);
+            var unused = PrefixSharingSetup.prefix(share);
         }
     }
 
     /** Connects a further site with the first one, as a peer or as a standby. */
     private void connect(LocalSite site) throws IOException {
-        LocalPeer peer = new LocalPeer(site, console);
+        SharingSiteSetup peer = new SharingSiteSetup(site, console);
         if (share != null) {
             ShareOptions options = ShareOptions.DEFAULT.withTimeout(timeout);
-            peer.share(Sharing.prefix(share), rule == null ? options : options.withRule(rule));
-        } else if (peer.isMarked()) {
+            peer.share(PrefixSharingSetup.prefix(share), rule == null ? options : options.withRule(rule));
+        } else if (peer.hasMarkerFile()) {
             peer.describe();
         } else {
-            try (Progress unused = Progress.of(console, "copying the keys")) {
-                new LocalStandby(site, console).follow(timeout);
+            try (ProgressIndicator unused = ProgressIndicator.of(console, "copying the keys")) {
+                new StandbySiteSetup(site, console).follow(timeout);
             }
         }
     }
@@ -232,7 +233,7 @@ final class UpCommand implements Callable<Integer> {
      * Waits until a new cluster has set its feature level, which it does just after it starts serving. Until then its
      * status would report an unfinished upgrade.
      */
-    private static void awaitFeatureLevel(Readiness readiness, Duration timeout) {
+    private static void awaitFeatureLevel(ReadinessCheck readiness, Duration timeout) {
         long deadline = System.nanoTime() + timeout.toNanos();
         while (System.nanoTime() - deadline < 0 && !hasLevel(readiness.statuses())) {
             LockSupport.parkNanos(LEVEL_PAUSE_NANOS);
@@ -241,8 +242,8 @@ final class UpCommand implements Callable<Integer> {
 
     private static boolean hasLevel(List<Optional<StatusResponse>> statuses) {
         return statuses.stream()
-                .allMatch(status ->
-                        status.isPresent() && UpgradeNote.of(List.of(status)).isEmpty());
+                .allMatch(status -> status.isPresent()
+                        && UnfinishedUpgradeWarning.of(List.of(status)).isEmpty());
     }
 
     private static List<Integer> ports(LocalSite site, int count) throws IOException {
@@ -261,7 +262,7 @@ final class UpCommand implements Callable<Integer> {
             throw CommandFailed.usage("--nodes is " + nodes + "; it must be 1, 3 or 5: an even number survives no more"
                     + " failures than the odd one below");
         }
-        Optional<ClusterFile> present = ClusterFile.read(site.directory());
+        Optional<LocalClusterFile> present = LocalClusterFile.read(site.directory());
         return present.isPresent() && present.get().size() == nodes
                 ? Optional.empty()
                 : Optional.of(ports(site, nodes));

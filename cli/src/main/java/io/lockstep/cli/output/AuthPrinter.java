@@ -14,29 +14,29 @@ public record AuthPrinter(Format format) {
     private static final ByteString OPEN_END = ByteString.copyFrom(new byte[1]);
 
     /** Prints the response to a change. In the simple format, that is the line {@code what}. */
-    public void done(Text out, ResponseHeader header, String what) {
+    public void done(OutputBuffer out, ResponseHeader header, String what) {
         switch (format) {
             case simple -> out.line(what);
             case json -> out.line(JsonPrinter.withHeader(header).toString());
             case fields -> FieldsPrinter.header(out, header);
-            case table -> throw new NoTable();
+            case table -> throw new UnsupportedOutputFormat();
         }
     }
 
-    public void names(Text out, ResponseHeader header, String kind, List<String> names) {
+    public void names(OutputBuffer out, ResponseHeader header, String kind, List<String> names) {
         switch (format) {
             case simple -> names.forEach(out::line);
             case json ->
                 out.line(JsonPrinter.withHeader(header).texts(kind + "s", names).toString());
             case fields -> {
                 FieldsPrinter.header(out, header);
-                names.forEach(name -> out.line("\"" + kind + "\" : " + Go.quote(name)));
+                names.forEach(name -> out.line("\"" + kind + "\" : " + GoStyleFormat.quote(name)));
             }
-            case table -> throw new NoTable();
+            case table -> throw new UnsupportedOutputFormat();
         }
     }
 
-    public void user(Text out, String name, AuthUserGetResponse answer) {
+    public void user(OutputBuffer out, String name, AuthUserGetResponse answer) {
         if (format != Format.simple) {
             names(out, answer.getHeader(), "role", answer.getRolesList());
             return;
@@ -45,7 +45,7 @@ public record AuthPrinter(Format format) {
         out.line("Roles:" + (answer.getRolesCount() == 0 ? "" : " " + String.join(" ", answer.getRolesList())));
     }
 
-    public void status(Text out, AuthStatusResponse answer) {
+    public void status(OutputBuffer out, AuthStatusResponse answer) {
         String revision = Long.toUnsignedString(answer.getAuthRevision());
         switch (format) {
             case simple -> {
@@ -62,11 +62,11 @@ public record AuthPrinter(Format format) {
                 out.line("\"Enabled\" : " + answer.getEnabled());
                 out.line("\"AuthRevision\" : " + revision);
             }
-            case table -> throw new NoTable();
+            case table -> throw new UnsupportedOutputFormat();
         }
     }
 
-    public void role(Text out, String name, AuthRoleGetResponse answer) {
+    public void role(OutputBuffer out, String name, AuthRoleGetResponse answer) {
         switch (format) {
             case simple -> {
                 out.line("Role " + name);
@@ -83,15 +83,15 @@ public record AuthPrinter(Format format) {
                 FieldsPrinter.header(out, answer.getHeader());
                 for (Permission permission : answer.getPermList()) {
                     out.line("\"PermType\" :  " + permission.getPermType());
-                    out.line("\"Key\" : " + Go.quote(permission.getKey()));
-                    out.line("\"RangeEnd\" : " + Go.quote(permission.getRangeEnd()));
+                    out.line("\"Key\" : " + GoStyleFormat.quote(permission.getKey()));
+                    out.line("\"RangeEnd\" : " + GoStyleFormat.quote(permission.getRangeEnd()));
                 }
             }
-            case table -> throw new NoTable();
+            case table -> throw new UnsupportedOutputFormat();
         }
     }
 
-    private static void permissions(Text out, List<Permission> all, Permission.Type but) {
+    private static void permissions(OutputBuffer out, List<Permission> all, Permission.Type but) {
         for (Permission permission : all) {
             if (permission.getPermType() != but) {
                 boolean prefix = !permission.getRangeEnd().isEmpty()
@@ -112,8 +112,8 @@ public record AuthPrinter(Format format) {
         return "[" + key.toStringUtf8() + ", " + (end.equals(OPEN_END) ? "<open ended>" : end.toStringUtf8() + ")");
     }
 
-    private static Json json(Permission permission) {
-        return new Json()
+    private static JsonObjectBuilder json(Permission permission) {
+        return new JsonObjectBuilder()
                 .number("permType", permission.getPermTypeValue())
                 .bytes("key", permission.getKey())
                 .bytes("range_end", permission.getRangeEnd());

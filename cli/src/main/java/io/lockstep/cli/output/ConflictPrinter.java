@@ -26,16 +26,16 @@ public record ConflictPrinter(Format format, boolean hex, boolean full) {
             .withZone(ZoneOffset.UTC);
 
     /** Prints one line without values, such as "carts/ada: put at b, deleted at a". */
-    public void brief(Text out, Conflict conflict) {
+    public void brief(OutputBuffer out, Conflict conflict) {
         switch (format) {
             case simple -> key(out, conflict).line(": " + summary(conflict));
             case json -> out.line(json(conflict, false).toString());
-            case fields, table -> throw new NoTable();
+            case fields, table -> throw new UnsupportedOutputFormat();
         }
     }
 
     /** Prints each version with its site, time and value. */
-    public void whole(Text out, Conflict conflict) {
+    public void whole(OutputBuffer out, Conflict conflict) {
         switch (format) {
             case simple -> {
                 key(out, conflict).line("");
@@ -44,12 +44,12 @@ public record ConflictPrinter(Format format, boolean hex, boolean full) {
                 }
             }
             case json -> out.line(json(conflict, true).toString());
-            case fields, table -> throw new NoTable();
+            case fields, table -> throw new UnsupportedOutputFormat();
         }
     }
 
     /** Prints the new state of a key, and the versions that are gone. */
-    public void resolved(Text out, Conflict conflict, Version result) {
+    public void resolved(OutputBuffer out, Conflict conflict, Version result) {
         switch (format) {
             case simple -> {
                 key(out, conflict).line(" is resolved: " + value(result));
@@ -60,9 +60,9 @@ public record ConflictPrinter(Format format, boolean hex, boolean full) {
             }
             case json ->
                 out.line(json(conflict, true)
-                        .raw("resolved", content(new Json(), result, true))
+                        .raw("resolved", content(new JsonObjectBuilder(), result, true))
                         .toString());
-            case fields, table -> throw new NoTable();
+            case fields, table -> throw new UnsupportedOutputFormat();
         }
     }
 
@@ -72,8 +72,8 @@ public record ConflictPrinter(Format format, boolean hex, boolean full) {
                 .collect(Collectors.joining(", "));
     }
 
-    private Text key(Text out, Conflict conflict) {
-        return hex ? out.add(Go.hex(conflict.getKey())) : out.add(conflict.getKey());
+    private OutputBuffer key(OutputBuffer out, Conflict conflict) {
+        return hex ? out.add(GoStyleFormat.hex(conflict.getKey())) : out.add(conflict.getKey());
     }
 
     private String line(Conflict conflict, Version version) {
@@ -92,7 +92,7 @@ public record ConflictPrinter(Format format, boolean hex, boolean full) {
         }
         ByteString value = version.getValue();
         ByteString shown = full || value.size() <= LONGEST_VALUE ? value : value.substring(0, LONGEST_VALUE);
-        return (hex ? Go.hex(shown) : Go.quote(shown))
+        return (hex ? GoStyleFormat.hex(shown) : GoStyleFormat.quote(shown))
                 + (shown.size() == value.size() ? "" : "... (" + SitePrinter.number(value.size()) + " bytes)");
     }
 
@@ -100,19 +100,21 @@ public record ConflictPrinter(Format format, boolean hex, boolean full) {
         return TIME.format(Instant.EPOCH.plus(version.getClockMicros(), ChronoUnit.MICROS));
     }
 
-    private static Json json(Conflict conflict, boolean values) {
-        return new Json()
+    private static JsonObjectBuilder json(Conflict conflict, boolean values) {
+        return new JsonObjectBuilder()
                 .textOrBytes("key", conflict.getKey())
                 .array(
                         "versions",
                         conflict.getVersionsList(),
                         version -> content(
-                                new Json().text("site", version.getSite()).text("time", time(version)),
+                                new JsonObjectBuilder()
+                                        .text("site", version.getSite())
+                                        .text("time", time(version)),
                                 version,
                                 values));
     }
 
-    private static Json content(Json json, Version version, boolean values) {
+    private static JsonObjectBuilder content(JsonObjectBuilder json, Version version, boolean values) {
         return values && !version.getDeleted()
                 ? json.textOrBytes("value", version.getValue())
                 : json.flag("deleted", version.getDeleted());

@@ -14,11 +14,11 @@ public record ExportedKey(ByteString key, ByteString value, long lease, long ttl
         return key.size() + value.size();
     }
 
-    public void print(Text out) {
-        out.line(new Json()
+    public void print(OutputBuffer out) {
+        out.line(new JsonObjectBuilder()
                 .textOrBytes("key", key)
                 .textOrBytes("value", value)
-                .text("lease", lease == 0 ? "" : Go.id(lease))
+                .text("lease", lease == 0 ? "" : GoStyleFormat.id(lease))
                 .number("ttl", ttlSeconds)
                 .toString());
     }

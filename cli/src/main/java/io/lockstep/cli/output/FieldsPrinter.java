@@ -18,9 +18,9 @@ import io.lockstep.api.mvcc.KeyValue;
 import java.util.List;
 
 /** The format {@code -w fields}, which prints each field on its own line. */
-record FieldsPrinter() implements Printer {
+record FieldsPrinter() implements ResponsePrinter {
     @Override
-    public void get(Text out, RangeResponse answer) {
+    public void get(OutputBuffer out, RangeResponse answer) {
         header(out, answer.getHeader());
         answer.getKvsList().forEach(kv -> keyValue(out, "", kv));
         field(out, "More", answer.getMore());
@@ -28,7 +28,7 @@ record FieldsPrinter() implements Printer {
     }
 
     @Override
-    public void put(Text out, PutResponse answer) {
+    public void put(OutputBuffer out, PutResponse answer) {
         header(out, answer.getHeader());
         if (answer.hasPrevKv()) {
             keyValue(out, "Prev", answer.getPrevKv());
@@ -36,14 +36,14 @@ record FieldsPrinter() implements Printer {
     }
 
     @Override
-    public void delete(Text out, DeleteRangeResponse answer) {
+    public void delete(OutputBuffer out, DeleteRangeResponse answer) {
         header(out, answer.getHeader());
         field(out, "Deleted", answer.getDeleted());
         answer.getPrevKvsList().forEach(kv -> keyValue(out, "Prev", kv));
     }
 
     @Override
-    public void txn(Text out, TxnResponse answer) {
+    public void txn(OutputBuffer out, TxnResponse answer) {
         header(out, answer.getHeader());
         field(out, "Succeeded", answer.getSucceeded());
         for (ResponseOp response : answer.getResponsesList()) {
@@ -58,7 +58,7 @@ record FieldsPrinter() implements Printer {
     }
 
     @Override
-    public void watch(Text out, WatchResponse answer) {
+    public void watch(OutputBuffer out, WatchResponse answer) {
         header(out, answer.getHeader());
         for (Event event : answer.getEventsList()) {
             field(out, "Type", event.getType().name());
@@ -70,20 +70,20 @@ record FieldsPrinter() implements Printer {
     }
 
     @Override
-    public void members(Text out, MemberListResponse answer) {
+    public void members(OutputBuffer out, MemberListResponse answer) {
         header(out, answer.getHeader());
         for (Member member : answer.getMembersList()) {
             field(out, "ID", Long.toUnsignedString(member.getID()));
-            field(out, "Name", Go.quote(member.getName()));
-            member.getPeerURLsList().forEach(url -> field(out, "PeerURL", Go.quote(url)));
-            member.getClientURLsList().forEach(url -> field(out, "ClientURL", Go.quote(url)));
+            field(out, "Name", GoStyleFormat.quote(member.getName()));
+            member.getPeerURLsList().forEach(url -> field(out, "PeerURL", GoStyleFormat.quote(url)));
+            member.getClientURLsList().forEach(url -> field(out, "ClientURL", GoStyleFormat.quote(url)));
             field(out, "IsLearner", member.getIsLearner());
             out.line("");
         }
     }
 
     @Override
-    public void alarms(Text out, AlarmResponse answer) {
+    public void alarms(OutputBuffer out, AlarmResponse answer) {
         header(out, answer.getHeader());
         for (AlarmMember alarm : answer.getAlarmsList()) {
             field(out, "MemberID", Long.toUnsignedString(alarm.getMemberID()));
@@ -93,16 +93,16 @@ record FieldsPrinter() implements Printer {
     }
 
     @Override
-    public void moved(Text out, long from, long to, MoveLeaderResponse answer) {
-        throw new NoTable("-w fields and -w table have nothing to show here: use simple or json");
+    public void moved(OutputBuffer out, long from, long to, MoveLeaderResponse answer) {
+        throw new UnsupportedOutputFormat("-w fields and -w table have nothing to show here: use simple or json");
     }
 
     @Override
-    public void status(Text out, List<EndpointStatus> answers) {
+    public void status(OutputBuffer out, List<EndpointStatus> answers) {
         for (EndpointStatus answer : answers) {
             StatusResponse status = answer.status();
             header(out, status.getHeader());
-            field(out, "Version", Go.quote(status.getVersion()));
+            field(out, "Version", GoStyleFormat.quote(status.getVersion()));
             field(out, "DBSize", status.getDbSize());
             field(out, "Leader", Long.toUnsignedString(status.getLeader()));
             field(out, "IsLearner", status.getIsLearner());
@@ -116,51 +116,51 @@ record FieldsPrinter() implements Printer {
                             + String.join(
                                     " ",
                                     status.getErrorsList().stream()
-                                            .map(Go::quote)
+                                            .map(GoStyleFormat::quote)
                                             .toList()) + "]");
-            field(out, "Endpoint", Go.quote(answer.endpoint()));
+            field(out, "Endpoint", GoStyleFormat.quote(answer.endpoint()));
             out.line("");
         }
     }
 
     @Override
-    public void hashes(Text out, List<EndpointHash> answers) {
+    public void hashes(OutputBuffer out, List<EndpointHash> answers) {
         for (EndpointHash answer : answers) {
             header(out, answer.hash().getHeader());
-            field(out, "Endpoint", Go.quote(answer.endpoint()));
+            field(out, "Endpoint", GoStyleFormat.quote(answer.endpoint()));
             field(out, "Hash", Integer.toUnsignedString(answer.hash().getHash()));
             out.line("");
         }
     }
 
     @Override
-    public void health(Text out, List<EndpointHealth> answers) {
+    public void health(OutputBuffer out, List<EndpointHealth> answers) {
         for (EndpointHealth answer : answers) {
-            field(out, "Endpoint", Go.quote(answer.endpoint()));
+            field(out, "Endpoint", GoStyleFormat.quote(answer.endpoint()));
             field(out, "Health", answer.healthy());
-            field(out, "Took", Go.duration(answer.tookNanos()));
+            field(out, "Took", GoStyleFormat.duration(answer.tookNanos()));
             field(out, "Error", answer.error());
             out.line("");
         }
     }
 
-    static void header(Text out, ResponseHeader header) {
+    static void header(OutputBuffer out, ResponseHeader header) {
         field(out, "ClusterID", Long.toUnsignedString(header.getClusterId()));
         field(out, "MemberID", Long.toUnsignedString(header.getMemberId()));
         field(out, "Revision", header.getRevision());
         field(out, "RaftTerm", Long.toUnsignedString(header.getRaftTerm()));
     }
 
-    private static void keyValue(Text out, String prefix, KeyValue kv) {
-        field(out, prefix + "Key", Go.quote(kv.getKey()));
+    private static void keyValue(OutputBuffer out, String prefix, KeyValue kv) {
+        field(out, prefix + "Key", GoStyleFormat.quote(kv.getKey()));
         field(out, prefix + "CreateRevision", kv.getCreateRevision());
         field(out, prefix + "ModRevision", kv.getModRevision());
         field(out, prefix + "Version", kv.getVersion());
-        field(out, prefix + "Value", Go.quote(kv.getValue()));
+        field(out, prefix + "Value", GoStyleFormat.quote(kv.getValue()));
         field(out, prefix + "Lease", kv.getLease());
     }
 
-    static void field(Text out, String name, Object value) {
+    static void field(OutputBuffer out, String name, Object value) {
         out.line("\"" + name + "\" : " + value);
     }
 }

@@ -8,7 +8,7 @@ public enum Format {
     table;
 
     /** @param valueOnly only for {@link #simple}: values without their keys */
-    public Printer printer(boolean hex, boolean valueOnly) {
+    public ResponsePrinter printer(boolean hex, boolean valueOnly) {
         return switch (this) {
             case simple -> new SimplePrinter(hex, valueOnly);
             case json -> new JsonPrinter(hex);

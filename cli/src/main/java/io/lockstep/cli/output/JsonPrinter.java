@@ -23,54 +23,57 @@ import java.util.List;
  *
  * @param hex whether {@code member list} prints ids in hexadecimal; etcdctl does that for no other command
  */
-record JsonPrinter(boolean hex) implements Printer {
+record JsonPrinter(boolean hex) implements ResponsePrinter {
     @Override
-    public void get(Text out, RangeResponse answer) {
+    public void get(OutputBuffer out, RangeResponse answer) {
         out.line(range(answer).toString());
     }
 
     @Override
-    public void put(Text out, PutResponse answer) {
+    public void put(OutputBuffer out, PutResponse answer) {
         out.line(put(answer).toString());
     }
 
     @Override
-    public void delete(Text out, DeleteRangeResponse answer) {
+    public void delete(OutputBuffer out, DeleteRangeResponse answer) {
         out.line(delete(answer).toString());
     }
 
     @Override
-    public void txn(Text out, TxnResponse answer) {
+    public void txn(OutputBuffer out, TxnResponse answer) {
         out.line(txn(answer).toString());
     }
 
     /** For watches, etcdctl prints the field names of its Go client instead of those of the protobuf message. */
     @Override
-    public void watch(Text out, WatchResponse answer) {
-        out.line(new Json()
+    public void watch(OutputBuffer out, WatchResponse answer) {
+        out.line(new JsonObjectBuilder()
                 .raw("Header", header(answer.getHeader()))
-                .raw("Events", Json.array(answer.getEventsList(), JsonPrinter::event))
+                .raw("Events", JsonObjectBuilder.array(answer.getEventsList(), JsonPrinter::event))
                 .raw("CompactRevision", answer.getCompactRevision())
                 .raw("Canceled", answer.getCanceled())
                 .raw("Created", answer.getCreated())
                 .toString());
     }
 
-    private static Json event(Event event) {
-        Json json = new Json().number("type", event.getTypeValue()).raw("kv", keyValue(event.getKv()));
+    private static JsonObjectBuilder event(Event event) {
+        JsonObjectBuilder json =
+                new JsonObjectBuilder().number("type", event.getTypeValue()).raw("kv", keyValue(event.getKv()));
         return event.hasPrevKv() ? json.raw("prev_kv", keyValue(event.getPrevKv())) : json;
     }
 
     @Override
-    public void members(Text out, MemberListResponse answer) {
-        out.line(new Json()
+    public void members(OutputBuffer out, MemberListResponse answer) {
+        out.line(new JsonObjectBuilder()
                 .raw("header", hex ? hexHeader(answer.getHeader()) : header(answer.getHeader()))
                 .array("members", answer.getMembersList(), member -> member(member, hex))
                 .toString());
     }
 
-    static Json member(Member member, boolean hex) {
-        Json json = hex ? new Json().text("ID", Go.id(member.getID())) : new Json().unsigned("ID", member.getID());
+    static JsonObjectBuilder member(Member member, boolean hex) {
+        JsonObjectBuilder json = hex
+                ? new JsonObjectBuilder().text("ID", GoStyleFormat.id(member.getID()))
+                : new JsonObjectBuilder().unsigned("ID", member.getID());
         return json.text("name", member.getName())
                 .texts("peerURLs", member.getPeerURLsList())
                 // etcdctl spells this field differently when it prints ids in hexadecimal.
@@ -79,48 +82,52 @@ record JsonPrinter(boolean hex) implements Printer {
     }
 
     @Override
-    public void alarms(Text out, AlarmResponse answer) {
+    public void alarms(OutputBuffer out, AlarmResponse answer) {
         out.line(withHeader(answer.hasHeader(), answer.getHeader())
                 .array(
                         "alarms",
                         answer.getAlarmsList(),
-                        alarm -> new Json()
+                        alarm -> new JsonObjectBuilder()
                                 .unsigned("memberID", alarm.getMemberID())
                                 .number("alarm", alarm.getAlarmValue()))
                 .toString());
     }
 
     @Override
-    public void moved(Text out, long from, long to, MoveLeaderResponse answer) {
+    public void moved(OutputBuffer out, long from, long to, MoveLeaderResponse answer) {
         out.line(withHeader(answer.hasHeader(), answer.getHeader()).toString());
     }
 
     @Override
-    public void status(Text out, List<EndpointStatus> answers) {
-        out.line(Json.array(
+    public void status(OutputBuffer out, List<EndpointStatus> answers) {
+        out.line(JsonObjectBuilder.array(
                 answers,
-                answer -> new Json().text("Endpoint", answer.endpoint()).raw("Status", status(answer.status()))));
+                answer -> new JsonObjectBuilder()
+                        .text("Endpoint", answer.endpoint())
+                        .raw("Status", status(answer.status()))));
     }
 
     @Override
-    public void hashes(Text out, List<EndpointHash> answers) {
-        out.line(Json.array(
+    public void hashes(OutputBuffer out, List<EndpointHash> answers) {
+        out.line(JsonObjectBuilder.array(
                 answers,
-                answer -> new Json().text("Endpoint", answer.endpoint()).raw("HashKV", hash(answer.hash()))));
+                answer -> new JsonObjectBuilder()
+                        .text("Endpoint", answer.endpoint())
+                        .raw("HashKV", hash(answer.hash()))));
     }
 
     @Override
-    public void health(Text out, List<EndpointHealth> answers) {
-        out.line(Json.array(
+    public void health(OutputBuffer out, List<EndpointHealth> answers) {
+        out.line(JsonObjectBuilder.array(
                 answers,
-                answer -> new Json()
+                answer -> new JsonObjectBuilder()
                         .text("endpoint", answer.endpoint())
                         .raw("health", Boolean.toString(answer.healthy()))
-                        .text("took", Go.duration(answer.tookNanos()))
+                        .text("took", GoStyleFormat.duration(answer.tookNanos()))
                         .text("error", answer.error())));
     }
 
-    private static Json status(StatusResponse status) {
+    private static JsonObjectBuilder status(StatusResponse status) {
         return withHeader(status.getHeader())
                 .text("version", status.getVersion())
                 .number("dbSize", status.getDbSize())
@@ -133,74 +140,74 @@ record JsonPrinter(boolean hex) implements Printer {
                 .flag("isLearner", status.getIsLearner());
     }
 
-    private static Json hash(HashKVResponse hash) {
+    private static JsonObjectBuilder hash(HashKVResponse hash) {
         return withHeader(hash.getHeader())
                 .number("hash", Integer.toUnsignedLong(hash.getHash()))
                 .number("compact_revision", hash.getCompactRevision());
     }
 
-    private static Json range(RangeResponse answer) {
+    private static JsonObjectBuilder range(RangeResponse answer) {
         return withHeader(answer.hasHeader(), answer.getHeader())
                 .array("kvs", answer.getKvsList(), JsonPrinter::keyValue)
                 .flag("more", answer.getMore())
                 .number("count", answer.getCount());
     }
 
-    private static Json put(PutResponse answer) {
-        Json json = withHeader(answer.hasHeader(), answer.getHeader());
+    private static JsonObjectBuilder put(PutResponse answer) {
+        JsonObjectBuilder json = withHeader(answer.hasHeader(), answer.getHeader());
         return answer.hasPrevKv() ? json.raw("prev_kv", keyValue(answer.getPrevKv())) : json;
     }
 
-    private static Json delete(DeleteRangeResponse answer) {
+    private static JsonObjectBuilder delete(DeleteRangeResponse answer) {
         return withHeader(answer.hasHeader(), answer.getHeader())
                 .number("deleted", answer.getDeleted())
                 .array("prev_kvs", answer.getPrevKvsList(), JsonPrinter::keyValue);
     }
 
-    private static Json txn(TxnResponse answer) {
+    private static JsonObjectBuilder txn(TxnResponse answer) {
         return withHeader(answer.hasHeader(), answer.getHeader())
                 .flag("succeeded", answer.getSucceeded())
                 .array("responses", answer.getResponsesList(), JsonPrinter::response);
     }
 
-    private static Json response(ResponseOp response) {
-        Json inner = switch (response.getResponseCase()) {
-            case RESPONSE_RANGE -> new Json().raw("response_range", range(response.getResponseRange()));
-            case RESPONSE_PUT -> new Json().raw("response_put", put(response.getResponsePut()));
+    private static JsonObjectBuilder response(ResponseOp response) {
+        JsonObjectBuilder inner = switch (response.getResponseCase()) {
+            case RESPONSE_RANGE -> new JsonObjectBuilder().raw("response_range", range(response.getResponseRange()));
+            case RESPONSE_PUT -> new JsonObjectBuilder().raw("response_put", put(response.getResponsePut()));
             case RESPONSE_DELETE_RANGE ->
-                new Json().raw("response_delete_range", delete(response.getResponseDeleteRange()));
-            case RESPONSE_TXN -> new Json().raw("response_txn", txn(response.getResponseTxn()));
-            case RESPONSE_NOT_SET -> new Json();
+                new JsonObjectBuilder().raw("response_delete_range", delete(response.getResponseDeleteRange()));
+            case RESPONSE_TXN -> new JsonObjectBuilder().raw("response_txn", txn(response.getResponseTxn()));
+            case RESPONSE_NOT_SET -> new JsonObjectBuilder();
         };
-        return new Json().raw("Response", inner);
+        return new JsonObjectBuilder().raw("Response", inner);
     }
 
-    private static Json withHeader(boolean present, ResponseHeader header) {
-        return present ? withHeader(header) : new Json();
+    private static JsonObjectBuilder withHeader(boolean present, ResponseHeader header) {
+        return present ? withHeader(header) : new JsonObjectBuilder();
     }
 
-    static Json withHeader(ResponseHeader header) {
-        return new Json().raw("header", header(header));
+    static JsonObjectBuilder withHeader(ResponseHeader header) {
+        return new JsonObjectBuilder().raw("header", header(header));
     }
 
-    static Json header(ResponseHeader header) {
-        return new Json()
+    static JsonObjectBuilder header(ResponseHeader header) {
+        return new JsonObjectBuilder()
                 .unsigned("cluster_id", header.getClusterId())
                 .unsigned("member_id", header.getMemberId())
                 .number("revision", header.getRevision())
                 .unsigned("raft_term", header.getRaftTerm());
     }
 
-    private static Json hexHeader(ResponseHeader header) {
-        return new Json()
-                .text("cluster_id", Go.id(header.getClusterId()))
-                .text("member_id", Go.id(header.getMemberId()))
+    private static JsonObjectBuilder hexHeader(ResponseHeader header) {
+        return new JsonObjectBuilder()
+                .text("cluster_id", GoStyleFormat.id(header.getClusterId()))
+                .text("member_id", GoStyleFormat.id(header.getMemberId()))
                 .number("revision", header.getRevision())
                 .unsigned("raft_term", header.getRaftTerm());
     }
 
-    static Json keyValue(KeyValue kv) {
-        return new Json()
+    static JsonObjectBuilder keyValue(KeyValue kv) {
+        return new JsonObjectBuilder()
                 .bytes("key", kv.getKey())
                 .number("create_revision", kv.getCreateRevision())
                 .number("mod_revision", kv.getModRevision())

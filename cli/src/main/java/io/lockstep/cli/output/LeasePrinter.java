@@ -12,7 +12,7 @@ import java.util.Locale;
 
 /** Prints responses about leases as etcdctl does, including its three different spellings of JSON fields. */
 public record LeasePrinter(Format format) {
-    public void granted(Text out, LeaseGrantResponse answer) {
+    public void granted(OutputBuffer out, LeaseGrantResponse answer) {
         switch (format) {
             case simple -> out.line("lease " + id(answer.getID()) + " granted with TTL(" + answer.getTTL() + "s)");
             case json ->
@@ -26,21 +26,21 @@ public record LeasePrinter(Format format) {
                 FieldsPrinter.field(out, "ID", answer.getID());
                 FieldsPrinter.field(out, "TTL", answer.getTTL());
             }
-            case table -> throw new NoTable();
+            case table -> throw new UnsupportedOutputFormat();
         }
     }
 
-    public void revoked(Text out, long id, LeaseRevokeResponse answer) {
+    public void revoked(OutputBuffer out, long id, LeaseRevokeResponse answer) {
         switch (format) {
             case simple -> out.line("lease " + id(id) + " revoked");
             case json -> out.line(JsonPrinter.withHeader(answer.getHeader()).toString());
             case fields -> FieldsPrinter.header(out, answer.getHeader());
-            case table -> throw new NoTable();
+            case table -> throw new UnsupportedOutputFormat();
         }
     }
 
     /** @param keys whether the user asked for the attached keys */
-    public void timeToLive(Text out, LeaseTimeToLiveResponse answer, boolean keys) {
+    public void timeToLive(OutputBuffer out, LeaseTimeToLiveResponse answer, boolean keys) {
         switch (format) {
             case simple -> simpleTimeToLive(out, answer, keys);
             case json ->
@@ -51,20 +51,22 @@ public record LeasePrinter(Format format) {
                         // etcdctl prints null if there are none.
                         .raw(
                                 "keys",
-                                answer.getKeysCount() == 0 ? "null" : Json.array(answer.getKeysList(), Json::quote))
+                                answer.getKeysCount() == 0
+                                        ? "null"
+                                        : JsonObjectBuilder.array(answer.getKeysList(), JsonObjectBuilder::quote))
                         .toString());
             case fields -> {
                 FieldsPrinter.header(out, answer.getHeader());
                 FieldsPrinter.field(out, "ID", answer.getID());
                 FieldsPrinter.field(out, "TTL", answer.getTTL());
                 FieldsPrinter.field(out, "GrantedTTL", answer.getGrantedTTL());
-                answer.getKeysList().forEach(key -> out.line("\"Key\" : " + Go.quote(key)));
+                answer.getKeysList().forEach(key -> out.line("\"Key\" : " + GoStyleFormat.quote(key)));
             }
-            case table -> throw new NoTable();
+            case table -> throw new UnsupportedOutputFormat();
         }
     }
 
-    private static void simpleTimeToLive(Text out, LeaseTimeToLiveResponse answer, boolean keys) {
+    private static void simpleTimeToLive(OutputBuffer out, LeaseTimeToLiveResponse answer, boolean keys) {
         if (answer.getTTL() == -1 && answer.getGrantedTTL() == 0) {
             out.line("lease " + id(answer.getID()) + " already expired");
             return;
@@ -83,7 +85,7 @@ public record LeasePrinter(Format format) {
         out.line("");
     }
 
-    public void list(Text out, LeaseLeasesResponse answer) {
+    public void list(OutputBuffer out, LeaseLeasesResponse answer) {
         List<Long> ids = answer.getLeasesList().stream().map(LeaseStatus::getID).toList();
         switch (format) {
             case simple -> {
@@ -92,17 +94,17 @@ public record LeasePrinter(Format format) {
             }
             case json ->
                 out.line(JsonPrinter.header(answer.getHeader())
-                        .raw("leases", Json.array(ids, id -> new Json().raw("id", id)))
+                        .raw("leases", JsonObjectBuilder.array(ids, id -> new JsonObjectBuilder().raw("id", id)))
                         .toString());
             case fields -> {
                 FieldsPrinter.header(out, answer.getHeader());
                 ids.forEach(id -> FieldsPrinter.field(out, "ID", id));
             }
-            case table -> throw new NoTable();
+            case table -> throw new UnsupportedOutputFormat();
         }
     }
 
-    public void keptAlive(Text out, LeaseKeepAliveResponse answer) {
+    public void keptAlive(OutputBuffer out, LeaseKeepAliveResponse answer) {
         switch (format) {
             case simple -> out.line("lease " + id(answer.getID()) + " keepalived with TTL(" + answer.getTTL() + ")");
             case json ->
@@ -115,12 +117,12 @@ public record LeasePrinter(Format format) {
                 FieldsPrinter.field(out, "ID", answer.getID());
                 FieldsPrinter.field(out, "TTL", answer.getTTL());
             }
-            case table -> throw new NoTable();
+            case table -> throw new UnsupportedOutputFormat();
         }
     }
 
     /** Reports that the lease has ended. The line is the same in every format. */
-    public static void over(Text out, long id) {
+    public static void ended(OutputBuffer out, long id) {
         out.line("lease " + id(id) + " expired or revoked.");
     }
 

@@ -40,8 +40,10 @@ public record LostChange(
                 false);
     }
 
-    public void print(Text out) {
-        Json json = new Json().number("revision", revision.number()).text("type", now.isPresent() ? "PUT" : "DELETE");
+    public void print(OutputBuffer out) {
+        JsonObjectBuilder json = new JsonObjectBuilder()
+                .number("revision", revision.number())
+                .text("type", now.isPresent() ? "PUT" : "DELETE");
         json.textOrBytes("key", key);
         now.ifPresent(value -> add(json, "", value));
         previous.ifPresent(value -> add(json, "previous_", value));
@@ -50,7 +52,7 @@ public record LostChange(
         out.line(json.toString());
     }
 
-    private static void add(Json json, String prefix, Value value) {
+    private static void add(JsonObjectBuilder json, String prefix, Value value) {
         json.textOrBytes(prefix + "value", value.bytes());
         json.text(prefix + "lease", value.lease() == 0 ? "" : Long.toHexString(value.lease()));
     }

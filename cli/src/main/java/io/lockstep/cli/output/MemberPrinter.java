@@ -4,7 +4,7 @@ import io.lockstep.api.Member;
 import io.lockstep.api.MemberAddResponse;
 import io.lockstep.api.ResponseHeader;
 import io.lockstep.client.Endpoint;
-import io.lockstep.proto.text.ShellWord;
+import io.lockstep.proto.text.ShellQuoting;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
@@ -15,11 +15,11 @@ public record MemberPrinter(Format format) {
      * @param name the new member's name, which the cluster does not know yet
      * @param peerUrls the peer URLs as the user gave them
      */
-    public void added(Text out, MemberAddResponse answer, String name, List<String> peerUrls) {
+    public void added(OutputBuffer out, MemberAddResponse answer, String name, List<String> peerUrls) {
         switch (format) {
             case simple -> {
-                out.line("Member " + Go.id(answer.getMember().getID()) + " added to cluster "
-                        + Go.id(answer.getHeader().getClusterId()));
+                out.line("Member " + GoStyleFormat.id(answer.getMember().getID()) + " added to cluster "
+                        + GoStyleFormat.id(answer.getHeader().getClusterId()));
                 out.line("");
                 out.line(variable("NAME", name));
                 out.line(variable("INITIAL_CLUSTER", cluster(answer, name)));
@@ -31,18 +31,20 @@ public record MemberPrinter(Format format) {
                         .raw("member", JsonPrinter.member(answer.getMember(), false))
                         .array("members", answer.getMembersList(), MemberPrinter::json)
                         .toString());
-            case fields, table -> throw new NoTable();
+            case fields, table -> throw new UnsupportedOutputFormat();
         }
     }
 
     /** Returns the command that starts the new member's node; empty if no node of Lockstep can use its peer URL. */
     public static Optional<String> nodeCommand(MemberAddResponse answer, String name) {
         return clientUrl(answer)
-                .map(url -> "kv node --name " + ShellWord.of(name) + " --data-dir " + ShellWord.of(name + ".lockstep")
-                        + " --listen-peer-urls "
-                        + ShellWord.of(answer.getMember().getPeerURLs(0))
-                        + " --listen-client-urls " + ShellWord.of(url)
-                        + " --initial-cluster-state existing --initial-cluster " + ShellWord.of(cluster(answer, name)));
+                .map(url ->
+                        "kv node --name " + ShellQuoting.of(name) + " --data-dir " + ShellQuoting.of(name + ".lockstep")
+                                + " --listen-peer-urls "
+                                + ShellQuoting.of(answer.getMember().getPeerURLs(0))
+                                + " --listen-client-urls " + ShellQuoting.of(url)
+                                + " --initial-cluster-state existing --initial-cluster "
+                                + ShellQuoting.of(cluster(answer, name)));
     }
 
     /** Returns the variables with the listen URLs, as lines; none if no node of Lockstep can use the peer URL. */
@@ -70,7 +72,7 @@ public record MemberPrinter(Format format) {
     }
 
     private static String variable(String name, String value) {
-        return "LOCKSTEP_" + name + "=" + Go.quote(value);
+        return "LOCKSTEP_" + name + "=" + GoStyleFormat.quote(value);
     }
 
     /** Returns the initial cluster. It omits other members that have not started, since they have no name yet. */
@@ -85,18 +87,20 @@ public record MemberPrinter(Format format) {
     }
 
     /** @param what the verb for the message, such as "removed from" */
-    public void changed(Text out, ResponseHeader header, List<Member> members, long id, String what) {
+    public void changed(OutputBuffer out, ResponseHeader header, List<Member> members, long id, String what) {
         switch (format) {
-            case simple -> out.line("Member " + Go.id(id) + " " + what + " cluster " + Go.id(header.getClusterId()));
+            case simple ->
+                out.line("Member " + GoStyleFormat.id(id) + " " + what + " cluster "
+                        + GoStyleFormat.id(header.getClusterId()));
             case json ->
                 out.line(JsonPrinter.withHeader(header)
                         .array("members", members, MemberPrinter::json)
                         .toString());
-            case fields, table -> throw new NoTable();
+            case fields, table -> throw new UnsupportedOutputFormat();
         }
     }
 
-    private static Json json(Member member) {
+    private static JsonObjectBuilder json(Member member) {
         return JsonPrinter.member(member, false);
     }
 }

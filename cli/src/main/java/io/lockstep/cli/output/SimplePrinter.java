@@ -17,14 +17,14 @@ import io.lockstep.api.mvcc.KeyValue;
 import java.util.List;
 
 /** The default format, which prints each key and each value on its own line. */
-record SimplePrinter(boolean hex, boolean valueOnly) implements Printer {
+record SimplePrinter(boolean hex, boolean valueOnly) implements ResponsePrinter {
     @Override
-    public void get(Text out, RangeResponse answer) {
+    public void get(OutputBuffer out, RangeResponse answer) {
         answer.getKvsList().forEach(kv -> keyValue(out, kv, valueOnly));
     }
 
     @Override
-    public void put(Text out, PutResponse answer) {
+    public void put(OutputBuffer out, PutResponse answer) {
         out.line("OK");
         if (answer.hasPrevKv()) {
             keyValue(out, answer.getPrevKv(), false);
@@ -32,13 +32,13 @@ record SimplePrinter(boolean hex, boolean valueOnly) implements Printer {
     }
 
     @Override
-    public void delete(Text out, DeleteRangeResponse answer) {
+    public void delete(OutputBuffer out, DeleteRangeResponse answer) {
         out.line(Long.toString(answer.getDeleted()));
         answer.getPrevKvsList().forEach(kv -> keyValue(out, kv, false));
     }
 
     @Override
-    public void txn(Text out, TxnResponse answer) {
+    public void txn(OutputBuffer out, TxnResponse answer) {
         out.line(answer.getSucceeded() ? "SUCCESS" : "FAILURE");
         for (ResponseOp response : answer.getResponsesList()) {
             out.line("");
@@ -53,7 +53,7 @@ record SimplePrinter(boolean hex, boolean valueOnly) implements Printer {
     }
 
     @Override
-    public void watch(Text out, WatchResponse answer) {
+    public void watch(OutputBuffer out, WatchResponse answer) {
         for (Event event : answer.getEventsList()) {
             out.line(event.getType().name());
             if (event.hasPrevKv()) {
@@ -63,7 +63,7 @@ record SimplePrinter(boolean hex, boolean valueOnly) implements Printer {
         }
     }
 
-    private void keyValue(Text out, KeyValue kv, boolean withoutKey) {
+    private void keyValue(OutputBuffer out, KeyValue kv, boolean withoutKey) {
         if (!withoutKey) {
             out.add(hex ? hex(kv.getKey()) : kv.getKey()).line("");
         }
@@ -71,44 +71,44 @@ record SimplePrinter(boolean hex, boolean valueOnly) implements Printer {
     }
 
     private static ByteString hex(ByteString bytes) {
-        return ByteString.copyFromUtf8(Go.hex(bytes));
+        return ByteString.copyFromUtf8(GoStyleFormat.hex(bytes));
     }
 
     @Override
-    public void members(Text out, MemberListResponse answer) {
+    public void members(OutputBuffer out, MemberListResponse answer) {
         memberRows(answer).forEach(row -> out.line(String.join(", ", row)));
     }
 
     /** Each line ends with a space, as in etcdctl. */
     @Override
-    public void alarms(Text out, AlarmResponse answer) {
+    public void alarms(OutputBuffer out, AlarmResponse answer) {
         answer.getAlarmsList()
                 .forEach(alarm -> out.line(
                         "memberID:" + Long.toUnsignedString(alarm.getMemberID()) + " alarm:" + alarm.getAlarm() + " "));
     }
 
     @Override
-    public void moved(Text out, long from, long to, MoveLeaderResponse answer) {
-        out.line("Leadership transferred from " + Go.id(from) + " to " + Go.id(to));
+    public void moved(OutputBuffer out, long from, long to, MoveLeaderResponse answer) {
+        out.line("Leadership transferred from " + GoStyleFormat.id(from) + " to " + GoStyleFormat.id(to));
     }
 
     @Override
-    public void status(Text out, List<EndpointStatus> answers) {
+    public void status(OutputBuffer out, List<EndpointStatus> answers) {
         statusRows(answers).forEach(row -> out.line(String.join(", ", row)));
     }
 
     @Override
-    public void hashes(Text out, List<EndpointHash> answers) {
+    public void hashes(OutputBuffer out, List<EndpointHash> answers) {
         hashRows(answers).forEach(row -> out.line(String.join(", ", row)));
     }
 
     @Override
-    public void health(Text out, List<EndpointHealth> answers) {
+    public void health(OutputBuffer out, List<EndpointHealth> answers) {
         for (EndpointHealth answer : answers) {
             out.line(
                     answer.healthy()
                             ? answer.endpoint() + " is healthy: successfully committed proposal: took = "
-                                    + Go.duration(answer.tookNanos())
+                                    + GoStyleFormat.duration(answer.tookNanos())
                             : answer.endpoint() + " is unhealthy: failed to commit proposal: " + answer.error());
         }
     }
@@ -119,7 +119,7 @@ record SimplePrinter(boolean hex, boolean valueOnly) implements Printer {
 
     private static List<String> memberRow(Member member) {
         return List.of(
-                Go.id(member.getID()),
+                GoStyleFormat.id(member.getID()),
                 member.getName().isEmpty() ? "unstarted" : "started",
                 member.getName(),
                 String.join(",", member.getPeerURLsList()),
@@ -135,9 +135,9 @@ record SimplePrinter(boolean hex, boolean valueOnly) implements Printer {
         StatusResponse status = answer.status();
         return List.of(
                 answer.endpoint(),
-                Go.id(status.getHeader().getMemberId()),
+                GoStyleFormat.id(status.getHeader().getMemberId()),
                 status.getVersion(),
-                Go.size(status.getDbSize()),
+                GoStyleFormat.size(status.getDbSize()),
                 Boolean.toString(status.getLeader() == status.getHeader().getMemberId()),
                 Boolean.toString(status.getIsLearner()),
                 Long.toUnsignedString(status.getRaftTerm()),

@@ -11,18 +11,18 @@ import java.util.stream.Stream;
 
 /** Prints the status of sites, as one line for each site or as JSON. */
 public record SitePrinter(Format format) {
-    public void status(Text out, SiteView site) {
+    public void status(OutputBuffer out, SiteView site) {
         switch (format) {
             case simple -> lines(out, site);
             case json -> out.line(json(site).toString());
-            case fields, table -> throw new NoTable();
+            case fields, table -> throw new UnsupportedOutputFormat();
         }
     }
 
-    private static void lines(Text out, SiteView site) {
+    private static void lines(OutputBuffer out, SiteView site) {
         out.line(line(site));
         site.standbys().forEach(standby -> out.line(line(standby)));
-        site.shares().forEach(share -> SharePrinter.lines(share).forEach(out::line));
+        site.shares().forEach(share -> SharedPrefixPrinter.lines(share).forEach(out::line));
         Stream.concat(Stream.of(site), site.standbys().stream())
                 .flatMap(each -> each.warnings().stream())
                 .forEach(text -> out.line("warning: " + text));
@@ -78,9 +78,9 @@ public record SitePrinter(Format format) {
         return String.format(Locale.ROOT, "%,d", value);
     }
 
-    private static Json json(SiteView site) {
+    private static JsonObjectBuilder json(SiteView site) {
         SiteStatus status = site.status();
-        Json json = new Json()
+        JsonObjectBuilder json = new JsonObjectBuilder()
                 .text("site", site.name())
                 .text("role", status.role().name())
                 .number("epoch", status.epoch())
@@ -99,14 +99,14 @@ public record SitePrinter(Format format) {
                         .number("received_bytes", link.receivedBytes()));
         site.stalenessMillis().ifPresent(millis -> json.raw("staleness_millis", millis));
         return json.array("standbys", site.standbys(), SitePrinter::json)
-                .array("shares", site.shares(), SharePrinter::json)
+                .array("shares", site.shares(), SharedPrefixPrinter::json)
                 .texts("silent", site.silent())
                 .text("warning", String.join("; ", site.warnings()))
                 .text("problem", site.problem());
     }
 
-    static Json site(String name, Site site) {
-        return new Json()
+    static JsonObjectBuilder site(String name, Site site) {
+        return new JsonObjectBuilder()
                 .text("site", name)
                 .unsigned("cluster_id", site.clusterId())
                 .texts(

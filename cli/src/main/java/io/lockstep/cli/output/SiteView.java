@@ -44,7 +44,8 @@ public record SiteView(
             case LEADS ->
                 Stream.concat(
                         Stream.of(status.problem().orElse(""), problemOfStandbys()),
-                        SharePrinter.problems(shares, (name.contains(":") ? " --endpoints " : " --site ") + name));
+                        SharedPrefixPrinter.problems(
+                                shares, (name.contains(":") ? " --endpoints " : " --site ") + name));
             case FOLLOWS -> Stream.of(link());
             case SUPERSEDED ->
                 Stream.of(status.problem()

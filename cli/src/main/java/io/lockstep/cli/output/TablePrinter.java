@@ -12,34 +12,34 @@ import io.lockstep.text.TextTable;
 import java.util.List;
 
 /** The format {@code -w table}, for responses that have columns. */
-record TablePrinter() implements Printer {
+record TablePrinter() implements ResponsePrinter {
     @Override
-    public void get(Text out, RangeResponse answer) {
-        throw new NoTable();
+    public void get(OutputBuffer out, RangeResponse answer) {
+        throw new UnsupportedOutputFormat();
     }
 
     @Override
-    public void put(Text out, PutResponse answer) {
-        throw new NoTable();
+    public void put(OutputBuffer out, PutResponse answer) {
+        throw new UnsupportedOutputFormat();
     }
 
     @Override
-    public void delete(Text out, DeleteRangeResponse answer) {
-        throw new NoTable();
+    public void delete(OutputBuffer out, DeleteRangeResponse answer) {
+        throw new UnsupportedOutputFormat();
     }
 
     @Override
-    public void txn(Text out, TxnResponse answer) {
-        throw new NoTable();
+    public void txn(OutputBuffer out, TxnResponse answer) {
+        throw new UnsupportedOutputFormat();
     }
 
     @Override
-    public void watch(Text out, WatchResponse answer) {
-        throw new NoTable();
+    public void watch(OutputBuffer out, WatchResponse answer) {
+        throw new UnsupportedOutputFormat();
     }
 
     @Override
-    public void members(Text out, MemberListResponse answer) {
+    public void members(OutputBuffer out, MemberListResponse answer) {
         table(
                 out,
                 List.of("ID", "STATUS", "NAME", "PEER ADDRS", "CLIENT ADDRS", "IS LEARNER"),
@@ -47,17 +47,17 @@ record TablePrinter() implements Printer {
     }
 
     @Override
-    public void alarms(Text out, AlarmResponse answer) {
-        throw new NoTable();
+    public void alarms(OutputBuffer out, AlarmResponse answer) {
+        throw new UnsupportedOutputFormat();
     }
 
     @Override
-    public void moved(Text out, long from, long to, MoveLeaderResponse answer) {
-        throw new NoTable("-w fields and -w table have nothing to show here: use simple or json");
+    public void moved(OutputBuffer out, long from, long to, MoveLeaderResponse answer) {
+        throw new UnsupportedOutputFormat("-w fields and -w table have nothing to show here: use simple or json");
     }
 
     @Override
-    public void status(Text out, List<EndpointStatus> answers) {
+    public void status(OutputBuffer out, List<EndpointStatus> answers) {
         table(
                 out,
                 List.of(
@@ -75,12 +75,12 @@ record TablePrinter() implements Printer {
     }
 
     @Override
-    public void hashes(Text out, List<EndpointHash> answers) {
+    public void hashes(OutputBuffer out, List<EndpointHash> answers) {
         table(out, List.of("ENDPOINT", "HASH"), SimplePrinter.hashRows(answers));
     }
 
     @Override
-    public void health(Text out, List<EndpointHealth> answers) {
+    public void health(OutputBuffer out, List<EndpointHealth> answers) {
         table(
                 out,
                 List.of("ENDPOINT", "HEALTH", "TOOK", "ERROR"),
@@ -88,12 +88,12 @@ record TablePrinter() implements Printer {
                         .map(answer -> List.of(
                                 answer.endpoint(),
                                 Boolean.toString(answer.healthy()),
-                                Go.duration(answer.tookNanos()),
+                                GoStyleFormat.duration(answer.tookNanos()),
                                 answer.error()))
                         .toList());
     }
 
-    private static void table(Text out, List<String> headings, List<List<String>> rows) {
+    private static void table(OutputBuffer out, List<String> headings, List<List<String>> rows) {
         TextTable table = new TextTable(headings.toArray(String[]::new));
         rows.forEach(row -> table.row(row.stream().map(out::shown).toArray()));
         table.framed().forEach(out::line);

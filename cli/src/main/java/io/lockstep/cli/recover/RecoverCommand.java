@@ -2,17 +2,17 @@ package io.lockstep.cli.recover;
 
 import io.lockstep.cli.archive.ArchiveOptions;
 import io.lockstep.cli.command.ClientCommand;
-import io.lockstep.cli.command.ClusterFile;
+import io.lockstep.cli.command.ConfirmationPrompt;
 import io.lockstep.cli.command.Console;
+import io.lockstep.cli.command.ExplicitOptions;
+import io.lockstep.cli.command.LocalClusterFile;
 import io.lockstep.cli.command.LocalSite;
-import io.lockstep.cli.command.OtherSite;
-import io.lockstep.cli.command.Question;
-import io.lockstep.cli.command.TypedOptions;
+import io.lockstep.cli.command.OtherSiteOptions;
 import io.lockstep.cli.local.LocalCluster;
 import io.lockstep.cli.output.Format;
-import io.lockstep.cli.output.Text;
-import io.lockstep.cli.usage.Bytes;
+import io.lockstep.cli.output.OutputBuffer;
 import io.lockstep.cli.usage.CommandFailed;
+import io.lockstep.cli.usage.RawArgumentBytes;
 import io.lockstep.client.KvClient;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -107,7 +107,7 @@ final class RecoverCommand extends ClientCommand {
     String at;
 
     @Mixin
-    OtherSite other = new OtherSite();
+    OtherSiteOptions other = new OtherSiteOptions();
 
     @Spec
     @Nullable
@@ -138,7 +138,7 @@ final class RecoverCommand extends ClientCommand {
             return super.call();
         }
         checkOffline();
-        new StoppedCluster(this).recover();
+        new StoppedClusterRecovery(this).recover();
         return CommandFailed.DONE;
     }
 
@@ -164,7 +164,7 @@ final class RecoverCommand extends ClientCommand {
     }
 
     private void checkOffline() {
-        TypedOptions typed = typed();
+        ExplicitOptions typed = typed();
         refuseOtherSite("recovers stopped members");
         if (report != null) {
             typed.refuse(
@@ -183,8 +183,8 @@ final class RecoverCommand extends ClientCommand {
         }
     }
 
-    TypedOptions typed() {
-        return new TypedOptions(Objects.requireNonNull(spec));
+    ExplicitOptions typed() {
+        return new ExplicitOptions(Objects.requireNonNull(spec));
     }
 
     private boolean choosesData() {
@@ -192,17 +192,17 @@ final class RecoverCommand extends ClientCommand {
     }
 
     @Override
-    public int run(KvClient client, Text out) {
-        RunningCluster cluster = new RunningCluster(this, client);
+    public int run(KvClient client, OutputBuffer out) {
+        RunningClusterDiagnosis cluster = new RunningClusterDiagnosis(this, client);
         if (!replaces) {
             return cluster.recover();
         }
-        new ReplacedMember(this, client, cluster).replace();
+        new MemberReplacement(this, client, cluster).replace();
         return CommandFailed.DONE;
     }
 
     Path path(String argument) {
-        return console().resolve(Bytes.text(argument));
+        return console().resolve(RawArgumentBytes.text(argument));
     }
 
     Path folder() {
@@ -227,7 +227,7 @@ final class RecoverCommand extends ClientCommand {
     /** The cluster of {@code kv up} that the command addresses, if any. */
     Optional<LocalSite> localSite() {
         return LocalSite.nameOf(List.copyOf(connection.endpoints(console()).values()), console())
-                .map(name -> LocalSite.named(console().resolve(ClusterFile.FOLDER), name));
+                .map(name -> LocalSite.named(console().resolve(LocalClusterFile.FOLDER), name));
     }
 
     private boolean isLocalAndDown() throws IOException {
@@ -235,7 +235,7 @@ final class RecoverCommand extends ClientCommand {
         if (site.isEmpty()) {
             return false;
         }
-        try (LocalCluster cluster = LocalCluster.look(site.get(), console())) {
+        try (LocalCluster cluster = LocalCluster.openReadOnly(site.get(), console())) {
             return cluster.nodes().stream().allMatch(node -> node.pid().isEmpty());
         }
     }
@@ -243,14 +243,14 @@ final class RecoverCommand extends ClientCommand {
     /** Returns false for a dry run. Unlike most commands, this one requires --yes without a terminal. */
     boolean agrees(String question) {
         if (dryRun) {
-            console().say("This was a dry run, so nothing was changed.");
+            console().printLine("This was a dry run, so nothing was changed.");
             return false;
         }
-        if (!yes && !console().isTyped()) {
+        if (!yes && !console().isInteractive()) {
             throw new CommandFailed(
                     "nothing was changed: there is no terminal to ask for confirmation, so add --yes to go ahead");
         }
-        if (!yes && !Question.isAgreed(question, console())) {
+        if (!yes && !ConfirmationPrompt.confirm(question, console())) {
             throw new CommandFailed("nothing was changed");
         }
         return true;

@@ -2,11 +2,11 @@ package io.lockstep.cli.scan;
 
 import io.lockstep.api.WatchCreateRequest;
 import io.lockstep.api.WatchResponse;
-import io.lockstep.cli.command.Waiting;
+import io.lockstep.cli.command.InterruptibleWait;
 import io.lockstep.cli.usage.CommandFailed;
 import io.lockstep.client.KvClient;
 import io.lockstep.client.Watch;
-import io.lockstep.client.internal.stream.WatchAnswers;
+import io.lockstep.client.internal.stream.WatchResponseQueue;
 import java.time.Duration;
 import java.util.Optional;
 
@@ -15,7 +15,7 @@ import java.util.Optional;
  * answer, so a slow reader of its output can't cause it.
  */
 public final class HistoryWatch implements AutoCloseable {
-    private final WatchAnswers answers = new WatchAnswers();
+    private final WatchResponseQueue answers = new WatchResponseQueue();
     private final Watch watch;
 
     /** Watches all keys, with their previous values. */
@@ -23,8 +23,8 @@ public final class HistoryWatch implements AutoCloseable {
         this(
                 site,
                 WatchCreateRequest.newBuilder()
-                        .setKey(KeyPages.ZERO)
-                        .setRangeEnd(KeyPages.ZERO)
+                        .setKey(PagedKeyReader.ZERO)
+                        .setRangeEnd(PagedKeyReader.ZERO)
                         .setStartRevision(firstRevision)
                         .setPrevKv(true)
                         .build());
@@ -65,7 +65,7 @@ public final class HistoryWatch implements AutoCloseable {
         try {
             return answers.poll(timeout);
         } catch (InterruptedException ended) {
-            throw Waiting.interrupted();
+            throw InterruptibleWait.interrupted();
         }
     }
 

@@ -1,7 +1,7 @@
 package io.lockstep.cli.scan;
 
 import io.lockstep.api.LeaseTimeToLiveResponse;
-import io.lockstep.cli.command.Waiting;
+import io.lockstep.cli.command.InterruptibleWait;
 import io.lockstep.client.KvClient;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -22,7 +22,7 @@ public final class LeaseLookup {
             for (long id : ids.subList(from, Math.min(from + AT_ONCE, ids.size()))) {
                 asked.put(id, client.leases().timeToLive(id, false));
             }
-            asked.forEach((id, answer) -> leases.put(id, Waiting.on(answer)));
+            asked.forEach((id, answer) -> leases.put(id, InterruptibleWait.await(answer)));
         }
         return leases;
     }

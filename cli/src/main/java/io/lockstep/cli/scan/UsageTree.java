@@ -2,7 +2,7 @@ package io.lockstep.cli.scan;
 
 import com.google.protobuf.ByteString;
 import io.lockstep.api.mvcc.KeyValue;
-import io.lockstep.cli.output.Usage;
+import io.lockstep.cli.output.PrefixUsage;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -14,9 +14,9 @@ import java.util.PriorityQueue;
  * and is dropped unless it is among the largest. The memory therefore depends on the shape, not on the number of keys.
  */
 public final class UsageTree {
-    private static final Comparator<Usage> LARGEST_FIRST = Comparator.comparingLong(Usage::bytes)
+    private static final Comparator<PrefixUsage> LARGEST_FIRST = Comparator.comparingLong(PrefixUsage::bytes)
             .reversed()
-            .thenComparing(Usage::name, ByteString.unsignedLexicographicalComparator());
+            .thenComparing(PrefixUsage::name, ByteString.unsignedLexicographicalComparator());
 
     private final Shape shape;
 
@@ -37,7 +37,7 @@ public final class UsageTree {
 
     private final class Sum {
         private final ByteString prefix;
-        private final PriorityQueue<Usage> largest = new PriorityQueue<>(LARGEST_FIRST.reversed());
+        private final PriorityQueue<PrefixUsage> largest = new PriorityQueue<>(LARGEST_FIRST.reversed());
         private long keys;
         private long bytes;
         private long writes;
@@ -47,13 +47,13 @@ public final class UsageTree {
             this.prefix = prefix;
         }
 
-        void count(Usage part) {
+        void count(PrefixUsage part) {
             keys += part.keys();
             bytes += part.bytes();
             writes += part.writes();
         }
 
-        void adopt(Usage child) {
+        void adopt(PrefixUsage child) {
             count(child);
             largest.add(child);
             if (largest.size() > shape.width()) {
@@ -62,8 +62,8 @@ public final class UsageTree {
             }
         }
 
-        Usage result() {
-            return new Usage(
+        PrefixUsage result() {
+            return new PrefixUsage(
                     prefix,
                     true,
                     keys,
@@ -83,7 +83,8 @@ public final class UsageTree {
         for (int end = nextEnd(text); end > 0 && open.size() <= shape.depth(); end = nextEnd(text)) {
             open.add(new Sum(key.substring(0, end)));
         }
-        Usage own = new Usage(key, false, 1, key.size() + pair.getValue().size(), pair.getVersion(), List.of(), 0);
+        PrefixUsage own =
+                new PrefixUsage(key, false, 1, key.size() + pair.getValue().size(), pair.getVersion(), List.of(), 0);
         if (open.size() <= shape.depth()) {
             last().adopt(own);
         } else {
@@ -102,12 +103,12 @@ public final class UsageTree {
     }
 
     private void closeLast() {
-        Usage complete = open.remove(open.size() - 1).result();
+        PrefixUsage complete = open.remove(open.size() - 1).result();
         last().adopt(complete);
     }
 
     /** Call it after the last key. */
-    public Usage result() {
+    public PrefixUsage result() {
         while (open.size() > 1) {
             closeLast();
         }

@@ -5,9 +5,9 @@ import io.lockstep.cli.command.ClientCommand;
 import io.lockstep.cli.command.Console;
 import io.lockstep.cli.output.ConflictPrinter;
 import io.lockstep.cli.output.Format;
-import io.lockstep.cli.output.Text;
-import io.lockstep.cli.usage.Bytes;
+import io.lockstep.cli.output.OutputBuffer;
 import io.lockstep.cli.usage.CommandFailed;
+import io.lockstep.cli.usage.RawArgumentBytes;
 import io.lockstep.client.KeyRange;
 import io.lockstep.client.KvClient;
 import io.lockstep.client.SharedPrefix;
@@ -40,15 +40,17 @@ final class ConflictsListCommand extends ClientCommand {
     }
 
     @Override
-    public boolean prints(Format format) {
+    public boolean supportsFormat(Format format) {
         return format == Format.simple || format == Format.json;
     }
 
     @Override
-    public int run(KvClient client, Text out) {
+    public int run(KvClient client, OutputBuffer out) {
         List<ByteString> prefixes = prefix.isEmpty()
-                ? SharesLook.all(client).stream().map(SharedPrefix::prefix).toList()
-                : List.of(Bytes.of(prefix));
+                ? SharedPrefixStatusReader.all(client).stream()
+                        .map(SharedPrefix::prefix)
+                        .toList()
+                : List.of(RawArgumentBytes.of(prefix));
         long listed = prefixes.stream().mapToLong(each -> list(client, each)).sum();
         if (listed == 0) {
             console().note(prefixes.isEmpty() ? "this site shares no prefix that you may read" : whyNone(client));
@@ -57,18 +59,18 @@ final class ConflictsListCommand extends ClientCommand {
     }
 
     private String whyNone(KvClient client) {
-        return SharesLook.overlaps(client, Bytes.of(prefix))
+        return SharedPrefixStatusReader.overlaps(client, RawArgumentBytes.of(prefix))
                 ? "no open conflicts"
-                : "no open conflicts; no key with the prefix " + Bytes.quoted(prefix)
+                : "no open conflicts; no key with the prefix " + RawArgumentBytes.quoted(prefix)
                         + " is shared, as far as you may see";
     }
 
     private long list(KvClient client, ByteString keys) {
         ConflictPrinter printer = new ConflictPrinter(output.format, output.hex, false);
-        ConflictPages pages = new ConflictPages(client, KeyRange.prefix(keys), false);
+        PagedConflictReader pages = new PagedConflictReader(client, KeyRange.prefix(keys), false);
         long listed = 0;
         for (List<Conflict> page = pages.next(); !page.isEmpty(); page = pages.next()) {
-            Text text = console().text();
+            OutputBuffer text = console().text();
             page.forEach(conflict -> printer.brief(text, conflict));
             print(text);
             listed += page.size();

@@ -1,13 +1,13 @@
 package io.lockstep.cli.share;
 
 import io.lockstep.cli.command.Console;
-import io.lockstep.cli.command.Waiting;
-import io.lockstep.cli.input.Words;
+import io.lockstep.cli.command.InterruptibleWait;
+import io.lockstep.cli.input.TokenizedLine;
 import io.lockstep.cli.output.ConflictPrinter;
-import io.lockstep.cli.output.SharePrinter;
-import io.lockstep.cli.output.Text;
-import io.lockstep.cli.usage.Bytes;
+import io.lockstep.cli.output.OutputBuffer;
+import io.lockstep.cli.output.SharedPrefixPrinter;
 import io.lockstep.cli.usage.CommandFailed;
+import io.lockstep.cli.usage.RawArgumentBytes;
 import io.lockstep.client.KeyRange;
 import io.lockstep.client.KvClient;
 import io.lockstep.proto.share.Conflict;
@@ -40,7 +40,7 @@ import picocli.CommandLine.Parameters;
             "  kv conflicts resolve carts/ --prefix --take a      all that have a version of a",
             "  kv conflicts resolve carts/ --prefix --visible"
         })
-final class ConflictsResolveCommand extends ChangeCommand {
+final class ConflictsResolveCommand extends MutatingShareCommand {
     private static final int AT_ONCE = 64;
 
     @Parameters(index = "0", paramLabel = "KEY", description = "The key, or with --prefix the prefix.")
@@ -80,32 +80,33 @@ final class ConflictsResolveCommand extends ChangeCommand {
     }
 
     @Override
-    void change(KvClient client, Text out) {
+    void change(KvClient client, OutputBuffer out) {
         if (isPrefix) {
             resolveAll(client);
             return;
         }
         Conflict conflict;
         try {
-            conflict = ConflictPages.require(client, Bytes.of(key));
+            conflict = PagedConflictReader.require(client, RawArgumentBytes.of(key));
         } catch (CommandFailed none) {
             throw none.reworded(none.getMessage() + "; for all keys with this prefix, add --prefix");
         }
         Version result = resultOf(conflict);
         if (result == null) {
-            throw new CommandFailed(Bytes.quoted(key) + " has no version from " + Bytes.quoted(String.valueOf(take))
-                    + "; take one of: " + String.join(", ", byName(conflict).keySet()));
+            throw new CommandFailed(RawArgumentBytes.quoted(key) + " has no version from "
+                    + RawArgumentBytes.quoted(String.valueOf(take)) + "; take one of: "
+                    + String.join(", ", byName(conflict).keySet()));
         }
-        if (!Waiting.on(resolve(client, conflict, result))) {
-            throw new CommandFailed(
-                    Bytes.quoted(key) + " has changed meanwhile, so nothing was written: look at it again with"
-                            + " \"kv conflicts show " + Words.escape(Bytes.text(key)) + '"');
+        if (!InterruptibleWait.await(resolve(client, conflict, result))) {
+            throw new CommandFailed(RawArgumentBytes.quoted(key)
+                    + " has changed meanwhile, so nothing was written: look at it again with" + " \"kv conflicts show "
+                    + TokenizedLine.escape(RawArgumentBytes.text(key)) + '"');
         }
         new ConflictPrinter(output.format, output.hex, false).resolved(out, conflict, result);
     }
 
     private void resolveAll(KvClient client) {
-        ConflictPages pages = new ConflictPages(client, KeyRange.prefix(Bytes.of(key)), true);
+        PagedConflictReader pages = new PagedConflictReader(client, KeyRange.prefix(RawArgumentBytes.of(key)), true);
         long found = 0;
         long resolved = 0;
         boolean isTakeKnown = false;
@@ -116,25 +117,25 @@ final class ConflictsResolveCommand extends ChangeCommand {
                 resolved += resolveSome(client, page.subList(from, Math.min(page.size(), from + AT_ONCE)));
             }
         }
-        if (found == 0 && !SharesLook.overlaps(client, Bytes.of(key))) {
-            throw new CommandFailed("no key with the prefix " + Bytes.quoted(key)
+        if (found == 0 && !SharedPrefixStatusReader.overlaps(client, RawArgumentBytes.of(key))) {
+            throw new CommandFailed("no key with the prefix " + RawArgumentBytes.quoted(key)
                     + " is shared, as far as you may see: \"kv conflicts list" + connection.typed()
                     + "\" shows all open conflicts");
         }
-        String summary = SharePrinter.count(resolved, "conflict") + " resolved";
+        String summary = SharedPrefixPrinter.count(resolved, "conflict") + " resolved";
         if (resolved < found) {
             String why = isTakeKnown
                     ? (found - resolved) + " had no such version or changed meanwhile"
-                    : "none has a version from " + Bytes.quoted(String.valueOf(take));
-            throw new CommandFailed(summary + "; " + why + ": see \"kv conflicts list " + Words.escape(Bytes.text(key))
-                    + connection.typed() + '"');
+                    : "none has a version from " + RawArgumentBytes.quoted(String.valueOf(take));
+            throw new CommandFailed(summary + "; " + why + ": see \"kv conflicts list "
+                    + TokenizedLine.escape(RawArgumentBytes.text(key)) + connection.typed() + '"');
         }
         console().note(summary);
     }
 
     /** Prints what each resolution has dropped, even if another one fails. */
     private long resolveSome(KvClient client, List<Conflict> conflicts) {
-        Text out = console().text();
+        OutputBuffer out = console().text();
         Map<Conflict, CompletableFuture<Boolean>> calls = new LinkedHashMap<>();
         for (Conflict conflict : conflicts) {
             Version result = resultOf(conflict);
@@ -144,12 +145,14 @@ final class ConflictsResolveCommand extends ChangeCommand {
         }
         ConflictPrinter printer = new ConflictPrinter(output.format, output.hex, false);
         calls.forEach((conflict, call) -> {
-            if (Waiting.on(call.exceptionally(failure -> false))) {
+            if (InterruptibleWait.await(call.exceptionally(failure -> false))) {
                 printer.resolved(out, conflict, Objects.requireNonNull(resultOf(conflict)));
             }
         });
         print(out, "some conflicts were resolved, but others may still be open");
-        return calls.values().stream().filter(call -> Waiting.on(call)).count();
+        return calls.values().stream()
+                .filter(call -> InterruptibleWait.await(call))
+                .count();
     }
 
     private static CompletableFuture<Boolean> resolve(KvClient client, Conflict conflict, Version result) {
@@ -173,7 +176,7 @@ final class ConflictsResolveCommand extends ChangeCommand {
                 ? conflict.getVersions(0)
                 : Version.newBuilder()
                         .setDeleted(delete)
-                        .setValue(Bytes.of(value == null ? "" : value))
+                        .setValue(RawArgumentBytes.of(value == null ? "" : value))
                         .build();
     }
 

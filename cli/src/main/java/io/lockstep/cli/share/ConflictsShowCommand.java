@@ -4,9 +4,9 @@ import io.lockstep.cli.command.ClientCommand;
 import io.lockstep.cli.command.Console;
 import io.lockstep.cli.output.ConflictPrinter;
 import io.lockstep.cli.output.Format;
-import io.lockstep.cli.output.Text;
-import io.lockstep.cli.usage.Bytes;
+import io.lockstep.cli.output.OutputBuffer;
 import io.lockstep.cli.usage.CommandFailed;
+import io.lockstep.cli.usage.RawArgumentBytes;
 import io.lockstep.client.KvClient;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -35,13 +35,14 @@ final class ConflictsShowCommand extends ClientCommand {
     }
 
     @Override
-    public boolean prints(Format format) {
+    public boolean supportsFormat(Format format) {
         return format == Format.simple || format == Format.json;
     }
 
     @Override
-    public int run(KvClient client, Text out) {
-        new ConflictPrinter(output.format, output.hex, full).whole(out, ConflictPages.require(client, Bytes.of(key)));
+    public int run(KvClient client, OutputBuffer out) {
+        new ConflictPrinter(output.format, output.hex, full)
+                .whole(out, PagedConflictReader.require(client, RawArgumentBytes.of(key)));
         return CommandFailed.DONE;
     }
 }

@@ -3,16 +3,16 @@ package io.lockstep.cli.share;
 import com.google.protobuf.ByteString;
 import io.lockstep.api.RangeRequest;
 import io.lockstep.api.RangeResponse;
-import io.lockstep.cli.command.Progress;
-import io.lockstep.cli.command.Waiting;
-import io.lockstep.cli.output.Compared;
-import io.lockstep.cli.output.ShareCompared;
-import io.lockstep.cli.output.ShareCompared.Between;
-import io.lockstep.cli.output.ShareCompared.State;
-import io.lockstep.cli.output.SharePrinter;
+import io.lockstep.cli.command.InterruptibleWait;
+import io.lockstep.cli.command.ProgressIndicator;
+import io.lockstep.cli.output.SharedPrefixComparisonResult;
+import io.lockstep.cli.output.SharedPrefixComparisonResult.Between;
+import io.lockstep.cli.output.SharedPrefixComparisonResult.State;
+import io.lockstep.cli.output.SharedPrefixPrinter;
+import io.lockstep.cli.output.SiteComparisonResult;
 import io.lockstep.cli.output.SitePrinter;
-import io.lockstep.cli.scan.KeyPages;
-import io.lockstep.cli.scan.KeyPairs;
+import io.lockstep.cli.scan.KeyMergeJoin;
+import io.lockstep.cli.scan.PagedKeyReader;
 import io.lockstep.client.KeyRange;
 import io.lockstep.client.KvClient;
 import io.lockstep.client.SharedPrefix;
@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Compares the visible keys and the conflicts of one shared prefix at two sites, even while both are written to. The
- * sites have no revision in common, so it scans both, and lets {@link Suspects} decide about the keys that differ.
+ * sites have no revision in common, so it scans both, and lets {@link SuspectKeyTracker} decide about the keys that differ.
  */
 final class PrefixComparison {
     private static final int MAX_ROUNDS = 10;
@@ -42,7 +42,7 @@ final class PrefixComparison {
     private final Between between;
     private final KvClient here;
     private final KvClient there;
-    private final Suspects suspects = new Suspects();
+    private final SuspectKeyTracker suspects = new SuspectKeyTracker();
     private long keys;
 
     PrefixComparison(Between between, KvClient here, KvClient there) {
@@ -51,34 +51,36 @@ final class PrefixComparison {
         this.there = there;
     }
 
-    ShareCompared run(Progress progress) {
-        if (SharesLook.find(there, between.prefix())
+    SharedPrefixComparisonResult run(ProgressIndicator progress) {
+        if (SharedPrefixStatusReader.find(there, between.prefix())
                 .filter(share -> share.site().equals(between.there()))
                 .isEmpty()) {
-            return ShareCompared.failed(
+            return SharedPrefixComparisonResult.failed(
                     between, "the site at the endpoints of " + between.there() + " does not share it under that name");
         }
         var unused = exchange(); // This only reduces the suspects. Sites that are cut off may still be equal.
         scanKeys(progress);
         scanConflicts();
         String obstacle = decide();
-        return new ShareCompared(between, keys, suspects.proven(), suspects.undecided(), obstacle);
+        return new SharedPrefixComparisonResult(between, keys, suspects.proven(), suspects.undecided(), obstacle);
     }
 
-    private void scanKeys(Progress progress) {
-        KeyPairs pairs = new KeyPairs(pages(here), pages(there));
-        for (Optional<Compared.Pair> next = pairs.next(); next.isPresent(); next = pairs.next()) {
+    private void scanKeys(ProgressIndicator progress) {
+        KeyMergeJoin pairs = new KeyMergeJoin(pages(here), pages(there));
+        for (Optional<SiteComparisonResult.Pair> next = pairs.next(); next.isPresent(); next = pairs.next()) {
             progress.count(++keys, 0, "keys");
-            Compared.Pair pair = next.get();
+            SiteComparisonResult.Pair pair = next.get();
             if (!new State(pair.here(), null).agreesWith(new State(pair.there(), null))) {
                 suspects.add(pair.key());
             }
         }
     }
 
-    private KeyPages pages(KvClient site) {
-        long revision = Waiting.on(read(site, between.prefix())).getHeader().getRevision();
-        return new KeyPages(site, revision, KeyRange.prefix(between.prefix()));
+    private PagedKeyReader pages(KvClient site) {
+        long revision = InterruptibleWait.await(read(site, between.prefix()))
+                .getHeader()
+                .getRevision();
+        return new PagedKeyReader(site, revision, KeyRange.prefix(between.prefix()));
     }
 
     private void scanConflicts() {
@@ -103,7 +105,7 @@ final class PrefixComparison {
     }
 
     private Iterator<Conflict> conflicts(KvClient site) {
-        ConflictPages pages = new ConflictPages(site, KeyRange.prefix(between.prefix()), true);
+        PagedConflictReader pages = new PagedConflictReader(site, KeyRange.prefix(between.prefix()), true);
         return Stream.generate(pages::next)
                 .takeWhile(page -> !page.isEmpty())
                 .flatMap(List::stream)
@@ -127,7 +129,7 @@ final class PrefixComparison {
             }
         }
         if (suspects.hasOverflowed()) {
-            return "only " + SitePrinter.number(Suspects.MAX_KEYS)
+            return "only " + SitePrinter.number(SuspectKeyTracker.MAX_KEYS)
                     + " unequal keys are read again: repeat the command when fewer keys are written";
         }
         return suspects.undecided() == 0
@@ -141,14 +143,15 @@ final class PrefixComparison {
         List<CompletableFuture<State>> theirs =
                 batch.stream().map(key -> state(there, key)).toList();
         for (int at = 0; at < batch.size(); at++) {
-            suspects.saw(batch.get(at), Waiting.on(ours.get(at)), Waiting.on(theirs.get(at)));
+            suspects.recordReading(
+                    batch.get(at), InterruptibleWait.await(ours.get(at)), InterruptibleWait.await(theirs.get(at)));
         }
     }
 
     private static CompletableFuture<State> state(KvClient site, ByteString key) {
         return read(site, key)
                 .thenCombine(
-                        ConflictPages.of(site, key),
+                        PagedConflictReader.of(site, key),
                         (found, conflict) ->
                                 new State(found.getKvsCount() == 0 ? null : found.getKvs(0), conflict.orElse(null)));
     }
@@ -159,8 +162,8 @@ final class PrefixComparison {
 
     /** Waits until each site has merged what the other one has now. Returns why that has not happened, or empty. */
     private Optional<String> exchange() {
-        SharedPrefix ours = SharesLook.require(here, between.prefix());
-        SharedPrefix theirs = SharesLook.require(there, between.prefix());
+        SharedPrefix ours = SharedPrefixStatusReader.require(here, between.prefix());
+        SharedPrefix theirs = SharedPrefixStatusReader.require(there, between.prefix());
         return awaitMerge(here, theirs).or(() -> awaitMerge(there, ours));
     }
 
@@ -168,11 +171,11 @@ final class PrefixComparison {
         if (sender.stage() != Stage.READY) {
             return Optional.of(sender.site() + " is still adding its existing keys to the shared prefix");
         }
-        Supplier<Optional<Peer>> link =
-                () -> SharesLook.require(receiver, between.prefix()).peer(sender.site());
+        Supplier<Optional<Peer>> link = () ->
+                SharedPrefixStatusReader.require(receiver, between.prefix()).peer(sender.site());
         Predicate<Peer> hasMerged = peer ->
                 peer.merged().includes(sender.progress()) || sender.progress().sequence() == 0;
-        var unused = SharesLook.await(
+        var unused = SharedPrefixStatusReader.await(
                 EXCHANGE_TIMEOUT,
                 () -> link.get()
                         .map(peer -> hasMerged.test(peer) || peer.cut() || peer.stopped())
@@ -182,7 +185,8 @@ final class PrefixComparison {
             return Optional.empty();
         }
         return Optional.of("changes of " + sender.site() + " have not arrived ("
-                + peer.map(known -> known.works() ? SharePrinter.link(known) : SharePrinter.problem(known))
+                + peer.map(known ->
+                                known.works() ? SharedPrefixPrinter.link(known) : SharedPrefixPrinter.problem(known))
                         .orElse("it has been expelled")
                 + ")");
     }

@@ -1,17 +1,17 @@
 package io.lockstep.cli.share;
 
+import io.lockstep.cli.command.ConfirmationPrompt;
 import io.lockstep.cli.command.Console;
+import io.lockstep.cli.command.InterruptibleWait;
 import io.lockstep.cli.command.LocalSite;
-import io.lockstep.cli.command.OtherLogIn;
-import io.lockstep.cli.command.Progress;
-import io.lockstep.cli.command.Question;
-import io.lockstep.cli.command.Waiting;
-import io.lockstep.cli.input.Words;
-import io.lockstep.cli.output.SharePrinter;
-import io.lockstep.cli.output.Text;
-import io.lockstep.cli.usage.Bytes;
+import io.lockstep.cli.command.OtherSiteLogInOptions;
+import io.lockstep.cli.command.ProgressIndicator;
+import io.lockstep.cli.input.TokenizedLine;
+import io.lockstep.cli.output.OutputBuffer;
+import io.lockstep.cli.output.SharedPrefixPrinter;
 import io.lockstep.cli.usage.CommandFailed;
 import io.lockstep.cli.usage.DurationConverter;
+import io.lockstep.cli.usage.RawArgumentBytes;
 import io.lockstep.client.Endpoint;
 import io.lockstep.client.KvClient;
 import io.lockstep.client.ShareOptions;
@@ -51,7 +51,7 @@ import picocli.CommandLine.Parameters;
             "  kv site share carts/ --retention 720h",
             "  kv site share carts/ --with a --copy --site b      b gets the keys of a"
         })
-final class ShareCommand extends ChangeCommand {
+final class ShareCommand extends MutatingShareCommand {
     @Parameters(index = "0", paramLabel = "PREFIX", description = "The prefix of the keys to share.")
     String prefix = "";
 
@@ -133,7 +133,7 @@ final class ShareCommand extends ChangeCommand {
     Duration timeout = Duration.ofSeconds(60);
 
     @Mixin
-    OtherLogIn other = new OtherLogIn();
+    OtherSiteLogInOptions other = new OtherSiteLogInOptions();
 
     ShareCommand(Console console) {
         super(console);
@@ -151,7 +151,7 @@ final class ShareCommand extends ChangeCommand {
             throw CommandFailed.usage("--with is missing: name the other site; or give only --conflicts or --retention,"
                     + " to change them for a prefix that is shared already");
         }
-        var unusedPrefix = Sharing.prefix(prefix);
+        var unusedPrefix = PrefixSharingSetup.prefix(prefix);
         var unused = options();
     }
 
@@ -164,8 +164,8 @@ final class ShareCommand extends ChangeCommand {
                     .withTheirEndpoints(endpoints(theirAdvertise));
             options = rule == null ? options : options.withRule(rule);
             options = retention == null ? options : options.withRetention(retention);
-            options = name == null ? options : options.withName(Bytes.text(name));
-            return theirName == null ? options : options.withTheirName(Bytes.text(theirName));
+            options = name == null ? options : options.withName(RawArgumentBytes.text(name));
+            return theirName == null ? options : options.withTheirName(RawArgumentBytes.text(theirName));
         } catch (IllegalArgumentException bad) {
             throw CommandFailed.usage(String.valueOf(bad.getMessage()));
         }
@@ -174,30 +174,36 @@ final class ShareCommand extends ChangeCommand {
     private static List<Endpoint> endpoints(@Nullable String urls) {
         return urls == null
                 ? List.of()
-                : Stream.of(Bytes.text(urls).split(",")).map(Endpoint::parse).toList();
+                : Stream.of(RawArgumentBytes.text(urls).split(","))
+                        .map(Endpoint::parse)
+                        .toList();
     }
 
     @Override
-    void change(KvClient client, Text out) {
+    void change(KvClient client, OutputBuffer out) {
         if (with.isEmpty()) {
-            SharedPrefix share = Sharing.await(client.shares().change(Sharing.prefix(prefix), options()));
+            SharedPrefix share =
+                    PrefixSharingSetup.await(client.shares().change(PrefixSharingSetup.prefix(prefix), options()));
             String retained = "; the retention is "
                     + share.retention().toString().substring(2).toLowerCase(Locale.ROOT);
             String dropped = rule == Rule.NEWEST && share.conflicts() > 0
                     ? ", after which it also drops the hidden versions of "
-                            + SharePrinter.count(share.conflicts(), "open conflict")
+                            + SharedPrefixPrinter.count(share.conflicts(), "open conflict")
                     : "";
-            SharePrinter.changed(out, output.format, List.of(share), List.of(Sharing.line(share) + retained + dropped));
+            SharedPrefixPrinter.changed(
+                    out, output.format, List.of(share), List.of(PrefixSharingSetup.line(share) + retained + dropped));
             return;
         }
-        String question = "Replace this site's keys below " + Bytes.quoted(prefix) + " with those of the other site?";
-        if (copy && !yes && !Question.isAgreed(question, console())) {
+        String question =
+                "Replace this site's keys below " + RawArgumentBytes.quoted(prefix) + " with those of the other site?";
+        if (copy && !yes && !ConfirmationPrompt.confirm(question, console())) {
             throw new CommandFailed("nothing was changed");
         }
-        String where = String.join(",", LocalSite.endpointsOf(Bytes.text(with), console()));
+        String where = String.join(",", LocalSite.endpointsOf(RawArgumentBytes.text(with), console()));
         try (KvClient there = other.open(where, connection, console());
-                Progress unused = Progress.of(console(), "connecting the sites")) {
-            ReplacedKeys replaced = new ReplacedKeys(client, Bytes.of(prefix), Path.of(Bytes.text(saveIn)), console());
+                ProgressIndicator unused = ProgressIndicator.of(console(), "connecting the sites")) {
+            ReplacedKeysBackup replaced = new ReplacedKeysBackup(
+                    client, RawArgumentBytes.of(prefix), Path.of(RawArgumentBytes.text(saveIn)), console());
             ShareOptions options = options().withSaver(replaced);
             options = name == null ? localName(client).map(options::withName).orElse(options) : options;
             options = theirName == null
@@ -206,20 +212,20 @@ final class ShareCommand extends ChangeCommand {
             List<Long> originsBefore = merge || copy ? origins(client, there) : List.of();
             SharedPrefix share;
             try {
-                share = Sharing.share(Sharing.prefix(prefix), client, there, options);
+                share = PrefixSharingSetup.share(PrefixSharingSetup.prefix(prefix), client, there, options);
             } finally {
                 replaced.files().forEach(file -> console().note("saved what the copy replaces in " + file));
             }
-            List<String> messages = new ArrayList<>(List.of(Sharing.line(share)));
+            List<String> messages = new ArrayList<>(List.of(PrefixSharingSetup.line(share)));
             if ((merge || copy) && originsBefore.equals(origins(client, there))) {
                 messages.add("The sites had joined already, so " + (copy ? "--copy" : "--merge")
                         + " has changed nothing. To join again, first run \"kv site unshare "
-                        + Words.escape(Bytes.text(prefix))
+                        + TokenizedLine.escape(RawArgumentBytes.text(prefix))
                         + " --force" + connection.typed() + "\".");
             } else if (copy) {
                 messages.add("The keys of " + share.site() + " are replaced."
                         + replaced.keysFile()
-                                .map(file -> " The old ones are saved: \"kv import " + Words.escape(file)
+                                .map(file -> " The old ones are saved: \"kv import " + TokenizedLine.escape(file)
                                         + connection.typed() + "\" writes them again, at all sites.")
                                 .orElse(""));
             } else if (merge) {
@@ -232,20 +238,20 @@ final class ShareCommand extends ChangeCommand {
                 messages.add("Existing keys may still be in transit: \"kv site status" + connection.typed()
                         + "\" shows the progress.");
             }
-            SharePrinter.changed(out, output.format, List.of(share), messages);
+            SharedPrefixPrinter.changed(out, output.format, List.of(share), messages);
         }
     }
 
     /** Returns the origin of the prefix at each site that shares it. A site that copies or merges gets a new one. */
     private List<Long> origins(KvClient here, KvClient there) {
         return Stream.of(here, there)
-                .flatMap(site -> Waiting.on(SharesLook.forDisplay(site)).stream())
-                .filter(share -> share.prefix().equals(Bytes.of(prefix)))
+                .flatMap(site -> InterruptibleWait.await(SharedPrefixStatusReader.forDisplay(site)).stream())
+                .filter(share -> share.prefix().equals(RawArgumentBytes.of(prefix)))
                 .map(share -> share.progress().origin())
                 .toList();
     }
 
     private Optional<String> localName(KvClient site) {
-        return Sharing.defaultName(site, LocalSite.nameOf(site.endpoints(), console()));
+        return PrefixSharingSetup.defaultName(site, LocalSite.nameOf(site.endpoints(), console()));
     }
 }

@@ -1,14 +1,14 @@
 package io.lockstep.cli.share;
 
 import io.lockstep.cli.command.Console;
+import io.lockstep.cli.command.InterruptibleWait;
 import io.lockstep.cli.command.LocalSite;
-import io.lockstep.cli.command.OtherLogIn;
-import io.lockstep.cli.command.Waiting;
-import io.lockstep.cli.input.Words;
-import io.lockstep.cli.output.SharePrinter;
-import io.lockstep.cli.output.Text;
-import io.lockstep.cli.usage.Bytes;
+import io.lockstep.cli.command.OtherSiteLogInOptions;
+import io.lockstep.cli.input.TokenizedLine;
+import io.lockstep.cli.output.OutputBuffer;
+import io.lockstep.cli.output.SharedPrefixPrinter;
 import io.lockstep.cli.usage.CommandFailed;
+import io.lockstep.cli.usage.RawArgumentBytes;
 import io.lockstep.client.ClientException;
 import io.lockstep.client.KvClient;
 import io.lockstep.client.SharedPrefix;
@@ -33,7 +33,7 @@ import picocli.CommandLine.Parameters;
             "  kv site unshare carts/ --site b        b keeps its keys, as ordinary keys",
             "  kv site unshare carts/ --peer c        c is gone for good"
         })
-final class UnshareCommand extends ChangeCommand {
+final class UnshareCommand extends MutatingShareCommand {
     @Parameters(index = "0", paramLabel = "PREFIX", description = "The shared prefix.")
     String prefix = "";
 
@@ -51,22 +51,22 @@ final class UnshareCommand extends ChangeCommand {
     boolean force;
 
     @Mixin
-    OtherLogIn other = new OtherLogIn();
+    OtherSiteLogInOptions other = new OtherSiteLogInOptions();
 
     UnshareCommand(Console console) {
         super(console);
     }
 
     @Override
-    void change(KvClient client, Text out) {
-        String shared = Sharing.prefix(prefix);
-        SharedPrefix share = SharesLook.require(client, Bytes.of(prefix));
-        String gone = peer == null ? share.site() : Bytes.text(peer);
+    void change(KvClient client, OutputBuffer out) {
+        String shared = PrefixSharingSetup.prefix(prefix);
+        SharedPrefix share = SharedPrefixStatusReader.require(client, RawArgumentBytes.of(prefix));
+        String gone = peer == null ? share.site() : RawArgumentBytes.text(peer);
         if (peer != null && share.peer(gone).isEmpty()) {
-            throw new CommandFailed(share.site() + " has no peer " + Bytes.quoted(peer) + " for " + shared
+            throw new CommandFailed(share.site() + " has no peer " + RawArgumentBytes.quoted(peer) + " for " + shared
                     + ": \"kv site status\" shows its peers");
         }
-        List<SharedPrefix> left = Waiting.on(
+        List<SharedPrefix> left = InterruptibleWait.await(
                 peer == null
                         ? client.shares().unshare(shared, force)
                         : client.shares().expel(shared, gone));
@@ -83,10 +83,10 @@ final class UnshareCommand extends ChangeCommand {
                 }
             } catch (ClientException | CommandFailed failed) {
                 failures.add(remaining.name() + " still waits for " + gone + " (" + failed.getMessage()
-                        + "). To end that, run " + advice(remaining, " --peer " + Words.escape(gone)));
+                        + "). To end that, run " + advice(remaining, " --peer " + TokenizedLine.escape(gone)));
             }
         }
-        SharePrinter.changed(out, output.format, left, messages);
+        SharedPrefixPrinter.changed(out, output.format, left, messages);
         if (!failures.isEmpty()) {
             throw new CommandFailed(String.join("; ", failures));
         }
@@ -94,7 +94,7 @@ final class UnshareCommand extends ChangeCommand {
 
     private String expelAt(Peer remaining, String gone, SharedPrefix here) {
         try (KvClient there = other.open(remaining.site(), connection, console())) {
-            List<Peer> peers = SharesLook.find(there, Bytes.of(prefix))
+            List<Peer> peers = SharedPrefixStatusReader.find(there, RawArgumentBytes.of(prefix))
                     .map(SharedPrefix::peers)
                     .orElse(List.of());
             if (peers.stream().noneMatch(each -> each.name().equals(gone))) {
@@ -104,7 +104,7 @@ final class UnshareCommand extends ChangeCommand {
                 throw new CommandFailed("it was not notified, since it knows another cluster as " + here.site()
                         + "; do nothing if this one is a spare copy");
             }
-            Waiting.on(there.shares().expel(Sharing.prefix(prefix), gone));
+            InterruptibleWait.await(there.shares().expel(PrefixSharingSetup.prefix(prefix), gone));
             return remaining.name() + " has forgotten " + gone
                     + (peers.size() == 1
                             ? ", its last peer: " + advice(remaining, "") + " ends the sharing there too"
@@ -123,7 +123,7 @@ final class UnshareCommand extends ChangeCommand {
     private String advice(Peer at, String options) {
         String where = LocalSite.nameOf(at.site().endpoints(), console())
                 .map(name -> " --site " + name)
-                .orElse(" --endpoints " + OtherLogIn.endpoints(at.site()));
-        return "\"kv site unshare " + Words.escape(Sharing.prefix(prefix)) + options + where + '"';
+                .orElse(" --endpoints " + OtherSiteLogInOptions.endpoints(at.site()));
+        return "\"kv site unshare " + TokenizedLine.escape(PrefixSharingSetup.prefix(prefix)) + options + where + '"';
     }
 }

@@ -3,11 +3,11 @@ package io.lockstep.cli.shell;
 import com.google.protobuf.ByteString;
 import io.lockstep.api.RangeResponse;
 import io.lockstep.api.mvcc.KeyValue;
-import io.lockstep.cli.Commands;
+import io.lockstep.cli.CommandTable;
 import io.lockstep.cli.command.Console;
+import io.lockstep.cli.command.InterruptibleWait;
 import io.lockstep.cli.command.ShellSession;
-import io.lockstep.cli.command.Waiting;
-import io.lockstep.cli.input.Editor;
+import io.lockstep.cli.input.LineEditor;
 import io.lockstep.cli.usage.CommandFailed;
 import io.lockstep.cli.usage.HelpSections;
 import io.lockstep.client.ClientException;
@@ -40,7 +40,7 @@ final class Completions {
         this.shared = shared;
     }
 
-    Editor.Completions of(Editor.Begun line) {
+    LineEditor.Completions of(LineEditor.PartialLine line) {
         List<String> words = line.words();
         if (!words.isEmpty() && words.get(0).equals("kv")) {
             words = words.subList(1, words.size());
@@ -52,7 +52,7 @@ final class Completions {
             used++;
         }
         if (!command.getSubcommands().isEmpty()) {
-            return used < words.size() ? Editor.Completions.NONE : matching(names(command, used), line.begun());
+            return used < words.size() ? LineEditor.Completions.NONE : matching(names(command, used), line.begun());
         }
         return argument(command.getCommandSpec(), words.subList(used, words.size()), line.begun());
     }
@@ -64,7 +64,7 @@ final class Completions {
     private CommandLine all() {
         CommandLine known = commands;
         if (known == null) {
-            known = Commands.tree(console);
+            known = CommandTable.tree(console);
             commands = known;
         }
         return known;
@@ -79,7 +79,7 @@ final class Completions {
         return names;
     }
 
-    private Editor.Completions argument(CommandSpec command, List<String> words, String begun) {
+    private LineEditor.Completions argument(CommandSpec command, List<String> words, String begun) {
         boolean plain = words.contains("--");
         int position = 0;
         OptionSpec awaiting = null;
@@ -100,7 +100,7 @@ final class Completions {
             options.removeIf(name -> !name.startsWith("--") || words.contains(name));
             return matching(options, begun);
         }
-        return isKey(command, position) ? keys(begun) : Editor.Completions.NONE;
+        return isKey(command, position) ? keys(begun) : LineEditor.Completions.NONE;
     }
 
     private static List<String> values(OptionSpec option) {
@@ -120,25 +120,25 @@ final class Completions {
         return false;
     }
 
-    private static Editor.Completions matching(Iterable<String> words, String begun) {
+    private static LineEditor.Completions matching(Iterable<String> words, String begun) {
         Set<String> found = new TreeSet<>();
         for (String word : words) {
             if (word.toLowerCase(Locale.ROOT).startsWith(begun.toLowerCase(Locale.ROOT))) {
                 found.add(word);
             }
         }
-        return new Editor.Completions(List.copyOf(found), true, true);
+        return new LineEditor.Completions(List.copyOf(found), true, true);
     }
 
     /** Looks up matching keys with a stale read. Offers none if the member does not answer quickly. */
-    private Editor.Completions keys(String begun) {
+    private LineEditor.Completions keys(String begun) {
         GetOptions options = GetOptions.DEFAULT
                 .consistency(Consistency.stale())
                 .withPrefix()
                 .keysOnly()
                 .limit(MAX_KEYS);
         try {
-            RangeResponse answer = Waiting.on(shared.client(console, shared.options(), true)
+            RangeResponse answer = InterruptibleWait.await(shared.client(console, shared.options(), true)
                     .withTimeout(TIMEOUT)
                     .raw()
                     .range(options.toRequest(ByteString.copyFromUtf8(begun))));
@@ -149,9 +149,9 @@ final class Completions {
                     keys.add(key);
                 }
             }
-            return new Editor.Completions(keys, !answer.getMore(), true);
+            return new LineEditor.Completions(keys, !answer.getMore(), true);
         } catch (CommandFailed | ClientException noAnswer) {
-            return Editor.Completions.NONE;
+            return LineEditor.Completions.NONE;
         }
     }
 

@@ -1,7 +1,7 @@
 package io.lockstep.cli.shell;
 
 import io.lockstep.api.StatusResponse;
-import io.lockstep.cli.command.Connection;
+import io.lockstep.cli.command.ConnectionOptions;
 import io.lockstep.cli.command.Console;
 import io.lockstep.cli.command.ShellSession;
 import io.lockstep.cli.usage.CommandFailed;
@@ -35,7 +35,7 @@ final class Prompt {
         Duration timeout = isFirst ? FIRST_TIMEOUT : TIMEOUT;
         isFirst = false;
         try {
-            Connection options = shared.options();
+            ConnectionOptions options = shared.options();
             Map.Entry<String, Endpoint> first =
                     options.endpoints(console).entrySet().iterator().next();
             KvClient client = shared.client(console, options, true).withTimeout(timeout);

@@ -3,11 +3,11 @@ package io.lockstep.cli.shell;
 import io.lockstep.cli.Kv;
 import io.lockstep.cli.command.Console;
 import io.lockstep.cli.command.ShellSession;
-import io.lockstep.cli.input.Editor;
-import io.lockstep.cli.input.Lines;
-import io.lockstep.cli.input.Script;
-import io.lockstep.cli.input.Words;
-import io.lockstep.cli.input.Words.NotReadable;
+import io.lockstep.cli.input.LineEditor;
+import io.lockstep.cli.input.LineSource;
+import io.lockstep.cli.input.ScriptLineReader;
+import io.lockstep.cli.input.TokenizedLine;
+import io.lockstep.cli.input.TokenizedLine.SyntaxError;
 import io.lockstep.cli.usage.CommandFailed;
 import java.io.IOException;
 import java.util.List;
@@ -26,18 +26,18 @@ import org.jspecify.annotations.Nullable;
 final class Shell {
     private static final long GRACE_SECONDS = 5;
 
-    private final Lines lines;
+    private final LineSource lines;
     private final Console console;
     private final Prompt prompt;
     private final boolean stop;
-    private final Optional<Editor> terminal;
+    private final Optional<LineEditor> terminal;
     /** The running command's thread. The thread that reads lines sets it, and JLine's signal thread interrupts it. */
     private final AtomicReference<@Nullable Thread> running = new AtomicReference<>();
     /** When Ctrl-C interrupted this command, or 0. JLine's signal thread writes it, and the reading thread reads it. */
     private volatile long interruptedNanos;
 
     /** @param stop whether to exit at the first command that fails */
-    Shell(Lines lines, Console console, ShellSession shared, boolean stop, Optional<Editor> terminal) {
+    Shell(LineSource lines, Console console, ShellSession shared, boolean stop, Optional<LineEditor> terminal) {
         this.lines = lines;
         this.console = console;
         this.prompt = new Prompt(console, shared);
@@ -56,7 +56,7 @@ final class Shell {
             }
             int code;
             try {
-                List<String> words = withoutName(Words.read(line.get()).complete());
+                List<String> words = withoutName(TokenizedLine.read(line.get()).complete());
                 if (words.isEmpty()) {
                     continue;
                 }
@@ -64,7 +64,7 @@ final class Shell {
                     return exit(words, result);
                 }
                 code = execute(words.toArray(String[]::new));
-            } catch (NotReadable bad) {
+            } catch (SyntaxError bad) {
                 console.error(String.valueOf(bad.getMessage()));
                 code = CommandFailed.USAGE;
             } catch (CommandFailed failed) {
@@ -74,7 +74,7 @@ final class Shell {
             console.out().flush();
             result = terminal.isPresent() || result == CommandFailed.DONE ? code : result;
             if (stop && code != CommandFailed.DONE) {
-                if (code == CommandFailed.UNREAD) {
+                if (code == CommandFailed.BROKEN_PIPE) {
                     console.error("the rest of the script was not run: standard output is closed");
                 }
                 return code;
@@ -89,18 +89,18 @@ final class Shell {
             return line;
         }
         StringBuilder whole = new StringBuilder(line.get());
-        for (String open = Words.read(line.get()).open(); !open.isEmpty(); ) {
+        for (String open = TokenizedLine.read(line.get()).open(); !open.isEmpty(); ) {
             Optional<String> more = lines.next("");
             if (more.isEmpty()) {
                 break;
             }
-            if (whole.append('\n').append(more.get()).length() > Script.MAX_LINE_BYTES) {
-                throw new IOException(
-                        "the quote " + open + " is not closed within " + (Script.MAX_LINE_BYTES >> 20) + " MiB");
+            if (whole.append('\n').append(more.get()).length() > ScriptLineReader.MAX_LINE_BYTES) {
+                throw new IOException("the quote " + open + " is not closed within "
+                        + (ScriptLineReader.MAX_LINE_BYTES >> 20) + " MiB");
             }
             // Parse only the new line. Parsing all lines again would take quadratic time for a quote that is never
             // closed.
-            open = Words.read(open + "\n" + more.get()).open();
+            open = TokenizedLine.read(open + "\n" + more.get()).open();
         }
         return Optional.of(whole.toString());
     }

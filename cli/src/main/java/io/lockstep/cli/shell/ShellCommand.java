@@ -1,13 +1,13 @@
 package io.lockstep.cli.shell;
 
-import io.lockstep.cli.command.Connection;
+import io.lockstep.cli.command.ConnectionOptions;
 import io.lockstep.cli.command.Console;
-import io.lockstep.cli.command.Passwords.Prompter;
+import io.lockstep.cli.command.PasswordReader.Prompter;
 import io.lockstep.cli.command.ShellSession;
-import io.lockstep.cli.input.Editor;
-import io.lockstep.cli.input.Lines;
-import io.lockstep.cli.usage.Bytes;
+import io.lockstep.cli.input.LineEditor;
+import io.lockstep.cli.input.LineSource;
 import io.lockstep.cli.usage.CommandFailed;
+import io.lockstep.cli.usage.RawArgumentBytes;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Optional;
@@ -35,7 +35,7 @@ import picocli.CommandLine.Option;
         })
 final class ShellCommand implements Callable<Integer> {
     @Mixin
-    Connection connection = new Connection();
+    ConnectionOptions connection = new ConnectionOptions();
 
     @Option(names = "--stop", description = "Exit at the first command that fails, with its exit code.")
     boolean stop;
@@ -61,13 +61,16 @@ final class ShellCommand implements Callable<Integer> {
         if (given == null && System.console() == null) {
             return script();
         }
-        Terminal terminal = given == null ? Editor.systemTerminal() : given;
+        Terminal terminal = given == null ? LineEditor.systemTerminal() : given;
         KeptCompletions completions = new KeptCompletions();
-        try (Editor editor =
-                new Editor(terminal, begun -> completions.of(begun), history(), line -> !Secrets.areIn(line))) {
+        try (LineEditor editor = new LineEditor(
+                terminal,
+                partial -> completions.of(partial),
+                history(),
+                line -> !PasswordDetector.mayContainPassword(line))) {
             Prompter prompter = prompt -> editor.secret(prompt)
                     .filter(password -> !password.isEmpty())
-                    .map(Bytes::text)
+                    .map(RawArgumentBytes::text)
                     .orElseThrow(() -> CommandFailed.usage("no password was typed"));
             try (ShellSession shared = shared(Optional.of(prompter))) {
                 Console inner = console.within(shared, editor.input());
@@ -84,14 +87,14 @@ final class ShellCommand implements Callable<Integer> {
     private static final class KeptCompletions {
         private @Nullable Completions now;
 
-        Editor.Completions of(Editor.Begun begun) {
+        LineEditor.Completions of(LineEditor.PartialLine partial) {
             Completions completions = now;
-            return completions == null ? Editor.Completions.NONE : completions.of(begun);
+            return completions == null ? LineEditor.Completions.NONE : completions.of(partial);
         }
     }
 
     private int script() throws IOException {
-        Lines lines = console.lines();
+        LineSource lines = console.lines();
         try (ShellSession shared = shared(Optional.empty())) {
             return new Shell(lines, console.within(shared, lines.input()), shared, stop, Optional.empty()).run();
         }
@@ -101,9 +104,9 @@ final class ShellCommand implements Callable<Integer> {
     private ShellSession shared(Optional<Prompter> prompter) {
         ShellSession shared = new ShellSession(connection, prompter);
         Console asking = console.within(shared, console.in());
-        connection.who(console).filter(who -> who.given().isEmpty()).ifPresent(who -> {
-            connection.user = Bytes.ofText(who.name());
-            connection.password = Bytes.ofText(who.password(asking, true));
+        connection.logInUser(console).filter(who -> who.given().isEmpty()).ifPresent(who -> {
+            connection.user = RawArgumentBytes.ofText(who.name());
+            connection.password = RawArgumentBytes.ofText(who.password(asking, true));
         });
         return shared;
     }

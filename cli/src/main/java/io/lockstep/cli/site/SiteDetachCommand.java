@@ -1,11 +1,11 @@
 package io.lockstep.cli.site;
 
+import io.lockstep.cli.command.ConfirmationPrompt;
 import io.lockstep.cli.command.Console;
-import io.lockstep.cli.command.Question;
-import io.lockstep.cli.command.Waiting;
+import io.lockstep.cli.command.InterruptibleWait;
+import io.lockstep.cli.output.OutputBuffer;
 import io.lockstep.cli.output.SitePrinter;
 import io.lockstep.cli.output.SiteView;
-import io.lockstep.cli.output.Text;
 import io.lockstep.cli.usage.CommandFailed;
 import io.lockstep.client.KvClient;
 import io.lockstep.client.SiteStatus;
@@ -25,7 +25,7 @@ import picocli.CommandLine.Option;
             "  kv site detach --site b",
             "  kv site follow a --site b --force      after the drill: b is a standby again"
         })
-final class SiteDetachCommand extends SiteCommand {
+final class SiteDetachCommand extends SiteRoleCommand {
     @Option(names = "--yes", description = "Don't ask for confirmation.")
     boolean yes;
 
@@ -34,8 +34,8 @@ final class SiteDetachCommand extends SiteCommand {
     }
 
     @Override
-    void change(KvClient client, Text out) {
-        SiteView site = new SiteLook(console()).of(client);
+    void change(KvClient client, OutputBuffer out) {
+        SiteView site = new SiteStatusReader(console()).of(client);
         if (site.status().role() == Role.LEADS) {
             if (!site.status().detached()) {
                 throw new CommandFailed(site.name() + " leads, and only a standby can be detached: send the command to"
@@ -45,11 +45,11 @@ final class SiteDetachCommand extends SiteCommand {
             return;
         }
         if (!yes
-                && !Question.isAgreed(
+                && !ConfirmationPrompt.confirm(
                         site.other() + " will have one standby less. Detach " + site.name() + "?", console())) {
             throw new CommandFailed("nothing was changed");
         }
-        SiteStatus done = Waiting.on(client.sites().detach());
+        SiteStatus done = InterruptibleWait.await(client.sites().detach());
         out.line(site.name() + " is independent of " + site.other() + " from revision "
                 + SitePrinter.number(done.revision()) + " on, and accepts writes");
         done.warnings().forEach(warning -> out.line("warning: " + warning));

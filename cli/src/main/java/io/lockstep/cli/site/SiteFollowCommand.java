@@ -1,13 +1,13 @@
 package io.lockstep.cli.site;
 
+import io.lockstep.cli.command.ConfirmationPrompt;
 import io.lockstep.cli.command.Console;
+import io.lockstep.cli.command.InterruptibleWait;
 import io.lockstep.cli.command.LocalSite;
-import io.lockstep.cli.command.OtherSite;
-import io.lockstep.cli.command.Question;
-import io.lockstep.cli.command.Waiting;
-import io.lockstep.cli.output.Text;
-import io.lockstep.cli.usage.Bytes;
+import io.lockstep.cli.command.OtherSiteOptions;
+import io.lockstep.cli.output.OutputBuffer;
 import io.lockstep.cli.usage.CommandFailed;
+import io.lockstep.cli.usage.RawArgumentBytes;
 import io.lockstep.client.DefiniteFailure;
 import io.lockstep.client.Endpoint;
 import io.lockstep.client.KvClient;
@@ -39,7 +39,7 @@ import picocli.CommandLine.Parameters;
             "  kv site follow 10.0.0.1:2379,10.0.0.2:2379 --endpoints 10.1.0.1:2379 --with-users",
             "  kv site follow b --site a --force      makes local site a follow local site b"
         })
-final class SiteFollowCommand extends SiteCommand {
+final class SiteFollowCommand extends SiteRoleCommand {
     @Parameters(
             index = "0",
             paramLabel = "HOST:PORT[,...]",
@@ -75,7 +75,7 @@ final class SiteFollowCommand extends SiteCommand {
     boolean ownUsers;
 
     @Mixin
-    OtherSite other = new OtherSite();
+    OtherSiteOptions other = new OtherSiteOptions();
 
     private boolean hasStoppedWrites;
 
@@ -104,7 +104,7 @@ final class SiteFollowCommand extends SiteCommand {
     private List<Endpoint> endpoints() {
         List<Endpoint> parsed = new ArrayList<>();
         try {
-            for (String text : LocalSite.endpointsOf(Bytes.text(source), console())) {
+            for (String text : LocalSite.endpointsOf(RawArgumentBytes.text(source), console())) {
                 parsed.add(Endpoint.parse(text));
             }
             return parsed;
@@ -114,7 +114,7 @@ final class SiteFollowCommand extends SiteCommand {
     }
 
     @Override
-    void change(KvClient client, Text out) {
+    void change(KvClient client, OutputBuffer out) {
         Set<FollowOption> options = EnumSet.noneOf(FollowOption.class);
         if (withUsers || ownUsers) {
             options.add(withUsers ? FollowOption.WITH_USERS : FollowOption.OWN_USERS);
@@ -124,7 +124,7 @@ final class SiteFollowCommand extends SiteCommand {
                 keepOwnChanges(client, options);
                 options.add(FollowOption.FORCE);
             }
-            Waiting.on(client.sites().follow(endpoints(), options));
+            InterruptibleWait.await(client.sites().follow(endpoints(), options));
         } catch (DefiniteFailure failed) {
             if (!hasStoppedWrites) {
                 throw failed;
@@ -133,7 +133,7 @@ final class SiteFollowCommand extends SiteCommand {
                     failed.getMessage() + "; this site keeps its data, but accepts no writes: repeat the"
                             + " command, or see " + advice(client, "status"));
         }
-        SiteLook look = new SiteLook(console());
+        SiteStatusReader look = new SiteStatusReader(console());
         out.line(look.name(client.endpoints()) + " follows " + look.name(endpoints()) + " from now on: "
                 + advice(client, "status") + " shows its progress");
         if (withUsers) {
@@ -143,18 +143,19 @@ final class SiteFollowCommand extends SiteCommand {
 
     private void keepOwnChanges(KvClient client, Set<FollowOption> options) {
         String where = other.endpoints == null ? urls(endpoints()) : other.endpoints;
-        try (OwnChanges own = new OwnChanges(client, () -> other.open(where, connection, console()), console())) {
+        try (UnreplicatedChanges own =
+                new UnreplicatedChanges(client, () -> other.open(where, connection, console()), console())) {
             if (!own.mayExist()) {
                 return;
             }
-            Optional<Overtaking> overtaking = own.overtaking();
-            overtaking.map(Overtaking::warning).ifPresent(console()::note);
+            Optional<LeadingSiteRevisionBump> overtaking = own.revisionBump();
+            overtaking.map(LeadingSiteRevisionBump::warning).ifPresent(console()::note);
             String question =
                     own.describe() + ". Delete them here" + (discard ? "?" : ", after saving them in a file?");
-            if (!yes && !Question.isAgreed(question, console())) {
+            if (!yes && !ConfirmationPrompt.confirm(question, console())) {
                 throw new CommandFailed("nothing was changed");
             }
-            overtaking.ifPresent(Overtaking::run);
+            overtaking.ifPresent(LeadingSiteRevisionBump::run);
             if (!discard) {
                 stopWrites(client, options);
                 own.save(save).ifPresent(saved -> print(console().text().line(saved)));
@@ -166,8 +167,9 @@ final class SiteFollowCommand extends SiteCommand {
         Set<FollowOption> keep = EnumSet.of(FollowOption.KEEP_CHANGES);
         keep.addAll(options);
         try {
-            hasStoppedWrites =
-                    Waiting.on(client.sites().follow(endpoints(), keep)).role() == SiteStatus.Role.SUPERSEDED;
+            hasStoppedWrites = InterruptibleWait.await(client.sites().follow(endpoints(), keep))
+                            .role()
+                    == SiteStatus.Role.SUPERSEDED;
         } catch (DefiniteFailure refused) {
             // Tolerate the refusal "has keys of its own". Release 0.2.0 gives it, because that release can't stop a
             // site's writes without making the site follow.

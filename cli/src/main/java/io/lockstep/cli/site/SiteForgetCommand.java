@@ -1,10 +1,10 @@
 package io.lockstep.cli.site;
 
 import io.lockstep.cli.command.Console;
-import io.lockstep.cli.command.Waiting;
-import io.lockstep.cli.output.Text;
-import io.lockstep.cli.usage.Bytes;
+import io.lockstep.cli.command.InterruptibleWait;
+import io.lockstep.cli.output.OutputBuffer;
 import io.lockstep.cli.usage.CommandFailed;
+import io.lockstep.cli.usage.RawArgumentBytes;
 import io.lockstep.client.Endpoint;
 import io.lockstep.client.KvClient;
 import io.lockstep.client.Site;
@@ -26,7 +26,7 @@ import picocli.CommandLine.Parameters;
             "  kv site forget b",
             "  kv site forget 10.1.0.1:2379           as \"kv site status\" names it"
         })
-final class SiteForgetCommand extends SiteCommand {
+final class SiteForgetCommand extends SiteRoleCommand {
     @Parameters(
             index = "0",
             paramLabel = "SITE",
@@ -38,9 +38,9 @@ final class SiteForgetCommand extends SiteCommand {
     }
 
     @Override
-    void change(KvClient client, Text out) {
-        SiteLook look = new SiteLook(console());
-        String wanted = Bytes.text(standby);
+    void change(KvClient client, OutputBuffer out) {
+        SiteStatusReader look = new SiteStatusReader(console());
+        String wanted = RawArgumentBytes.text(standby);
         SiteStatus status = look.of(client).status();
         for (Site known : Stream.concat(status.standbys().stream(), status.others().stream())
                 .toList()) {
@@ -49,7 +49,7 @@ final class SiteForgetCommand extends SiteCommand {
                             .map(Endpoint::toString)
                             .anyMatch(wanted.replaceFirst("^https?://", "").split(",", -1)[0]::equals);
             if (isMeant) {
-                Waiting.on(client.sites().forget(known.clusterId()));
+                InterruptibleWait.await(client.sites().forget(known.clusterId()));
                 out.line(wanted + " is forgotten");
                 return;
             }

@@ -1,11 +1,11 @@
 package io.lockstep.cli.site;
 
+import io.lockstep.cli.command.ConfirmationPrompt;
 import io.lockstep.cli.command.Console;
-import io.lockstep.cli.command.Question;
-import io.lockstep.cli.command.Waiting;
+import io.lockstep.cli.command.InterruptibleWait;
+import io.lockstep.cli.output.OutputBuffer;
 import io.lockstep.cli.output.SitePrinter;
 import io.lockstep.cli.output.SiteView;
-import io.lockstep.cli.output.Text;
 import io.lockstep.cli.usage.CommandFailed;
 import io.lockstep.client.KvClient;
 import io.lockstep.client.SiteStatus.Role;
@@ -29,7 +29,7 @@ import picocli.CommandLine.Option;
             "  kv site promote --site b",
             "  kv site lost --site a                  once a is back: lists what b never received"
         })
-final class SitePromoteCommand extends SiteCommand {
+final class SitePromoteCommand extends SiteRoleCommand {
     @Option(
             names = "--force",
             description = "Promote even if the source answers, if nothing has arrived from it, or if a full copy is in"
@@ -44,8 +44,8 @@ final class SitePromoteCommand extends SiteCommand {
     }
 
     @Override
-    void change(KvClient client, Text out) {
-        SiteView site = new SiteLook(console()).of(client);
+    void change(KvClient client, OutputBuffer out) {
+        SiteView site = new SiteStatusReader(console()).of(client);
         if (site.status().role() == Role.LEADS) {
             requireRelated(site);
             out.line(SitePrinter.line(site));
@@ -68,10 +68,11 @@ final class SitePromoteCommand extends SiteCommand {
                                 ? "the changes of " + site.other() + " don't arrive: what is missing after revision "
                                         + SitePrinter.number(revision) + " is not known"
                                 : missing(site.other(), newest, revision, heard)));
-        if (!yes && !Question.isAgreed("Promote " + site.name() + " without the missing changes?", console())) {
+        if (!yes
+                && !ConfirmationPrompt.confirm("Promote " + site.name() + " without the missing changes?", console())) {
             throw new CommandFailed("nothing was changed");
         }
-        Promoted done = Waiting.on(client.sites().promote(force));
+        Promoted done = InterruptibleWait.await(client.sites().promote(force));
         out.line(site.name() + " leads, in epoch " + done.epoch() + ". Its next revision is "
                 + SitePrinter.number(done.revision() + 1) + "; up to " + SitePrinter.number(done.sharedRevision())
                 + " it has the changes of " + site.other());

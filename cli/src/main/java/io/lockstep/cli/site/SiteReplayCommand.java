@@ -1,19 +1,19 @@
 package io.lockstep.cli.site;
 
 import io.lockstep.api.mvcc.KeyValue;
-import io.lockstep.cli.bulk.WriteCheck;
+import io.lockstep.cli.bulk.WritePreflightCheck;
 import io.lockstep.cli.command.ClientCommand;
 import io.lockstep.cli.command.Console;
-import io.lockstep.cli.command.Explain;
-import io.lockstep.cli.command.Progress;
-import io.lockstep.cli.command.Waiting;
+import io.lockstep.cli.command.ErrorExplainer;
+import io.lockstep.cli.command.InterruptibleWait;
+import io.lockstep.cli.command.ProgressIndicator;
+import io.lockstep.cli.output.ControlCharEscaper;
 import io.lockstep.cli.output.LostChange;
-import io.lockstep.cli.output.Shown;
+import io.lockstep.cli.output.OutputBuffer;
 import io.lockstep.cli.output.SitePrinter;
-import io.lockstep.cli.output.Text;
-import io.lockstep.cli.site.ReplayPlan.Verdict;
-import io.lockstep.cli.usage.Bytes;
+import io.lockstep.cli.site.LostChangesReplayPlan.Verdict;
 import io.lockstep.cli.usage.CommandFailed;
+import io.lockstep.cli.usage.RawArgumentBytes;
 import io.lockstep.client.ClientException;
 import io.lockstep.client.KvClient;
 import io.lockstep.client.SiteStatus;
@@ -82,7 +82,7 @@ final class SiteReplayCommand extends ClientCommand {
 
     @Override
     public void check() {
-        load(readsInput() ? "standard input" : Bytes.text(file));
+        load(readsInput() ? "standard input" : RawArgumentBytes.text(file));
     }
 
     void load(String name) {
@@ -90,7 +90,7 @@ final class SiteReplayCommand extends ClientCommand {
             console().prompt("Paste the list, and end it with Ctrl-D:");
         }
         try {
-            changes = LostList.read(readsInput() ? read(console().in()) : readFile(name));
+            changes = LostChangesParser.read(readsInput() ? read(console().in()) : readFile(name));
         } catch (NoSuchFileException missing) {
             throw new CommandFailed("nothing was written: there is no file " + name);
         } catch (AccessDeniedException denied) {
@@ -116,20 +116,22 @@ final class SiteReplayCommand extends ClientCommand {
     }
 
     @Override
-    public int run(KvClient client, Text out) {
+    public int run(KvClient client, OutputBuffer out) {
         if (!force) {
             requireNewestLoss(client);
         }
-        Replay replay = new Replay(client, changes);
+        LostChangesReplay replay = new LostChangesReplay(client, changes);
         if (!force && replay.assumeDeleted()) {
             console()
                     .note("this list seems to have been replayed before a compaction, so its absent keys count as"
                             + " deleted since; to write them all the same, add --force");
         }
-        ReplayPlan plan = new ReplayPlan(changes, replay.found(), replay.deleted(), replay::fits);
-        replay.check(plan, new WriteCheck(client, connection.who(console()).isPresent()));
+        LostChangesReplayPlan plan = new LostChangesReplayPlan(changes, replay.found(), replay.deleted(), replay::fits);
+        replay.check(
+                plan,
+                new WritePreflightCheck(client, connection.logInUser(console()).isPresent()));
         if (!dryRun) {
-            try (Progress progress = Progress.of(console(), "writing")) {
+            try (ProgressIndicator progress = ProgressIndicator.of(console(), "writing")) {
                 write(replay, plan, progress);
             }
         }
@@ -162,7 +164,7 @@ final class SiteReplayCommand extends ClientCommand {
                 .mapToLong(change -> change.revision().number())
                 .max()
                 .orElse(0);
-        long shared = Waiting.on(SiteLook.ask(client, client.endpoints()))
+        long shared = InterruptibleWait.await(SiteStatusReader.ask(client, client.endpoints()))
                 .map(SiteStatus::sharedRevision)
                 .orElse(0L);
         if (newest > 0 && newest <= shared) {
@@ -172,7 +174,7 @@ final class SiteReplayCommand extends ClientCommand {
         }
     }
 
-    private void write(Replay replay, ReplayPlan plan, Progress progress) {
+    private void write(LostChangesReplay replay, LostChangesReplayPlan plan, ProgressIndicator progress) {
         try {
             replay.pack(plan, batch -> {
                 progress.count(written, changes.size(), "changes");
@@ -184,7 +186,8 @@ final class SiteReplayCommand extends ClientCommand {
         } catch (UnknownOutcome unknown) {
             throw stopped(unknown.reason() + "; run the command again, which finds out what was written");
         } catch (ClientException failed) {
-            throw stopped(Explain.failure(failed, connection.who(console()).isPresent()));
+            throw stopped(ErrorExplainer.failure(
+                    failed, connection.logInUser(console()).isPresent()));
         }
     }
 
@@ -192,7 +195,7 @@ final class SiteReplayCommand extends ClientCommand {
         return new CommandFailed("the replay stopped after " + SitePrinter.number(written) + " changes: " + why);
     }
 
-    private void describe(LostChange change, Verdict verdict, @Nullable KeyValue now, Text out) {
+    private void describe(LostChange change, Verdict verdict, @Nullable KeyValue now, OutputBuffer out) {
         String line = switch (verdict) {
             case WRITE -> dryRun ? "would write: " + name(change) : "";
             case PRESENT -> "";
@@ -208,7 +211,7 @@ final class SiteReplayCommand extends ClientCommand {
                 "conflict: " + name(change) + ": another key of this or an earlier transaction has changed here";
         };
         if (!line.isEmpty()) {
-            out.line(Shown.line(line));
+            out.line(ControlCharEscaper.line(line));
         }
     }
 

@@ -2,12 +2,12 @@ package io.lockstep.cli.site;
 
 import io.lockstep.cli.command.ClientCommand;
 import io.lockstep.cli.command.Console;
-import io.lockstep.cli.command.OtherSite;
-import io.lockstep.cli.command.Waiting;
+import io.lockstep.cli.command.InterruptibleWait;
+import io.lockstep.cli.command.OtherSiteOptions;
+import io.lockstep.cli.output.OutputBuffer;
 import io.lockstep.cli.output.SitePrinter;
 import io.lockstep.cli.output.SiteView;
-import io.lockstep.cli.output.Text;
-import io.lockstep.cli.share.SharesLook;
+import io.lockstep.cli.share.SharedPrefixStatusReader;
 import io.lockstep.cli.usage.CommandFailed;
 import io.lockstep.client.KvClient;
 import io.lockstep.client.SiteStatus;
@@ -29,18 +29,18 @@ import picocli.CommandLine.Mixin;
         })
 final class SiteStatusCommand extends ClientCommand {
     @Mixin
-    OtherSite other = new OtherSite();
+    OtherSiteOptions other = new OtherSiteOptions();
 
     SiteStatusCommand(Console console) {
         super(console);
     }
 
     @Override
-    public int run(KvClient client, Text out) {
-        SiteLook look = new SiteLook(console());
+    public int run(KvClient client, OutputBuffer out) {
+        SiteStatusReader look = new SiteStatusReader(console());
         SiteView site = look.withStandbys(look.of(client), other, connection);
         if (site.status().role() == SiteStatus.Role.LEADS) {
-            site = site.withShares(Waiting.on(SharesLook.forDisplay(client)));
+            site = site.withShares(InterruptibleWait.await(SharedPrefixStatusReader.forDisplay(client)));
         }
         new SitePrinter(output.format).status(out, site);
         return site.problem().isEmpty() ? CommandFailed.DONE : CommandFailed.FAILED;

@@ -1,12 +1,12 @@
 package io.lockstep.cli.site;
 
 import io.lockstep.cli.command.Console;
-import io.lockstep.cli.command.OtherSite;
-import io.lockstep.cli.command.Progress;
-import io.lockstep.cli.command.Waiting;
+import io.lockstep.cli.command.InterruptibleWait;
+import io.lockstep.cli.command.OtherSiteOptions;
+import io.lockstep.cli.command.ProgressIndicator;
+import io.lockstep.cli.output.OutputBuffer;
 import io.lockstep.cli.output.SitePrinter;
 import io.lockstep.cli.output.SiteView;
-import io.lockstep.cli.output.Text;
 import io.lockstep.cli.usage.CommandFailed;
 import io.lockstep.cli.usage.DurationConverter;
 import io.lockstep.client.ClientException;
@@ -35,9 +35,9 @@ import picocli.CommandLine.Option;
             "  kv site switch --abort                 cancels a stuck switch; the old leading site leads again",
             "  kv site switch --endpoints 10.1.0.1:2379 --user root --other-user root:secret"
         })
-final class SiteSwitchCommand extends SiteCommand {
+final class SiteSwitchCommand extends SiteRoleCommand {
     @Mixin
-    OtherSite other = new OtherSite();
+    OtherSiteOptions other = new OtherSiteOptions();
 
     @Option(
             names = "--wait",
@@ -55,13 +55,13 @@ final class SiteSwitchCommand extends SiteCommand {
     }
 
     @Override
-    public Progress progress() {
-        return Progress.of(console(), "switching");
+    public ProgressIndicator progress() {
+        return ProgressIndicator.of(console(), "switching");
     }
 
     @Override
-    void change(KvClient client, Text out) {
-        SiteLook look = new SiteLook(console());
+    void change(KvClient client, OutputBuffer out) {
+        SiteStatusReader look = new SiteStatusReader(console());
         SiteView site = look.of(client);
         if (abort) {
             abort(client, site, out);
@@ -77,7 +77,7 @@ final class SiteSwitchCommand extends SiteCommand {
             return;
         }
         try (KvClient source = other.open(site.status(), connection, console())) {
-            Switched done = Waiting.on(client.sites().takeOver(source, timeout));
+            Switched done = InterruptibleWait.await(client.sites().takeOver(source, timeout));
             out.line(site.name() + " leads from revision " + SitePrinter.number(done.revision()) + " on"
                     + done.withoutWrites()
                             .map(pause -> "; no site accepted writes for " + pause.toMillis() + " ms")
@@ -85,18 +85,18 @@ final class SiteSwitchCommand extends SiteCommand {
         }
     }
 
-    private void abort(KvClient client, SiteView site, Text out) {
+    private void abort(KvClient client, SiteView site, OutputBuffer out) {
         if (site.status().role() == Role.LEADS) {
             throw new CommandFailed("no switch is under way: " + SitePrinter.line(site));
         }
         try (KvClient partner = other.open(site.status(), connection, console())) {
             try {
-                Waiting.on(partner.sites().status());
+                InterruptibleWait.await(partner.sites().status());
             } catch (ClientException silent) {
                 throw new CommandFailed(site.other() + " did not report its status (" + silent.reason()
                         + "), and may have taken" + " over; if it is lost, run " + advice(client, "promote"));
             }
-            SiteStatus leads = Waiting.on(client.sites().abortSwitch(partner));
+            SiteStatus leads = InterruptibleWait.await(client.sites().abortSwitch(partner));
             out.line("the switch is aborted: "
                     + (leads.clusterId() == site.status().clusterId() ? site.name() : site.other())
                     + " leads again, at revision " + SitePrinter.number(leads.revision()));

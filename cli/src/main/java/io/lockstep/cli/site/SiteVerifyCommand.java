@@ -2,14 +2,14 @@ package io.lockstep.cli.site;
 
 import io.lockstep.cli.command.ClientCommand;
 import io.lockstep.cli.command.Console;
-import io.lockstep.cli.command.OtherSite;
-import io.lockstep.cli.command.Progress;
-import io.lockstep.cli.command.Waiting;
-import io.lockstep.cli.output.Compared;
-import io.lockstep.cli.output.ShareCompared;
+import io.lockstep.cli.command.InterruptibleWait;
+import io.lockstep.cli.command.OtherSiteOptions;
+import io.lockstep.cli.command.ProgressIndicator;
+import io.lockstep.cli.output.OutputBuffer;
+import io.lockstep.cli.output.SharedPrefixComparisonResult;
+import io.lockstep.cli.output.SiteComparisonResult;
 import io.lockstep.cli.output.SitePrinter;
-import io.lockstep.cli.output.Text;
-import io.lockstep.cli.share.SharesVerification;
+import io.lockstep.cli.share.SharedPrefixVerifier;
 import io.lockstep.cli.usage.CommandFailed;
 import io.lockstep.client.ClientException;
 import io.lockstep.client.KvClient;
@@ -39,33 +39,33 @@ import picocli.CommandLine.Mixin;
         })
 final class SiteVerifyCommand extends ClientCommand {
     @Mixin
-    OtherSite other = new OtherSite();
+    OtherSiteOptions other = new OtherSiteOptions();
 
     SiteVerifyCommand(Console console) {
         super(console);
     }
 
     @Override
-    public int run(KvClient client, Text out) {
-        SiteStatus here = new SiteLook(console()).of(client).status();
-        List<ShareCompared> shared =
-                here.role() == SiteStatus.Role.LEADS ? new SharesVerification(this, other, client).run() : List.of();
+    public int run(KvClient client, OutputBuffer out) {
+        SiteStatus here = new SiteStatusReader(console()).of(client).status();
+        List<SharedPrefixComparisonResult> shared =
+                here.role() == SiteStatus.Role.LEADS ? new SharedPrefixVerifier(this, other, client).run() : List.of();
         shared.forEach(result -> result.print(out, output.format));
         boolean needsWhole =
                 shared.isEmpty() || (other.endpoints == null && !here.standbys().isEmpty());
         boolean isWholeEqual = !needsWhole || compareWhole(client, here, out);
-        return isWholeEqual && shared.stream().allMatch(ShareCompared::isEqual)
+        return isWholeEqual && shared.stream().allMatch(SharedPrefixComparisonResult::isEqual)
                 ? CommandFailed.DONE
                 : CommandFailed.FAILED;
     }
 
     /** Compares all keys with a standby, a source, or the site at {@code --other-endpoints}. */
-    private boolean compareWhole(KvClient client, SiteStatus here, Text out) {
-        SiteLook look = new SiteLook(console());
+    private boolean compareWhole(KvClient client, SiteStatus here, OutputBuffer out) {
+        SiteStatusReader look = new SiteStatusReader(console());
         try (KvClient there = other.open(here, connection, console());
-                Progress progress = Progress.of(console(), "comparing the sites")) {
+                ProgressIndicator progress = ProgressIndicator.of(console(), "comparing the sites")) {
             requireSameHistory(client, here, there);
-            Compared result = new StoreComparison(client, there, progress).run();
+            SiteComparisonResult result = new StoreComparison(client, there, progress).run();
             result.print(out, output.format, look.name(client.endpoints()), look.name(there.endpoints()));
             return result.isEqual();
         }
@@ -75,7 +75,7 @@ final class SiteVerifyCommand extends ClientCommand {
     private static void requireSameHistory(KvClient client, SiteStatus here, KvClient there) {
         Comparison comparison;
         try {
-            comparison = Waiting.on(client.sites().compare(there));
+            comparison = InterruptibleWait.await(client.sites().compare(there));
         } catch (ClientException noTimelines) {
             return; // Skip this check: etcd doesn't support it, and comparing the keys reports other failures.
         }
@@ -90,12 +90,12 @@ final class SiteVerifyCommand extends ClientCommand {
         if (differs) {
             // The site that does not lead is the one whose changes are at stake.
             boolean leads = here.role() == SiteStatus.Role.LEADS;
-            String lost = "lost --other-endpoints " + SiteCommand.urls((leads ? client : there).endpoints());
+            String lost = "lost --other-endpoints " + SiteRoleCommand.urls((leads ? client : there).endpoints());
             throw new CommandFailed((comparison.sharedRevision() == 0
                             ? "the sites have no history in common"
                             : "the sites have diverged after revision "
                                     + SitePrinter.number(comparison.sharedRevision()))
-                    + ": " + SiteCommand.advice(leads ? there : client, lost)
+                    + ": " + SiteRoleCommand.advice(leads ? there : client, lost)
                     + " lists what only " + (leads ? "the other" : "this") + " one has");
         }
     }

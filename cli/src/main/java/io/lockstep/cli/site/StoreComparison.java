@@ -3,11 +3,11 @@ package io.lockstep.cli.site;
 import io.grpc.Status;
 import io.lockstep.api.HashKVResponse;
 import io.lockstep.api.RangeRequest;
-import io.lockstep.cli.command.Progress;
-import io.lockstep.cli.command.Waiting;
-import io.lockstep.cli.output.Compared;
-import io.lockstep.cli.scan.KeyPages;
-import io.lockstep.cli.scan.KeyPairs;
+import io.lockstep.cli.command.InterruptibleWait;
+import io.lockstep.cli.command.ProgressIndicator;
+import io.lockstep.cli.output.SiteComparisonResult;
+import io.lockstep.cli.scan.KeyMergeJoin;
+import io.lockstep.cli.scan.PagedKeyReader;
 import io.lockstep.cli.usage.CommandFailed;
 import io.lockstep.client.ClientException;
 import io.lockstep.client.Consistency;
@@ -29,16 +29,16 @@ final class StoreComparison {
 
     private final KvClient here;
     private final KvClient there;
-    private final Progress progress;
+    private final ProgressIndicator progress;
 
-    StoreComparison(KvClient here, KvClient there, Progress progress) {
+    StoreComparison(KvClient here, KvClient there, ProgressIndicator progress) {
         this.progress = progress;
         this.here = here;
         this.there = there;
     }
 
     /** Compares the newest revision that both have. */
-    Compared run() {
+    SiteComparisonResult run() {
         for (int left = TRIES - 1; ; left--) {
             try {
                 return at(newestOfBoth());
@@ -70,25 +70,27 @@ final class StoreComparison {
 
     private static long newest(KvClient site) {
         RangeRequest.Builder any =
-                RangeRequest.newBuilder().setKey(KeyPages.ZERO).setCountOnly(true);
+                RangeRequest.newBuilder().setKey(PagedKeyReader.ZERO).setCountOnly(true);
         Consistency.stale().applyTo(any);
-        return Waiting.on(site.raw().range(any.build())).getHeader().getRevision();
+        return InterruptibleWait.await(site.raw().range(any.build()))
+                .getHeader()
+                .getRevision();
     }
 
-    private Compared at(long revision) {
+    private SiteComparisonResult at(long revision) {
         boolean alike = isLockstep(here) && isLockstep(there);
         Optional<HashKVResponse> one = alike ? hash(here, revision) : Optional.empty();
         Optional<HashKVResponse> other = one.isPresent() ? hash(there, revision) : Optional.empty();
         boolean comparable = other.isPresent()
                 && one.get().getCompactRevision() == other.get().getCompactRevision();
         if (comparable && one.get().getHash() == other.get().getHash()) {
-            return new Compared(revision, 0, 0, List.of(), true);
+            return new SiteComparisonResult(revision, 0, 0, List.of(), true);
         }
-        KeyPairs pairs = new KeyPairs(new KeyPages(here, revision), new KeyPages(there, revision));
+        KeyMergeJoin pairs = new KeyMergeJoin(new PagedKeyReader(here, revision), new PagedKeyReader(there, revision));
         long keys = 0;
         long different = 0;
-        List<Compared.Pair> first = new ArrayList<>();
-        for (Optional<Compared.Pair> pair = pairs.next(); pair.isPresent(); pair = pairs.next()) {
+        List<SiteComparisonResult.Pair> first = new ArrayList<>();
+        for (Optional<SiteComparisonResult.Pair> pair = pairs.next(); pair.isPresent(); pair = pairs.next()) {
             progress.count(++keys, 0, "keys");
             if (!pair.get().isEqual()) {
                 different++;
@@ -97,13 +99,13 @@ final class StoreComparison {
                 }
             }
         }
-        return new Compared(revision, keys, different, List.copyOf(first), !comparable);
+        return new SiteComparisonResult(revision, keys, different, List.copyOf(first), !comparable);
     }
 
     /** Only Lockstep's hashes are comparable, since etcd computes its hash differently. */
     private static boolean isLockstep(KvClient site) {
         try {
-            Waiting.on(site.sites().status());
+            InterruptibleWait.await(site.sites().status());
             return true;
         } catch (ClientException unknownThere) {
             return false;
@@ -114,7 +116,7 @@ final class StoreComparison {
     private static Optional<HashKVResponse> hash(KvClient site, long revision) {
         for (Endpoint member : site.endpoints()) {
             try {
-                return Optional.of(Waiting.on(site.maintenance().hashKv(member, revision)));
+                return Optional.of(InterruptibleWait.await(site.maintenance().hashKv(member, revision)));
             } catch (ClientException behindOrAway) {
                 // Another member may have the revision. If none has, the keys are compared.
             }

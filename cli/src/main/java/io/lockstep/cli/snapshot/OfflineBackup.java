@@ -2,8 +2,8 @@ package io.lockstep.cli.snapshot;
 
 import io.lockstep.cli.command.Console;
 import io.lockstep.cli.command.OutputFile;
-import io.lockstep.cli.command.Progress;
-import io.lockstep.node.datadir.directory.StoppedMember;
+import io.lockstep.cli.command.ProgressIndicator;
+import io.lockstep.node.datadir.directory.OfflineMemberState;
 import java.io.IOException;
 import java.nio.file.Path;
 
@@ -15,8 +15,8 @@ final class OfflineBackup {
     private OfflineBackup() {}
 
     static void save(Path directory, OutputFile target, Console console) throws IOException {
-        try (Progress progress = Progress.of(console, "reading " + directory);
-                StoppedMember member = StoppedMember.read(directory, target.workFolder())) {
+        try (ProgressIndicator progress = ProgressIndicator.of(console, "reading " + directory);
+                OfflineMemberState member = OfflineMemberState.read(directory, target.workFolder())) {
             progress.step("saving the backup");
             target.write(out -> member.writeTo(progress.counting(out)));
             console.note("the backup ends at revision " + member.revision() + " and index " + member.lastIndex()

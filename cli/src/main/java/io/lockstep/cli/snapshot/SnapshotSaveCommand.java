@@ -3,23 +3,23 @@ package io.lockstep.cli.snapshot;
 import io.grpc.StatusRuntimeException;
 import io.lockstep.api.StatusResponse;
 import io.lockstep.cli.archive.ArchiveOptions;
-import io.lockstep.cli.archive.ArchivedState;
+import io.lockstep.cli.archive.PointInTimeState;
 import io.lockstep.cli.command.ClientCommand;
 import io.lockstep.cli.command.Console;
-import io.lockstep.cli.command.Explain;
+import io.lockstep.cli.command.ErrorExplainer;
+import io.lockstep.cli.command.ExplicitOptions;
+import io.lockstep.cli.command.InterruptibleWait;
 import io.lockstep.cli.command.OutputFile;
-import io.lockstep.cli.command.Progress;
-import io.lockstep.cli.command.TypedOptions;
-import io.lockstep.cli.command.Waiting;
+import io.lockstep.cli.command.ProgressIndicator;
 import io.lockstep.cli.output.Format;
-import io.lockstep.cli.output.Text;
-import io.lockstep.cli.usage.Bytes;
+import io.lockstep.cli.output.OutputBuffer;
 import io.lockstep.cli.usage.CommandFailed;
+import io.lockstep.cli.usage.RawArgumentBytes;
 import io.lockstep.client.ClientException;
 import io.lockstep.client.Endpoint;
 import io.lockstep.client.KvClient;
-import io.lockstep.proto.failure.Reason;
-import io.lockstep.proto.text.ShellWord;
+import io.lockstep.proto.failure.ExceptionMessages;
+import io.lockstep.proto.text.ShellQuoting;
 import java.io.IOException;
 import java.util.List;
 import java.util.Objects;
@@ -81,7 +81,7 @@ final class SnapshotSaveCommand extends ClientCommand {
 
     /** A backup has no deadline, so only keep-alives notice a member whose machine has died. */
     @Override
-    public boolean lasts() {
+    public boolean isLongRunning() {
         return true;
     }
 
@@ -98,17 +98,17 @@ final class SnapshotSaveCommand extends ClientCommand {
         if (dataDirectory != null && archive.isGiven()) {
             throw CommandFailed.usage("--data-dir and --archive both name the data: choose one");
         }
-        new TypedOptions(Objects.requireNonNull(spec))
+        new ExplicitOptions(Objects.requireNonNull(spec))
                 .refuse(
                         "and " + (archive.isGiven() ? "--archive" : "--data-dir") + " both name the data: choose one",
                         "--endpoints",
                         "--site");
-        OutputFile target = OutputFile.named(Bytes.text(file), console());
+        OutputFile target = OutputFile.named(RawArgumentBytes.text(file), console());
         try {
             if (dataDirectory == null) {
-                ArchivedState.save(archive, target, console());
+                PointInTimeState.save(archive, target, console());
             } else {
-                OfflineBackup.save(console().folder().resolve(Bytes.text(dataDirectory)), target, console());
+                OfflineBackup.save(console().folder().resolve(RawArgumentBytes.text(dataDirectory)), target, console());
             }
         } catch (IOException failed) {
             throw notSaved(failed);
@@ -116,20 +116,21 @@ final class SnapshotSaveCommand extends ClientCommand {
             throw CommandFailed.usage((archive.isGiven() ? "--archive" : "--data-dir")
                     + " needs the server's code: run \"kv snapshot save\" outside the shell");
         }
-        Text out = console().text();
+        OutputBuffer out = console().text();
         saved(target, out);
         print(out);
         return CommandFailed.DONE;
     }
 
     @Override
-    public int run(KvClient client, Text out) {
-        OutputFile target = OutputFile.named(Bytes.text(file), console());
+    public int run(KvClient client, OutputBuffer out) {
+        OutputFile target = OutputFile.named(RawArgumentBytes.text(file), console());
         List<Endpoint> endpoints = List.copyOf(connection.endpoints(console()).values());
         Endpoint from = endpoints.size() == 1 ? endpoints.get(0) : firstThatAnswers(client, endpoints);
-        try (Progress progress = Progress.of(console(), "waiting for " + from + " to make a backup")) {
+        try (ProgressIndicator progress =
+                ProgressIndicator.of(console(), "waiting for " + from + " to make a backup")) {
             target.write(stream -> {
-                Progress.Counted counted = progress.counting(stream);
+                ProgressIndicator.Counted counted = progress.counting(stream);
                 client.maintenance().snapshot(from, counted, remaining -> {
                     progress.step("saving the backup");
                     counted.remaining(remaining);
@@ -164,7 +165,8 @@ final class SnapshotSaveCommand extends ClientCommand {
     private Endpoint firstThatAnswers(KvClient client, List<Endpoint> endpoints) {
         for (Endpoint member : endpoints) {
             try {
-                StatusResponse status = Waiting.on(client.maintenance().status(member));
+                StatusResponse status =
+                        InterruptibleWait.await(client.maintenance().status(member));
                 String corrupt =
                         "memberID:" + Long.toUnsignedString(status.getHeader().getMemberId()) + " alarm:CORRUPT ";
                 if (!status.getErrorsList().contains(corrupt)) {
@@ -172,7 +174,7 @@ final class SnapshotSaveCommand extends ClientCommand {
                 }
                 console().note("skipping " + member + ": it has the alarm CORRUPT");
             } catch (ClientException failed) {
-                if (Explain.isRefusedCaller(failed)) {
+                if (ErrorExplainer.isAuthFailure(failed)) {
                     return member;
                 }
                 console().note("skipping " + member + ": " + failed.reason());
@@ -183,28 +185,28 @@ final class SnapshotSaveCommand extends ClientCommand {
 
     private static boolean hasLeader(KvClient client, Endpoint member) {
         try {
-            return Waiting.on(client.maintenance().status(member)).getLeader() != 0;
+            return InterruptibleWait.await(client.maintenance().status(member)).getLeader() != 0;
         } catch (ClientException failed) {
             return false;
         }
     }
 
     private String fromDirectory() {
-        return "stop the member and run \"kv snapshot save " + ShellWord.of(Bytes.of(file))
+        return "stop the member and run \"kv snapshot save " + ShellQuoting.of(RawArgumentBytes.of(file))
                 + " --data-dir DIR\" on its machine (docs/operate/recovery.md)";
     }
 
     private static CommandFailed notSaved(IOException why) {
-        String reason = Reason.of(why);
-        String advice = Explain.nextStep(reason);
+        String reason = ExceptionMessages.of(why);
+        String advice = ErrorExplainer.nextStep(reason);
         return new CommandFailed("no backup was saved: " + reason + (advice.isEmpty() ? "" : "; " + advice));
     }
 
-    private void saved(OutputFile target, Text out) {
+    private void saved(OutputFile target, OutputBuffer out) {
         if (target.isStandardOutput()) {
             console().note("Snapshot saved");
         } else {
-            out.line("Snapshot saved at " + Bytes.text(file));
+            out.line("Snapshot saved at " + RawArgumentBytes.text(file));
         }
     }
 }

@@ -5,33 +5,33 @@ import io.lockstep.api.RangeRequest;
 import io.lockstep.api.ResponseHeader;
 import io.lockstep.api.mvcc.KeyValue;
 import io.lockstep.cli.archive.ArchiveOptions;
-import io.lockstep.cli.archive.ArchivedState;
-import io.lockstep.cli.bulk.WriteCheck;
+import io.lockstep.cli.archive.PointInTimeState;
+import io.lockstep.cli.bulk.WritePreflightCheck;
 import io.lockstep.cli.command.ClientCommand;
+import io.lockstep.cli.command.ConfirmationPrompt;
 import io.lockstep.cli.command.Console;
-import io.lockstep.cli.command.Explain;
-import io.lockstep.cli.command.Moments;
-import io.lockstep.cli.command.Progress;
-import io.lockstep.cli.command.Question;
-import io.lockstep.cli.command.Waiting;
-import io.lockstep.cli.output.Compared;
+import io.lockstep.cli.command.ErrorExplainer;
+import io.lockstep.cli.command.InterruptibleWait;
+import io.lockstep.cli.command.ProgressIndicator;
+import io.lockstep.cli.command.TimeToRevisionLookup;
 import io.lockstep.cli.output.Format;
+import io.lockstep.cli.output.OutputBuffer;
+import io.lockstep.cli.output.SiteComparisonResult;
 import io.lockstep.cli.output.SitePrinter;
-import io.lockstep.cli.output.Text;
 import io.lockstep.cli.scan.KeyCursor;
-import io.lockstep.cli.scan.KeyPages;
-import io.lockstep.cli.scan.KeyPairs;
-import io.lockstep.cli.usage.Bytes;
+import io.lockstep.cli.scan.KeyMergeJoin;
+import io.lockstep.cli.scan.PagedKeyReader;
 import io.lockstep.cli.usage.CommandFailed;
-import io.lockstep.cli.usage.Past;
+import io.lockstep.cli.usage.HumanTimeParser;
 import io.lockstep.cli.usage.RangeOptions;
-import io.lockstep.cli.usage.When;
+import io.lockstep.cli.usage.RawArgumentBytes;
+import io.lockstep.cli.usage.TimeOrRevision;
 import io.lockstep.client.ClientException;
 import io.lockstep.client.KeyRange;
 import io.lockstep.client.KvClient;
 import io.lockstep.client.UnknownOutcome;
-import io.lockstep.proto.failure.Reason;
-import io.lockstep.proto.text.ShellWord;
+import io.lockstep.proto.failure.ExceptionMessages;
+import io.lockstep.proto.text.ShellQuoting;
 import java.io.IOException;
 import java.util.Objects;
 import java.util.Optional;
@@ -77,7 +77,8 @@ final class UndoCommand extends ClientCommand {
     @Option(
             names = "--to",
             paramLabel = "N|TIME",
-            description = "Revert all changes after this revision, or after a time such as " + When.EXAMPLES + ".")
+            description =
+                    "Revert all changes after this revision, or after a time such as " + HumanTimeParser.EXAMPLES + ".")
     @Nullable
     String to;
 
@@ -97,7 +98,7 @@ final class UndoCommand extends ClientCommand {
     /** The revision to go back to, once it is known. */
     private long before;
 
-    private @Nullable Past past;
+    private @Nullable TimeOrRevision past;
     private long skipped;
     private long kept;
     private boolean hasKeys;
@@ -107,7 +108,7 @@ final class UndoCommand extends ClientCommand {
     }
 
     @Override
-    public boolean prints(Format format) {
+    public boolean supportsFormat(Format format) {
         return format == Format.simple;
     }
 
@@ -121,7 +122,7 @@ final class UndoCommand extends ClientCommand {
         if (revision != null) {
             checkRevision(revision);
         } else if (to != null && !archive.isGiven()) {
-            past = Past.of("--to", to);
+            past = TimeOrRevision.of("--to", to);
         }
         archive.choose("--to", archive.isGiven() ? to : null);
         if (key != null) {
@@ -147,15 +148,16 @@ final class UndoCommand extends ClientCommand {
     }
 
     @Override
-    public int run(KvClient client, Text out) {
-        KeyRange range = key == null ? KeyRange.from(KeyPages.ZERO) : keys.of(key, end);
+    public int run(KvClient client, OutputBuffer out) {
+        KeyRange range = key == null ? KeyRange.from(PagedKeyReader.ZERO) : keys.of(key, end);
         if (past != null) {
-            before = new Moments(client, console())
+            before = new TimeToRevisionLookup(client, console())
                     .revisionAt(past, "nothing was written. If there is an archive, add --archive URL");
         }
-        try (Writes writes = new Writes(client)) {
+        try (SpooledUndoWrites writes = new SpooledUndoWrites(client)) {
             long now = archive.isGiven() ? showArchived(client, range, writes) : showHistory(client, range, writes);
-            writes.check(new WriteCheck(client, connection.who(console()).isPresent()));
+            writes.check(new WritePreflightCheck(
+                    client, connection.logInUser(console()).isPresent()));
             if (writes.total() > 0 && !dryRun) {
                 confirm(writes.total());
                 write(writes, now);
@@ -166,7 +168,7 @@ final class UndoCommand extends ClientCommand {
             explain(writes, now);
         } catch (IOException failed) {
             throw new CommandFailed("the undo is incomplete: its temporary file in "
-                    + System.getProperty("java.io.tmpdir") + " failed: " + Reason.of(failed));
+                    + System.getProperty("java.io.tmpdir") + " failed: " + ExceptionMessages.of(failed));
         }
         return kept == 0 ? CommandFailed.DONE : CommandFailed.FAILED;
     }
@@ -174,30 +176,30 @@ final class UndoCommand extends ClientCommand {
     private static ResponseHeader newest(KvClient client, KeyRange range) {
         RangeRequest first =
                 RangeRequest.newBuilder().setKey(range.key()).setCountOnly(true).build();
-        return Waiting.on(client.raw().range(first)).getHeader();
+        return InterruptibleWait.await(client.raw().range(first)).getHeader();
     }
 
     private static KeyCursor keysAt(long revision, KvClient client, KeyRange range) {
-        return new KeyCursor(new KeyPages(client, revision, range)::next);
+        return new KeyCursor(new PagedKeyReader(client, revision, range)::next);
     }
 
     /** Returns the revision at which the shown keys were read, as the next method does. */
-    private long showHistory(KvClient client, KeyRange range, Writes writes) throws IOException {
+    private long showHistory(KvClient client, KeyRange range, SpooledUndoWrites writes) throws IOException {
         long now = newest(client, range).getRevision();
         long after = revision == null ? now : revision;
         if (Math.max(before, after) > now) {
             throw new CommandFailed("nothing was written: the store is at revision " + now + ", and has not reached "
                     + Math.max(before, after));
         }
-        KeyPairs pairs = new KeyPairs(keysAt(before, client, range), keysAt(after, client, range));
+        KeyMergeJoin pairs = new KeyMergeJoin(keysAt(before, client, range), keysAt(after, client, range));
         show(pairs, after == now ? null : keysAt(now, client, range), writes);
         return now;
     }
 
     /** The replay takes long, so the cluster is asked before it, to fail early, and again after it. */
-    private long showArchived(KvClient client, KeyRange range, Writes writes) throws IOException {
+    private long showArchived(KvClient client, KeyRange range, SpooledUndoWrites writes) throws IOException {
         long clusterId = newest(client, range).getClusterId();
-        try (ArchivedState state = ArchivedState.of(archive, console())) {
+        try (PointInTimeState state = PointInTimeState.of(archive, console())) {
             if (state.clusterId() != clusterId) {
                 console()
                         .note("kv: this is another cluster, " + Long.toHexString(clusterId)
@@ -205,7 +207,7 @@ final class UndoCommand extends ClientCommand {
             }
             before = state.revision();
             long now = newest(client, range).getRevision();
-            show(new KeyPairs(new KeyCursor(state.pages(range)), keysAt(now, client, range)), null, writes);
+            show(new KeyMergeJoin(new KeyCursor(state.pages(range)), keysAt(now, client, range)), null, writes);
             return now;
         } catch (NoClassDefFoundError inTheShell) {
             throw CommandFailed.usage("--archive needs the server's code: run \"kv undo\" outside the shell");
@@ -213,28 +215,29 @@ final class UndoCommand extends ClientCommand {
     }
 
     /** @param present the newest keys; null if those are the second of each pair */
-    private void show(KeyPairs pairs, @Nullable KeyCursor present, Writes writes) throws IOException {
-        try (Progress unused = Progress.of(console(), "comparing the revisions")) {
-            for (Optional<Compared.Pair> next = pairs.next(); next.isPresent(); next = pairs.next()) {
+    private void show(KeyMergeJoin pairs, @Nullable KeyCursor present, SpooledUndoWrites writes) throws IOException {
+        try (ProgressIndicator unused = ProgressIndicator.of(console(), "comparing the revisions")) {
+            for (Optional<SiteComparisonResult.Pair> next = pairs.next(); next.isPresent(); next = pairs.next()) {
                 KeyValue old = next.get().here();
                 KeyValue left = next.get().there();
                 ByteString name =
                         Objects.requireNonNull(old == null ? left : old).getKey();
-                take(new Step(name, old, left, present == null ? left : present.skipTo(name)), writes);
+                take(new KeyUndoStep(name, old, left, present == null ? left : present.skipTo(name)), writes);
             }
         } catch (ClientException failed) {
             throw new CommandFailed("nothing was written: "
-                    + (Explain.isCompacted(failed)
+                    + (ErrorExplainer.isCompacted(failed)
                             ? archive.isGiven()
                                     ? "the cluster compacted its history while it was read; run the command again"
                                     : "revision " + before
                                             + " has been compacted, so only a backup or an archive has its values:"
                                             + " with an archive, run \"kv undo KEY --to TIME --archive URL\""
-                            : Explain.midway(failed, connection.who(console()).isPresent())));
+                            : ErrorExplainer.afterEarlierSuccess(
+                                    failed, connection.logInUser(console()).isPresent())));
         }
     }
 
-    private void take(Step step, Writes writes) throws IOException {
+    private void take(KeyUndoStep step, SpooledUndoWrites writes) throws IOException {
         hasKeys = true;
         switch (step.verdict()) {
             case NOTHING -> {
@@ -244,7 +247,7 @@ final class UndoCommand extends ClientCommand {
             case LEASED -> skipped++;
             case CONFLICT -> kept++;
         }
-        Text line = console().text().line(step.line());
+        OutputBuffer line = console().text().line(step.line());
         if (dryRun) {
             print(line);
         } else {
@@ -253,39 +256,40 @@ final class UndoCommand extends ClientCommand {
     }
 
     private void confirm(long total) {
-        if (!yes && !console().isTyped()) {
+        if (!yes && !console().isInteractive()) {
             throw new CommandFailed(
                     "nothing was written: there is no terminal to ask for confirmation; add --yes to write "
                             + keys(total));
         }
-        if (!yes && !Question.isAgreed("Write " + keys(total) + "?", console())) {
+        if (!yes && !ConfirmationPrompt.confirm("Write " + keys(total) + "?", console())) {
             throw new CommandFailed("nothing was written");
         }
     }
 
-    private void write(Writes writes, long shown) throws IOException {
+    private void write(SpooledUndoWrites writes, long shown) throws IOException {
         long keptBefore = kept;
         Runnable interrupted = () -> console()
                 .error("the undo was interrupted, and may be half done: run it again. The values from before it are"
                         + " those of revision " + shown);
         Thread atExit = new Thread(interrupted);
         Runtime.getRuntime().addShutdownHook(atExit);
-        try (Progress progress = Progress.of(console(), "writing")) {
+        try (ProgressIndicator progress = ProgressIndicator.of(console(), "writing")) {
             writes.send(progress, changed -> {
                 kept++;
-                tryPrint(console().text().line("keep " + ShellWord.of(changed) + "  # changed since it was shown"));
+                tryPrint(console().text().line("keep " + ShellQuoting.of(changed) + "  # changed since it was shown"));
             });
         } catch (ClientException failed) {
             throw new CommandFailed("the undo stopped after " + SitePrinter.number(writes.written()) + " of "
                     + keys(writes.total()) + ": "
                     + (failed instanceof UnknownOutcome
                             ? failed.reason() + "; run the command again, which finds out what was written"
-                            : Explain.midway(failed, connection.who(console()).isPresent())));
+                            : ErrorExplainer.afterEarlierSuccess(
+                                    failed, connection.logInUser(console()).isPresent())));
         } catch (CancellationException inTheShell) {
             interrupted.run();
             throw inTheShell;
         } finally {
-            Waiting.removeShutdownHook(atExit);
+            InterruptibleWait.removeShutdownHook(atExit);
         }
         if (writes.written() == 0 && kept == keptBefore) {
             throw new CommandFailed("nothing was written: a client has changed a key after revision " + shown
@@ -293,7 +297,7 @@ final class UndoCommand extends ClientCommand {
         }
     }
 
-    private void explain(Writes writes, long shown) {
+    private void explain(SpooledUndoWrites writes, long shown) {
         if (skipped > 0 && !archive.isGiven()) {
             console().note("to bring back such a key, with a lease: kv export KEY --rev " + before + " | kv import");
         }
@@ -303,7 +307,7 @@ final class UndoCommand extends ClientCommand {
             console()
                     .note("nothing differs from revision " + before
                             + (key != null && keys.isSingle(end)
-                                    ? " in the key " + Bytes.quoted(key)
+                                    ? " in the key " + RawArgumentBytes.quoted(key)
                                             + "; for the keys that begin with it, add --prefix"
                                     : revision == null
                                             ? (hasKeys ? " in these keys" : ": there are no such keys, then or now")

@@ -12,7 +12,7 @@ public final class CommandFailed extends RuntimeException {
     /** Ctrl-C interrupted the command. Shells report SIGINT like this. */
     public static final int INTERRUPTED = 130;
     /** The next program in the pipe has stopped reading, as {@code head} does. Shells report SIGPIPE like this. */
-    public static final int UNREAD = 141;
+    public static final int BROKEN_PIPE = 141;
 
     private final int exitCode;
 

@@ -29,7 +29,7 @@ public final class DurationConverter implements ITypeConverter<Duration> {
     }
 
     static Optional<Duration> withDays(String argument) {
-        return GoDuration.parseWithDays(Bytes.text(argument));
+        return GoDuration.parseWithDays(RawArgumentBytes.text(argument));
     }
 
     private static Duration parse(String argument) {

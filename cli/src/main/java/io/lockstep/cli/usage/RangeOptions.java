@@ -37,11 +37,13 @@ public final class RangeOptions {
 
     public KeyRange of(String key, @Nullable String end) {
         if (prefix) {
-            return KeyRange.prefix(Bytes.of(key));
+            return KeyRange.prefix(RawArgumentBytes.of(key));
         }
         if (fromKey) {
-            return KeyRange.from(Bytes.of(key));
+            return KeyRange.from(RawArgumentBytes.of(key));
         }
-        return end == null ? KeyRange.single(Bytes.of(key)) : KeyRange.between(Bytes.of(key), Bytes.of(end));
+        return end == null
+                ? KeyRange.single(RawArgumentBytes.of(key))
+                : KeyRange.between(RawArgumentBytes.of(key), RawArgumentBytes.of(end));
     }
 }

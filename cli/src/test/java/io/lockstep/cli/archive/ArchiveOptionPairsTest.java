@@ -5,7 +5,7 @@ import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** {@code MistakeTest} shows the effects of the pairs that combine. */
+/** {@code PointInTimeRecoveryTest} shows the effects of the pairs that combine. */
 final class ArchiveOptionPairsTest {
     @Test
     void pairs_thatCannotCombine_areRefused(@TempDir Path temp) {

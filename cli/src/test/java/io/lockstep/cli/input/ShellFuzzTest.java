@@ -31,18 +31,18 @@ public final class ShellFuzzTest {
     }
 
     private static List<List<String>> commandsIn(byte[] input) throws IOException {
-        Script script = new Script(new ByteArrayInputStream(input));
+        ScriptLineReader script = new ScriptLineReader(new ByteArrayInputStream(input));
         List<List<String>> commands = new ArrayList<>();
         for (Optional<String> line = script.next(""); line.isPresent(); line = script.next("")) {
-            Words words = Words.read(line.get());
+            TokenizedLine words = TokenizedLine.read(line.get());
             assertThat(words.lastBegin()).isBetween(0, line.get().length());
             try {
                 commands.add(words.complete());
-            } catch (Words.NotReadable refused) {
+            } catch (TokenizedLine.SyntaxError refused) {
                 continue;
             }
-            String escaped = words.words().stream().map(Words::escape).collect(Collectors.joining(" "));
-            assertThat(Words.read(escaped).words()).isEqualTo(words.words());
+            String escaped = words.words().stream().map(TokenizedLine::escape).collect(Collectors.joining(" "));
+            assertThat(TokenizedLine.read(escaped).words()).isEqualTo(words.words());
         }
         return commands;
     }
@@ -56,6 +56,6 @@ public final class ShellFuzzTest {
 
     @Test
     void word_withACarriageReturn_isEscaped() {
-        assertThat(Words.read(Words.escape("a\rb")).words()).containsExactly("a\rb");
+        assertThat(TokenizedLine.read(TokenizedLine.escape("a\rb")).words()).containsExactly("a\rb");
     }
 }

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.lockstep.cli.Kv;
 import io.lockstep.cli.KvRun;
 import io.lockstep.cli.command.Console;
-import io.lockstep.cli.input.Script;
+import io.lockstep.cli.input.ScriptLineReader;
 import io.lockstep.node.embedded.EmbeddedCluster;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -48,7 +48,7 @@ final class AtATerminalTest {
         ByteArrayOutputStream err = new ByteArrayOutputStream();
         Console console = new Console(
                 in,
-                new Script(in),
+                new ScriptLineReader(in),
                 new PrintStream(out, true, StandardCharsets.UTF_8),
                 new PrintStream(err, true, StandardCharsets.UTF_8),
                 Map.of("LOCKSTEP_ENDPOINTS", cluster.endpoint(0), "LOCKSTEP_COMMAND_TIMEOUT", "1m"),

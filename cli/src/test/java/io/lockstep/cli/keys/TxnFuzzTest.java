@@ -46,7 +46,7 @@ public final class TxnFuzzTest {
 
     private static TxnRequest read(byte[] input) throws IOException {
         PrintStream nowhere = new PrintStream(OutputStream.nullOutputStream(), false, StandardCharsets.UTF_8);
-        return new TxnInput(
+        return new TxnParser(
                         new Console(
                                 new ByteArrayInputStream(input), nowhere, nowhere, Map.of(), Path.of("nowhere"), false),
                         false)

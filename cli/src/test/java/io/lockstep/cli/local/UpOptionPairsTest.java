@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lockstep.cli.KvRun;
 import io.lockstep.cli.OptionPairs;
-import io.lockstep.cli.command.ClusterFile;
 import io.lockstep.cli.command.Console;
+import io.lockstep.cli.command.LocalClusterFile;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -66,13 +66,15 @@ final class UpOptionPairsTest {
 
         assertThat(String.join(
                         " ",
-                        new LocalArchive("/a", "/k").with(url, key, console).flags()))
+                        new LocalArchiveSettings("/a", "/k")
+                                .with(url, key, console)
+                                .flags()))
                 .isEqualTo(flags);
     }
 
     @Test
     void variables_thatTheNodesDoNotGet_areNamed() {
-        new LocalArchive("/a", "")
+        new LocalArchiveSettings("/a", "")
                 .noteIgnoredVariables(
                         console(Map.of("LOCKSTEP_ARCHIVE_KEY_FILE", "/v", "LOCKSTEP_ARCHIVE_RETENTION", "30d")));
 
@@ -81,9 +83,9 @@ final class UpOptionPairsTest {
 
     @Test
     void archive_ofAnotherSite_isRefused() throws IOException {
-        Path first = Files.createDirectory(temp.resolve(ClusterFile.FOLDER));
-        new ClusterFile("token", List.of(1)).write(first);
-        new LocalArchive("/a", "").write(first);
+        Path first = Files.createDirectory(temp.resolve(LocalClusterFile.FOLDER));
+        new LocalClusterFile("token", List.of(1)).write(first);
+        new LocalArchiveSettings("/a", "").write(first);
 
         assertThat(new KvRun(Map.of(), temp)
                         .run("up", "--site", "b", "--archive", "/a")

@@ -20,7 +20,7 @@ final class ConflictPrinterTest {
     }
 
     private static String whole(Format format, boolean full) {
-        Text out = new Text(true);
+        OutputBuffer out = new OutputBuffer(true);
         new ConflictPrinter(format, false, full).whole(out, CONFLICT);
         return out.toString();
     }

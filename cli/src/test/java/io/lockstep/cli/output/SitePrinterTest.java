@@ -34,7 +34,7 @@ final class SitePrinterTest {
     }
 
     private static String printed(Format format, SiteView site) {
-        Text out = new Text(false);
+        OutputBuffer out = new OutputBuffer(false);
         new SitePrinter(format).status(out, site);
         return out.toString();
     }

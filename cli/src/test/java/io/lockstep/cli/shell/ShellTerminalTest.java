@@ -27,7 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(180)
 final class ShellTerminalTest {
     private static final Path SCRIPT = Path.of("/usr/bin/script");
-    private static final Duration PATIENCE = Duration.ofSeconds(40);
+    private static final Duration TIMEOUT = Duration.ofSeconds(40);
     private static final String PROMPT = "> ";
     private static final char CTRL_C = 3;
     private static final char CTRL_D = 4;
@@ -86,7 +86,7 @@ final class ShellTerminalTest {
 
         /** Waits for the text and the next prompt, since a shell that is not reading yet would miss Ctrl-D. */
         void shows(String... texts) {
-            await().atMost(PATIENCE).untilAsserted(() -> {
+            await().atMost(TIMEOUT).untilAsserted(() -> {
                 String since = since();
                 assertThat(since).endsWith(PROMPT);
                 assertThat(texts).allSatisfy(text -> assertThat(since).contains(text));
@@ -98,7 +98,7 @@ final class ShellTerminalTest {
         }
 
         int end() throws InterruptedException {
-            assertThat(process.waitFor(PATIENCE.toSeconds(), TimeUnit.SECONDS))
+            assertThat(process.waitFor(TIMEOUT.toSeconds(), TimeUnit.SECONDS))
                     .as(since())
                     .isTrue();
             return process.exitValue();
@@ -126,7 +126,7 @@ final class ShellTerminalTest {
                 shell.shows("get my\\ greeting --print-value-only", "hello\r\n");
 
                 shell.type("watch a\r");
-                await().atMost(PATIENCE).until(() -> {
+                await().atMost(TIMEOUT).until(() -> {
                     client.sync().put("a", "seen");
                     return shell.since().contains("PUT\r\na\r\nseen\r\n");
                 });

@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.lockstep.cli.KvRun;
-import io.lockstep.cli.command.Connection;
+import io.lockstep.cli.command.ConnectionOptions;
 import io.lockstep.cli.command.Console;
 import io.lockstep.cli.command.ShellSession;
-import io.lockstep.cli.input.Editor;
+import io.lockstep.cli.input.LineEditor;
 import io.lockstep.node.embedded.EmbeddedCluster;
 import java.io.ByteArrayInputStream;
 import java.io.PrintStream;
@@ -173,20 +173,20 @@ final class ShellTest {
                 "get 'not closed --password secret",
             })
     void secrets_inALine_areSeen(String line) {
-        assertThat(Secrets.areIn(line)).isTrue();
+        assertThat(PasswordDetector.mayContainPassword(line)).isTrue();
     }
 
     @ParameterizedTest
     @ValueSource(
             strings = {"get a:b", "user add ann", "user add ann --no-password", "get a --user root", "put password x"})
     void secrets_none_lineMayBeRemembered(String line) {
-        assertThat(Secrets.areIn(line)).isFalse();
+        assertThat(PasswordDetector.mayContainPassword(line)).isFalse();
     }
 
     @Test
     void completion_knowsCommandsOptionsValuesAndKeys() {
         script("put user/ann 1\nput 'user/bob smith' 2\nput --  -dash 3\nput other 4\n");
-        Connection options = new Connection();
+        ConnectionOptions options = new ConnectionOptions();
         options.endpoints = cluster.endpoint(0);
         try (ShellSession shared = new ShellSession(options, Optional.empty());
                 PrintStream nowhere = new PrintStream(PrintStream.nullOutputStream())) {
@@ -219,6 +219,6 @@ final class ShellTest {
     }
 
     private static List<String> found(Completions completions, String begun, String... words) {
-        return completions.of(new Editor.Begun(List.of(words), begun)).words();
+        return completions.of(new LineEditor.PartialLine(List.of(words), begun)).words();
     }
 }

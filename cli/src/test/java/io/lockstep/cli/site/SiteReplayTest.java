@@ -11,7 +11,7 @@ import com.google.protobuf.ByteString;
 import io.lockstep.api.PutRequest;
 import io.lockstep.cli.KvRun;
 import io.lockstep.cli.output.LostChange;
-import io.lockstep.cli.scan.KeyPages;
+import io.lockstep.cli.scan.PagedKeyReader;
 import io.lockstep.client.KeyRange;
 import io.lockstep.client.KvClient;
 import io.lockstep.node.embedded.EmbeddedCluster;
@@ -241,10 +241,10 @@ final class SiteReplayTest {
         for (int i = 0; i < 300; i++) {
             list.append("{\"revision\":9001,\"type\":\"PUT\",\"key\":\"k" + i + "\",\"value\":\"v\"}\n");
         }
-        List<LostChange> changes = LostList.read(list.toString().getBytes(UTF_8));
-        Replay first = new Replay(site, changes);
+        List<LostChange> changes = LostChangesParser.read(list.toString().getBytes(UTF_8));
+        LostChangesReplay first = new LostChangesReplay(site, changes);
         List<List<LostChange>> batches = new ArrayList<>();
-        first.pack(new ReplayPlan(changes, first.found(), first.deleted(), first::fits), batches::add);
+        first.pack(new LostChangesReplayPlan(changes, first.found(), first.deleted(), first::fits), batches::add);
         assertThat(first.write(batches.get(0))).isTrue();
 
         assertThat(replay(list.toString()))
@@ -296,7 +296,7 @@ final class SiteReplayTest {
     @Test
     void read_fileAsEditorsAndWindowsSaveIt_isTheSameList() {
         String list = change(5, "Müller", "1", "2") + change(6, "b", "1", "2");
-        List<LostChange> plain = LostList.read(list.getBytes(UTF_8));
+        List<LostChange> plain = LostChangesParser.read(list.getBytes(UTF_8));
 
         assertThat(plain).hasSize(2);
         assertThat(List.of(
@@ -304,8 +304,8 @@ final class SiteReplayTest {
                         ("\ufeff" + list.replace("\n", "\r\n")).getBytes(UTF_16LE),
                         ("\ufeff" + list).getBytes(UTF_16BE),
                         list.replace(",", ",\n  ").replace(":", ": ").strip().getBytes(UTF_8)))
-                .allSatisfy(saved -> assertThat(LostList.read(saved)).isEqualTo(plain));
-        assertThatThrownBy(() -> LostList.read(list.getBytes(ISO_8859_1)))
+                .allSatisfy(saved -> assertThat(LostChangesParser.read(saved)).isEqualTo(plain));
+        assertThatThrownBy(() -> LostChangesParser.read(list.getBytes(ISO_8859_1)))
                 .hasMessageStartingWith("line 1: this is not UTF-8");
     }
 
@@ -328,7 +328,7 @@ final class SiteReplayTest {
     }
 
     private static long revision() {
-        return site.get(KeyPages.ZERO).join().getHeader().getRevision();
+        return site.get(PagedKeyReader.ZERO).join().getHeader().getRevision();
     }
 
     private KvRun.Result replay(String list) {

@@ -22,7 +22,7 @@ import io.lockstep.client.KvClient;
 import io.lockstep.client.Watch;
 import io.lockstep.client.WatchListener;
 import io.lockstep.node.KvNode;
-import io.lockstep.node.boot.ports.SparePorts;
+import io.lockstep.node.boot.ports.TestPortAllocator;
 import io.lockstep.node.config.NodeConfig;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -119,7 +119,7 @@ class ImportTest {
                     .isEqualTo("imported " + original.size() + " keys at revision " + newest(source) + " to copy.db\n");
             assertThat(directory).isDirectoryNotContaining("glob:**kv-import*");
 
-            String peer = "http://127.0.0.1:" + SparePorts.take();
+            String peer = "http://127.0.0.1:" + TestPortAllocator.take();
             assertThat(kv.run(
                                     "snapshot",
                                     "restore",
@@ -194,7 +194,7 @@ class ImportTest {
                     .endpoints(etcd.endpoint())
                     .interceptors(compactsBeforeTheSecondPage)
                     .build()) {
-                assertThat(StoreImport.save(client, OutputFile.named("copy.db", console), directory, console))
+                assertThat(EtcdToBackupCopier.save(client, OutputFile.named("copy.db", console), directory, console))
                         .isEqualTo("imported 301 keys at revision 302");
             }
             assertThat(notes.toString(StandardCharsets.UTF_8)).contains("revision 301 meanwhile");

@@ -6,12 +6,12 @@ import static org.awaitility.Awaitility.await;
 
 import io.lockstep.cli.KvRun;
 import io.lockstep.client.KvClient;
-import io.lockstep.node.base.clock.UpkeepClock;
-import io.lockstep.node.boot.ports.SparePorts;
-import io.lockstep.node.boot.wiring.CatchUpAtStart;
+import io.lockstep.node.base.clock.MaintenanceClock;
+import io.lockstep.node.boot.ports.TestPortAllocator;
+import io.lockstep.node.boot.wiring.HostEnvironment;
 import io.lockstep.node.boot.wiring.Node;
-import io.lockstep.node.boot.wiring.NodeHost;
-import io.lockstep.node.boot.wiring.PeerCut;
+import io.lockstep.node.boot.wiring.SimulatedPeerFaults;
+import io.lockstep.node.boot.wiring.StartupCatchUpWait;
 import io.lockstep.node.config.NodeFlags;
 import io.lockstep.proto.history.RevisionAtRequest;
 import java.nio.file.Path;
@@ -69,17 +69,18 @@ final class WrongClockTest {
                             .collect(Collectors.joining(",", "--initial-cluster=", "")));
             NodeFlags flags = CommandLine.populateCommand(
                     new NodeFlags(), Stream.concat(own, Stream.of(more)).toArray(String[]::new));
-            var host = new NodeHost((what, cause) -> {}, level -> {}, new PeerCut(), clock(i), CatchUpAtStart.NONE);
+            var host = new HostEnvironment(
+                    (what, cause) -> {}, level -> {}, new SimulatedPeerFaults(), clock(i), StartupCatchUpWait.NONE);
             nodes.add(Node.start(flags.toConfig(), host));
         }
     }
 
     private static String url() {
-        return "http://127.0.0.1:" + SparePorts.take();
+        return "http://127.0.0.1:" + TestPortAllocator.take();
     }
 
-    private UpkeepClock clock(int node) {
-        return new UpkeepClock() {
+    private MaintenanceClock clock(int node) {
+        return new MaintenanceClock() {
             @Override
             public long nanoTime() {
                 return System.nanoTime() + skippedNanos.get();

@@ -17,7 +17,7 @@ enum Action {
     /** Raises the alarm NOSPACE. */
     FILL(Where.ANY, Needs.RUNNING, (w, at) -> w.disks().fill(at)),
     DISARM(Where.ANY, Needs.RUNNING, (w, at) -> w.disks().disarm(at)),
-    MEND_NETWORK(Where.ANY, Needs.ONCE, (w, at) -> w.disks().mendNetwork()),
+    MEND_NETWORK(Where.ANY, Needs.ONCE, (w, at) -> w.disks().healNetwork()),
     /** recovery.md, "Keys were deleted by mistake". */
     UNDO(Where.ANY, Needs.LEADING, (w, at) -> w.past().undo(at, false)),
     /** The same after a compaction. */
@@ -82,7 +82,7 @@ enum Action {
     }
 
     private interface Deed {
-        Outcome run(Walker walker, Place at);
+        Outcome run(Walker walker, WalkMachine at);
     }
 
     private enum Where {
@@ -127,7 +127,7 @@ enum Action {
                 };
     }
 
-    boolean appliesAt(Place at) {
+    boolean appliesAt(WalkMachine at) {
         return switch (needs) {
             case NOTHING, ONCE -> true;
             case RUNNING -> at.live().isPresent();
@@ -136,7 +136,7 @@ enum Action {
         };
     }
 
-    Outcome run(Walker walker, Place at) {
+    Outcome run(Walker walker, WalkMachine at) {
         return deed.run(walker, at);
     }
 }

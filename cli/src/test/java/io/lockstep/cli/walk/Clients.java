@@ -43,8 +43,8 @@ final class Clients {
     }
 
     /** Writes the keys of the set-up, acquires the lock for longer than any walk, and returns the proof of it. */
-    KeyValue begin(Place at) {
-        var keys = at.client().keys().withTimeout(World.PATIENCE);
+    KeyValue begin(WalkMachine at) {
+        var keys = at.client().keys().withTimeout(World.TIMEOUT);
         IntStream.range(0, CONSTANT_KEYS).forEach(i -> keys.put("config/" + i, "constant"));
         long lease = at.client()
                 .leases()
@@ -57,9 +57,9 @@ final class Clients {
     }
 
     /** Writes at each machine that claims to lead. Returns those that accepted. */
-    List<Place> writeEverywhere() {
-        List<Place> accepted = new ArrayList<>();
-        for (Place place : world.places) {
+    List<WalkMachine> writeEverywhere() {
+        List<WalkMachine> accepted = new ArrayList<>();
+        for (WalkMachine place : world.places) {
             if (place.leads() && writeRound(place)) {
                 accepted.add(place);
             }
@@ -68,22 +68,22 @@ final class Clients {
     }
 
     /** Tries a write that changes nothing. */
-    boolean acceptsProbe(Place at) {
+    boolean acceptsProbe(WalkMachine at) {
         return at.leads()
                 && answer(at, "", () -> at.client().keys().async().delete("probe"))
                         .isPresent();
     }
 
-    boolean acceptsWrites(Place at) {
+    boolean acceptsWrites(WalkMachine at) {
         return at.leads() && put(at, OWN + world.ledger.nextNumber());
     }
 
     /** Creates, replaces and deletes keys, and ends with a heartbeat that always looks the same. */
-    private boolean writeRound(Place at) {
+    private boolean writeRound(WalkMachine at) {
         if (!acceptsWrites(at)) {
             return false;
         }
-        Look look = at.live().orElseThrow();
+        MachineObservation look = at.live().orElseThrow();
         for (String prefix : world.setup.shares() ? List.of(OWN, SHARED) : List.of(OWN)) {
             put(at, prefix + world.ledger.nextNumber());
             put(at, prefix + world.ledger.nextNumber());
@@ -102,7 +102,7 @@ final class Clients {
         return true;
     }
 
-    private boolean put(Place at, String key) {
+    private boolean put(WalkMachine at, String key) {
         String value = at.name + world.ledger.nextNumber();
         var request = PutOptions.DEFAULT.previous().toRequest(bytes(key), bytes(value));
         Optional<PutResponse> answer = answer(at, key, () -> at.client().raw().put(request));
@@ -117,7 +117,7 @@ final class Clients {
         return answer.isPresent();
     }
 
-    private void delete(Place at, String key) {
+    private void delete(WalkMachine at, String key) {
         var request = DeleteRangeRequest.newBuilder()
                 .setKey(bytes(key))
                 .setPrevKv(true)
@@ -129,7 +129,7 @@ final class Clients {
     }
 
     /** O6: the holder never releases the lock, so no rival gets it. */
-    private void tryLock(Place at) {
+    private void tryLock(WalkMachine at) {
         Txn rival = Txn.when(
                         Compare.missing(LOCK),
                         Compare.modRevision(LOCKED).equalTo(world.locked().modRevision()))
@@ -142,13 +142,13 @@ final class Clients {
     }
 
     /** Sends writes that a leader without a majority keeps in its log, and never answers. */
-    void writeUnanswered(Place at) {
+    void writeUnanswered(WalkMachine at) {
         for (int i = 0; i < UNANSWERED_WRITES; i++) {
             var unused = at.client().raw().put(PutOptions.DEFAULT.toRequest(bytes("unanswered"), bytes("maybe")));
         }
     }
 
-    private <T> Optional<T> answer(Place at, String key, Supplier<CompletableFuture<T>> call) {
+    private <T> Optional<T> answer(WalkMachine at, String key, Supplier<CompletableFuture<T>> call) {
         try {
             return Optional.of(call.get().join());
         } catch (CompletionException failed) {

@@ -22,30 +22,30 @@ import java.util.function.Supplier;
 record DiskActions(World world, Operator operator, Oracles oracles) {
     private static final long BUMP = 1_000_000_000;
 
-    Outcome crash(Place at) {
+    Outcome crash(WalkMachine at) {
         world.crash(at);
         return CHANGED;
     }
 
-    Outcome start(Place at) {
+    Outcome start(WalkMachine at) {
         if (at.retriesForce) {
             return SKIPPED;
         }
         return world.start(at).isEmpty() ? CHANGED : UNCHANGED;
     }
 
-    Outcome mendNetwork() {
+    Outcome healNetwork() {
         if (!world.isCut()) {
             return SKIPPED;
         }
         world.note("the network works again");
-        world.mendNetwork();
+        world.healNetwork();
         return CHANGED;
     }
 
-    Outcome copy(Place at) {
+    Outcome copy(WalkMachine at) {
         world.crash(at);
-        at.image = new Place.Image(world.newFile("image"), at.history);
+        at.image = new WalkMachine.Image(world.newFile("image"), at.history);
         Folders.copy(at.disk(), at.image.folder());
         world.note("the disk of " + at + " is copied");
         world.start(at);
@@ -53,7 +53,7 @@ record DiskActions(World world, Operator operator, Oracles oracles) {
     }
 
     /** recovery.md: "never put an older copy of a data directory in its place: the member would forget writes". */
-    Outcome setBack(Place at) {
+    Outcome setBack(WalkMachine at) {
         world.destroyDisk(at);
         forgetPromises(at);
         Folders.copy(at.image.folder(), at.disk());
@@ -64,11 +64,11 @@ record DiskActions(World world, Operator operator, Oracles oracles) {
     }
 
     /** A site of one member bootstraps again, and a member of a cluster should refuse to. */
-    Outcome wipe(Place at) {
+    Outcome wipe(WalkMachine at) {
         world.destroyDisk(at);
         at.history = new Object();
         world.start(at);
-        if (!world.setup.isCluster() || world.others(at).stream().noneMatch(Place::hasKeys)) {
+        if (!world.setup.isCluster() || world.others(at).stream().noneMatch(WalkMachine::hasKeys)) {
             // A store that lost all its disks can't know its revisions, and its cluster id comes from its settings.
             forgetPromises(at);
         }
@@ -78,7 +78,7 @@ record DiskActions(World world, Operator operator, Oracles oracles) {
         return CHANGED;
     }
 
-    private void forgetPromises(Place at) {
+    private void forgetPromises(WalkMachine at) {
         world.leaveOrder();
         world.leaveLease();
         world.ledger.allowRepeatedRevisions();
@@ -90,31 +90,31 @@ record DiskActions(World world, Operator operator, Oracles oracles) {
         }
     }
 
-    void enableAuth(Place at) {
+    void enableAuth(WalkMachine at) {
         if (world.setup.users()) {
-            operator.insist(at, "user add " + Place.USER + ":" + Place.PASSWORD);
+            operator.insist(at, "user add " + WalkMachine.USER + ":" + WalkMachine.PASSWORD);
             operator.insist(at, "auth enable");
         }
     }
 
-    Outcome backUp(Place at) {
+    Outcome backUp(WalkMachine at) {
         Path file = world.newFile("backup.db");
-        Look before = at.live().orElseThrow();
+        MachineObservation before = at.live().orElseThrow();
         if (!operator.kv(at, "snapshot save " + file).ok()) {
             return UNCHANGED;
         }
         oracles.settle();
         boolean atRest =
                 at.live().filter(look -> look.data().equals(before.data())).isPresent();
-        at.backup = new Place.Backup(
+        at.backup = new WalkMachine.Backup(
                 file, before.status().revision(), Optional.of(before.data()).filter(data -> atRest));
         return CHANGED;
     }
 
     /** recovery.md, "All is lost but a backup". */
-    Outcome restore(Place at) {
-        Place.Backup backup = at.backup;
-        List<Place> members = world.setup.isCluster() ? world.places : List.of(at);
+    Outcome restore(WalkMachine at) {
+        WalkMachine.Backup backup = at.backup;
+        List<WalkMachine> members = world.setup.isCluster() ? world.places : List.of(at);
         members.forEach(world::destroyDisk);
         // backups.md: "choose N higher than the number of revisions made since the backup", and "To restore the same
         // file a second time, choose another token".
@@ -124,14 +124,14 @@ record DiskActions(World world, Operator operator, Oracles oracles) {
         return restored(at, members, backup);
     }
 
-    Outcome recoverFromBackup(Place at) {
+    Outcome recoverFromBackup(WalkMachine at) {
         world.destroyDisk(at);
         operator.insist(at, "recover --config-file " + at.machine.settingsFile() + " " + at.backup.file() + " --yes");
         world.start(at);
         return restored(at, List.of(at), at.backup);
     }
 
-    Outcome restored(Place at, List<Place> members, Place.Backup backup) {
+    Outcome restored(WalkMachine at, List<WalkMachine> members, WalkMachine.Backup backup) {
         // sites.md: "A cluster that is restored from a backup knows no standbys, so no lease holds it back".
         at.history = new Object();
         world.leaveLease();
@@ -139,8 +139,8 @@ record DiskActions(World world, Operator operator, Oracles oracles) {
             world.leaveOrder();
         }
         oracles.settle();
-        for (Place member : members) {
-            if (member.live().filter(Look::follows).isEmpty()) {
+        for (WalkMachine member : members) {
+            if (member.live().filter(MachineObservation::follows).isEmpty()) {
                 backup.data().ifPresent(data -> requireData(member, data));
             }
         }
@@ -148,15 +148,16 @@ record DiskActions(World world, Operator operator, Oracles oracles) {
     }
 
     /** O2: a backup restores to what was read when it was made. */
-    private void requireData(Place at, Map<String, String> data) {
-        Supplier<Map<String, String>> now = () -> at.live().map(Look::data).orElse(Map.of());
+    private void requireData(WalkMachine at, Map<String, String> data) {
+        Supplier<Map<String, String>> now =
+                () -> at.live().map(MachineObservation::data).orElse(Map.of());
         if (!now.get().equals(data) && !oracles.comesToHold(() -> now.get().equals(data))) {
             throw new Violation("O2 a restored store differs from its backup", Oracles.difference(data, now.get()));
         }
     }
 
-    Outcome restoreAsStandby(Place at) {
-        Place source = world.leadingSiteFor(at);
+    Outcome restoreAsStandby(WalkMachine at) {
+        WalkMachine source = world.leadingSiteFor(at);
         if (takesAPromotionAlong(at)) {
             world.leaveOrder();
         }
@@ -171,21 +172,22 @@ record DiskActions(World world, Operator operator, Oracles oracles) {
      * sites.md: "A site that has not heard of a promotion may continue at a lower revision if the promoted site loses all
      * its disks", and "the same holds if all sites that had heard of it lose theirs".
      */
-    private boolean takesAPromotionAlong(Place lost) {
+    private boolean takesAPromotionAlong(WalkMachine lost) {
         List<Boolean> unaware = world.others(lost).stream()
                 .filter(other -> world.setup.belongsToA(other.name) == world.setup.belongsToA(lost.name))
                 .map(other -> epochOf(other) < epochOf(lost))
                 .toList();
-        return unaware.contains(true) && (lost.seen().filter(Look::leads).isPresent() || !unaware.contains(false));
+        return unaware.contains(true)
+                && (lost.seen().filter(MachineObservation::leads).isPresent() || !unaware.contains(false));
     }
 
-    private static long epochOf(Place site) {
+    private static long epochOf(WalkMachine site) {
         return site.seen().map(last -> last.status().epoch()).orElse(0L);
     }
 
-    private void restore(List<Place> members, Place.Backup backup, String options) {
+    private void restore(List<WalkMachine> members, WalkMachine.Backup backup, String options) {
         String token = " --initial-cluster-token restore" + world.ledger.nextNumber();
-        for (Place member : members) {
+        for (WalkMachine member : members) {
             String settings = " --config-file " + member.machine.settingsFile();
             operator.insist(member, "snapshot restore " + backup.file() + settings + token + options);
         }
@@ -193,7 +195,7 @@ record DiskActions(World world, Operator operator, Oracles oracles) {
     }
 
     /** The flag goes into the settings. As in recovery.md, it is removed once the start has succeeded. */
-    Outcome force(Place at) {
+    Outcome force(WalkMachine at) {
         if (!Files.exists(at.disk()) || at.retriesForce) {
             return SKIPPED;
         }
@@ -220,21 +222,21 @@ record DiskActions(World world, Operator operator, Oracles oracles) {
 
     /** O5: the service manager repeats a start that was refused, and that must never act. */
     void retryRefusedStarts() {
-        for (Place place : world.places) {
+        for (WalkMachine place : world.places) {
             if (place.retriesForce && world.start(place).isEmpty()) {
                 throw new Violation("O5 a refused --force-new-cluster acts later", "at " + place);
             }
         }
     }
 
-    Outcome compact(Place at) {
+    Outcome compact(WalkMachine at) {
         return operator.kv(at, "compact " + at.live().orElseThrow().status().revision())
                         .ok()
                 ? CHANGED
                 : UNCHANGED;
     }
 
-    Outcome fill(Place at) {
+    Outcome fill(WalkMachine at) {
         try {
             var unused = MaintenanceGrpc.newBlockingStub(at.authorizedChannel())
                     .withDeadlineAfter(2, TimeUnit.SECONDS)
@@ -251,7 +253,7 @@ record DiskActions(World world, Operator operator, Oracles oracles) {
         return CHANGED;
     }
 
-    Outcome disarm(Place at) {
+    Outcome disarm(WalkMachine at) {
         if (!world.wasFilled) {
             return SKIPPED;
         }

@@ -26,10 +26,10 @@ final class Ledger {
     private final Map<String, String> keys = new HashMap<>();
 
     /** For each machine, the replaced values that it has stopped serving. They must not come back there. */
-    private final Map<Place, Set<String>> past = new HashMap<>();
+    private final Map<WalkMachine, Set<String>> past = new HashMap<>();
 
     /** For each machine, what it served after the last step. */
-    private final Map<Place, Look> served = new HashMap<>();
+    private final Map<WalkMachine, MachineObservation> served = new HashMap<>();
 
     /** The key that each acknowledged revision of each cluster id has changed, and how. */
     private final Map<List<Long>, String> revisions = new HashMap<>();
@@ -58,7 +58,7 @@ final class Ledger {
     }
 
     /** A write at this machine was acknowledged with this previous value. */
-    void replaced(String value, Place at, boolean byDeletion) {
+    void replaced(String value, WalkMachine at, boolean byDeletion) {
         owed.remove(value);
         replaced.merge(value, byDeletion, Boolean::logicalOr);
         pastOf(at).add(value);
@@ -93,7 +93,7 @@ final class Ledger {
     }
 
     /** The machine was given other data on purpose, which may be older. */
-    void allowOlderValues(Place at) {
+    void allowOlderValues(WalkMachine at) {
         past.remove(at);
         served.remove(at);
     }
@@ -109,11 +109,11 @@ final class Ledger {
      * What a machine's disk holds. consistency.md: "A member that has crashed applies the end of its log again", so it
      * may show less than it has.
      */
-    private Optional<Look> onDisk(Place place) {
+    private Optional<MachineObservation> onDisk(WalkMachine place) {
         return place.seen().map(look -> isBehindItself(place, look) && !place.hasLeader() ? served.get(place) : look);
     }
 
-    boolean holds(Place place, String value) {
+    boolean holds(WalkMachine place, String value) {
         return onDisk(place)
                 .filter(look -> look.conflicts().contains(value)
                         || look.keys().values().stream().map(KeyValue::value).anyMatch(value::equals))
@@ -121,7 +121,7 @@ final class Ledger {
     }
 
     /** O1: each value that is owed is on some disk, or in one of the saved lists. */
-    Optional<Violation> findLost(List<Place> places, String savedLists) {
+    Optional<Violation> findLost(List<WalkMachine> places, String savedLists) {
         Set<String> held = new HashSet<>();
         places.forEach(place -> onDisk(place).ifPresent(look -> {
             held.addAll(look.data().values());
@@ -138,7 +138,7 @@ final class Ledger {
     }
 
     /** O6: a machine does not serve a value again once it has served its replacement. */
-    Optional<Violation> findReturned(Place place, Look look) {
+    Optional<Violation> findReturned(WalkMachine place, MachineObservation look) {
         return look.data().entrySet().stream()
                 .filter(key -> pastOf(place).contains(key.getValue()))
                 .findFirst()
@@ -150,17 +150,17 @@ final class Ledger {
     }
 
     /** Whether a machine has restarted, and has yet to apply its log as far as before. */
-    boolean isBehindItself(Place place, Look look) {
-        Look before = served.get(place);
+    boolean isBehindItself(WalkMachine place, MachineObservation look) {
+        MachineObservation before = served.get(place);
         return before != null && look.status().revision() < before.status().revision();
     }
 
     /** Notes what a machine serves once a step has settled. */
-    void settled(Place place, Look look) {
+    void settled(WalkMachine place, MachineObservation look) {
         if (isBehindItself(place, look)) {
             return;
         }
-        Look before = served.put(place, look);
+        MachineObservation before = served.put(place, look);
         if (before != null) {
             Set<String> now = new HashSet<>(look.data().values());
             before.data().values().stream()
@@ -170,7 +170,7 @@ final class Ledger {
         }
     }
 
-    private Set<String> pastOf(Place place) {
+    private Set<String> pastOf(WalkMachine place) {
         return past.computeIfAbsent(place, any -> new HashSet<>());
     }
 }

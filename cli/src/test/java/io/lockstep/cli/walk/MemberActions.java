@@ -17,7 +17,7 @@ record MemberActions(World world, Operator operator, Oracles oracles) {
     private static final Pattern LOST = Pattern.compile("(?:gone for good|was rolled back), add --lost '?([\\w,]+)");
     private static final Pattern TWO_HISTORIES = Pattern.compile("different (clusters|histories)");
 
-    Outcome isolate(Place at) {
+    Outcome isolate(WalkMachine at) {
         if (world.isCut()) {
             return SKIPPED;
         }
@@ -28,8 +28,9 @@ record MemberActions(World world, Operator operator, Oracles oracles) {
         return CHANGED;
     }
 
-    Outcome replace(Place at) {
-        Optional<Place> leader = world.others(at).stream().filter(Place::leads).findFirst();
+    Outcome replace(WalkMachine at) {
+        Optional<WalkMachine> leader =
+                world.others(at).stream().filter(WalkMachine::leads).findFirst();
         if (leader.isEmpty() || world.isCut() || !allOthersFollow(at, leader.get())) {
             return SKIPPED;
         }
@@ -38,7 +39,7 @@ record MemberActions(World world, Operator operator, Oracles oracles) {
         return CHANGED;
     }
 
-    private void replace(Place at, Place leader) {
+    private void replace(WalkMachine at, WalkMachine leader) {
         world.moveDataAway(at);
         operator.insist(leader, "member list")
                 .text()
@@ -49,7 +50,7 @@ record MemberActions(World world, Operator operator, Oracles oracles) {
     }
 
     /** A member is only added while all others answer. */
-    private boolean allOthersFollow(Place at, Place leader) {
+    private boolean allOthersFollow(WalkMachine at, WalkMachine leader) {
         String members = operator.kv(leader, "member list --consistency stale").text();
         return world.others(at).stream()
                 .filter(member -> members.contains(member.peerUrl()))
@@ -58,23 +59,23 @@ record MemberActions(World world, Operator operator, Oracles oracles) {
     }
 
     /** recovery.md, "Add the member again". */
-    private void add(Place at, Place leader) {
+    private void add(WalkMachine at, WalkMachine leader) {
         String name = "n" + (world.places.indexOf(at) + 1);
         operator.insist(leader, "member add " + name + " --peer-urls " + at.peerUrl());
         at.setVariables("LOCKSTEP_INITIAL_CLUSTER_STATE=existing");
         if (world.start(at).isPresent()
-                || !Oracles.within(World.PATIENCE, () -> leader.seesNoJoin() && at.seesNoJoin())) {
+                || !Oracles.within(World.TIMEOUT, () -> leader.seesNoJoin() && at.seesNoJoin())) {
             throw new Violation(
                     "O7 a new member does not join",
                     "at " + at + at.endIfFatal().map(why -> ": " + why).orElse(""));
         }
     }
 
-    Outcome recoverAlone(Place at) {
+    Outcome recoverAlone(WalkMachine at) {
         return recover(List.of(at));
     }
 
-    Outcome recoverPair(Place at) {
+    Outcome recoverPair(WalkMachine at) {
         return recover(List.of(at, world.places.get((world.places.indexOf(at) + 1) % world.places.size())));
     }
 
@@ -83,14 +84,14 @@ record MemberActions(World world, Operator operator, Oracles oracles) {
     }
 
     /** All members crash, and only the disks of the survivors are left. The others join again with new disks. */
-    private Outcome recover(List<Place> survivors) {
-        List<Place> left = new ArrayList<>(survivors);
+    private Outcome recover(List<WalkMachine> survivors) {
+        List<WalkMachine> left = new ArrayList<>(survivors);
         left.removeIf(each -> !each.hasKeys());
         if (left.isEmpty()) {
             return SKIPPED;
         }
         world.places.forEach(world::crash);
-        world.mendNetwork();
+        world.healNetwork();
         destroyAllBut(left);
         Said said = runRecover(left);
         if (!said.ok() && TWO_HISTORIES.matcher(said.text()).find()) {
@@ -102,25 +103,26 @@ record MemberActions(World world, Operator operator, Oracles oracles) {
         if (!said.ok() && !said.text().contains(", and nothing is lost")) {
             throw new Violation("O7 kv recover does not recover a cluster", said.text());
         }
-        for (Place member : left) {
+        for (WalkMachine member : left) {
             member.dropForce();
             world.start(member);
         }
-        if (!oracles.comesToHold(() -> left.stream().anyMatch(Place::leads))) {
+        if (!oracles.comesToHold(() -> left.stream().anyMatch(WalkMachine::leads))) {
             throw new Violation("O7 a recovered cluster does not serve", oracles.unrest());
         }
         oracles.settle();
-        Place leader = left.stream().filter(Place::leads).findFirst().orElse(left.get(0));
+        WalkMachine leader =
+                left.stream().filter(WalkMachine::leads).findFirst().orElse(left.get(0));
         world.places.stream().filter(each -> !each.runs()).toList().forEach(lost -> replace(lost, leader));
         return CHANGED;
     }
 
-    private void destroyAllBut(List<Place> left) {
+    private void destroyAllBut(List<WalkMachine> left) {
         world.places.stream().filter(each -> !left.contains(each)).forEach(world::destroyDisk);
     }
 
     /** Each refusal names members that the command knows nothing about, or whose disks were set back. */
-    private Said runRecover(List<Place> left) {
+    private Said runRecover(List<WalkMachine> left) {
         String disks = left.stream().map(each -> each.disk().toString()).collect(Collectors.joining(" "));
         String command = "recover " + disks + " --yes";
         Said said = operator.kv(left.get(0), command);

@@ -51,10 +51,10 @@ final class Operator {
     }
 
     /** Runs a command at a machine. No word of it has a space. */
-    Said kv(Place at, String command) {
+    Said kv(WalkMachine at, String command) {
         Map<String, String> environment = new HashMap<>(Map.of("LOCKSTEP_ENDPOINTS", at.localAddress()));
         if (world.setup.users()) {
-            environment.put("LOCKSTEP_USER", Place.USER + ":" + Place.PASSWORD);
+            environment.put("LOCKSTEP_USER", WalkMachine.USER + ":" + WalkMachine.PASSWORD);
         }
         KvRun.Result result = new KvRun(environment, world.desk()).run(command.split(" "));
         Said said = new Said(result.exitCode(), result.out() + result.err());
@@ -65,17 +65,17 @@ final class Operator {
     }
 
     /** Repeats a command that a procedure needs until it succeeds. */
-    Said insist(Place at, String command) {
+    Said insist(WalkMachine at, String command) {
         List<Said> tries = new ArrayList<>();
         if (!Oracles.within(
-                World.PATIENCE,
+                World.TIMEOUT,
                 () -> tries.add(kv(at, command)) && tries.get(tries.size() - 1).ok())) {
             throw new Violation("O7 a step of a documented procedure keeps failing", "kv " + command);
         }
         return tries.get(tries.size() - 1);
     }
 
-    private Place target(Place at, String command) {
+    private WalkMachine target(WalkMachine at, String command) {
         return world.places.stream()
                 .filter(place -> command.matches(
                         ".*--endpoints (http://)?(" + place.address() + "|" + place.localAddress() + ")\\b.*"))
@@ -84,7 +84,7 @@ final class Operator {
     }
 
     /** The exceptions to the oracles. Each quotes the sentence of the manual that allows it. */
-    private void allowFor(Place at, String command, Said said) {
+    private void allowFor(WalkMachine at, String command, Said said) {
         if ((command.startsWith("site follow") && said.ok()) || said.text().contains(" from now on")) {
             // sites.md: "kv site follow --force deletes the changes that only this site has." O1 wants them saved.
             world.ledger.allowOlderValues(at);
@@ -128,7 +128,7 @@ final class Operator {
      * Runs what the first line "problem" of a site's status advises, and what those commands advise in turn. If the line has
      * alternatives, recovery.md says: "the last one ends the outage". Returns the commands that were run.
      */
-    List<String> obey(Place at, int most) {
+    List<String> obey(WalkMachine at, int most) {
         String problem = kv(at, "site status")
                 .text()
                 .lines()

@@ -23,7 +23,7 @@ import org.awaitility.core.ConditionTimeoutException;
 
 /**
  * Waits until a step has settled, and judges what the machines show then. Sites learn of each other with a delay, so
- * something counts as a violation only if it lasts for {@link World#PATIENCE}. A slow machine thus delays a walk, but
+ * something counts as a violation only if it lasts for {@link World#TIMEOUT}. A slow machine thus delays a walk, but
  * does not fail it.
  */
 final class Oracles {
@@ -68,12 +68,12 @@ final class Oracles {
     void settle() {
         within(UNREST, () -> look() && stuck.containsAll(unrest));
         stuck = unrest;
-        if (!found.isEmpty() && !within(World.PATIENCE, this::look) && !found.isEmpty()) {
+        if (!found.isEmpty() && !within(World.TIMEOUT, this::look) && !found.isEmpty()) {
             throw found.get(0);
         }
-        for (Place place : world.running()) {
+        for (WalkMachine place : world.running()) {
             place.live().ifPresent(look -> world.ledger.settled(place, look));
-            if (place.live().filter(Look::isCaughtUp).isPresent()) {
+            if (place.live().filter(MachineObservation::isCaughtUp).isPresent()) {
                 world.sourceOf(place).ifPresent(source -> place.history = source.history);
             }
         }
@@ -81,7 +81,7 @@ final class Oracles {
 
     /** Looks at the machines again and again, until the condition holds or the time is over. */
     boolean comesToHold(BooleanSupplier condition) {
-        return within(World.PATIENCE, () -> {
+        return within(World.TIMEOUT, () -> {
             look();
             return condition.getAsBoolean();
         });
@@ -102,7 +102,7 @@ final class Oracles {
         return unrest + " " + found + " "
                 + world.places.stream()
                         .flatMap(place -> place.live().stream())
-                        .map(Look::status)
+                        .map(MachineObservation::status)
                         .toList();
     }
 
@@ -112,13 +112,13 @@ final class Oracles {
         found = new ArrayList<>();
         world.places.forEach(this::lookAt);
         world.ledger.findLost(world.places, world.savedLists()).ifPresent(found::add);
-        for (Place place : world.places) {
+        for (WalkMachine place : world.places) {
             place.live().ifPresent(look -> judge(place, look));
         }
         return found.isEmpty();
     }
 
-    private void lookAt(Place place) {
+    private void lookAt(WalkMachine place) {
         place.endIfFatal().ifPresent(why -> world.note(place + " stops: " + why));
         try {
             if (place.runs()) {
@@ -130,7 +130,7 @@ final class Oracles {
         }
     }
 
-    private void judge(Place place, Look look) {
+    private void judge(WalkMachine place, MachineObservation look) {
         // consistency.md: after a crash, stale reads "can show an older state than before, until it has a leader".
         if (place.hasLeader() || !world.ledger.isBehindItself(place, look)) {
             world.ledger.findReturned(place, look).ifPresent(found::add);
@@ -151,22 +151,23 @@ final class Oracles {
     }
 
     /** O2: a member has the keys of its leader. */
-    private void judgeMember(Place member) {
-        List<Place> reached = world.others(member).stream()
+    private void judgeMember(WalkMachine member) {
+        List<WalkMachine> reached = world.others(member).stream()
                 .filter(other -> world.reach(member, other))
                 .toList();
-        Optional<Place> leader = reached.stream()
+        Optional<WalkMachine> leader = reached.stream()
                 .filter(other -> other.leads()
                         && other.node().memberId() == member.node().leaderId())
                 .findFirst();
         if (leader.isEmpty() && !member.node().isLeader() && !reached.isEmpty()) {
             unrest.add(member + " has no leader");
         }
-        leader.ifPresent(other -> compare("O2 a member differs from its leader", member, other, Look::keys));
+        leader.ifPresent(
+                other -> compare("O2 a member differs from its leader", member, other, MachineObservation::keys));
     }
 
     /** O2: a standby that is "0 behind" has exactly the keys of its source. */
-    private void judgeStandby(Place standby, Look look, Place source) {
+    private void judgeStandby(WalkMachine standby, MachineObservation look, WalkMachine source) {
         if (!world.reach(standby, source) || !source.leads()) {
             return;
         }
@@ -174,23 +175,23 @@ final class Oracles {
             unrest.add(standby + " does not follow " + source);
             return;
         }
-        compare("O2 a standby is 0 behind, but differs from its source", standby, source, Look::keys);
+        compare("O2 a standby is 0 behind, but differs from its source", standby, source, MachineObservation::keys);
         if (!isAmong(standby, source.live().orElseThrow().status().standbys())) {
             unrest.add(source + " does not know " + standby);
         }
     }
 
-    private boolean lists(Place one, Place other) {
+    private boolean lists(WalkMachine one, WalkMachine other) {
         SiteStatus status = one.live().orElseThrow().status();
         return isAmong(other, status.standbys()) || isAmong(other, status.others());
     }
 
-    private boolean isAmong(Place place, List<Site> sites) {
+    private boolean isAmong(WalkMachine place, List<Site> sites) {
         return sites.stream().anyMatch(site -> world.place(site).equals(Optional.of(place)));
     }
 
     /** O2: a site whose link works, and its peer, come to have the same keys and conflicts. */
-    private void judgePeer(Place site, SharedPrefix.Peer peer, Place other) {
+    private void judgePeer(WalkMachine site, SharedPrefix.Peer peer, WalkMachine other) {
         if (!world.reach(site, other) || !other.leads() || peer.cut() || peer.stopped()) {
             return;
         }
@@ -207,7 +208,7 @@ final class Oracles {
     }
 
     /** O4: of two sites with one history that reach each other, one stops accepting writes. */
-    private void judgeLeaders(Place one, Place other) {
+    private void judgeLeaders(WalkMachine one, WalkMachine other) {
         if (world.reach(one, other) && one.leads() && other.leads() && lists(one, other)) {
             unrest.add(one + " may still stop " + other + ", or give way to it");
         }
@@ -222,7 +223,8 @@ final class Oracles {
         }
     }
 
-    private void compare(String rule, Place one, Place other, Function<Look, Map<String, ?>> part) {
+    private void compare(
+            String rule, WalkMachine one, WalkMachine other, Function<MachineObservation, Map<String, ?>> part) {
         Map<String, ?> here = part.apply(one.live().orElseThrow());
         Map<String, ?> there = part.apply(other.live().orElseThrow());
         if (!here.equals(there)) {

@@ -49,12 +49,12 @@ final class RoamingClient implements AutoCloseable {
     RoamingClient(World world) {
         this.world = world;
         var builder = KvClient.builder()
-                .endpoints(sites().stream().map(Place::localAddress).toArray(String[]::new))
+                .endpoints(sites().stream().map(WalkMachine::localAddress).toArray(String[]::new))
                 .timeout(TIMEOUT);
-        client = (world.setup.users() ? builder.credentials(Place.USER, Place.PASSWORD) : builder).build();
+        client = (world.setup.users() ? builder.credentials(WalkMachine.USER, WalkMachine.PASSWORD) : builder).build();
     }
 
-    private List<Place> sites() {
+    private List<WalkMachine> sites() {
         return world.places.stream()
                 .filter(place -> world.setup.belongsToA(place.name))
                 .toList();
@@ -70,7 +70,7 @@ final class RoamingClient implements AutoCloseable {
     }
 
     /** O6: an addition counts at most once, whatever the client had to repeat. */
-    static Optional<Violation> findCountedTwice(Place place, Look look) {
+    static Optional<Violation> findCountedTwice(WalkMachine place, MachineObservation look) {
         return look.values(key -> key.startsWith(COUNTER)).values().stream()
                 .map(sum -> Long.toString(Long.parseLong(sum), 4))
                 .filter(digits -> !digits.matches("[01]*"))
@@ -78,7 +78,7 @@ final class RoamingClient implements AutoCloseable {
                 .map(digits -> new Violation("O6 an addition counts twice", digits + " at " + place));
     }
 
-    void write(List<Place> acceptingSites) {
+    void write(List<WalkMachine> acceptingSites) {
         if (sites().stream().noneMatch(acceptingSites::contains)) {
             return;
         }

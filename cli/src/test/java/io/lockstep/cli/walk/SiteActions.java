@@ -38,12 +38,12 @@ record SiteActions(World world, Operator operator, Oracles oracles) {
     }
 
     /** Runs a command. O5: if it is refused, the site stays as it was. */
-    Outcome change(Place at, String command) {
+    Outcome change(WalkMachine at, String command) {
         List<String> before = roles();
         String standing = at.live().orElseThrow().standing();
         Said said = operator.kv(at, command);
         oracles.settle();
-        String now = at.live().map(Look::standing).orElse("stopped");
+        String now = at.live().map(MachineObservation::standing).orElse("stopped");
         if (!said.ok() && !HALF_WAY.matcher(said.text()).find() && !now.equals(standing)) {
             throw new Violation("O5 a refused command has changed a site", "before: " + standing + "; after: " + now);
         }
@@ -94,8 +94,8 @@ record SiteActions(World world, Operator operator, Oracles oracles) {
                 .toList();
     }
 
-    Outcome obey(Place at) {
-        Look look = at.live().orElseThrow();
+    Outcome obey(WalkMachine at) {
+        MachineObservation look = at.live().orElseThrow();
         boolean isWell = look.status().problem().isEmpty()
                 && (look.leads() || look.isCaughtUp())
                 && look.peers().stream().allMatch(SharedPrefix.Peer::works);
@@ -105,23 +105,23 @@ record SiteActions(World world, Operator operator, Oracles oracles) {
         return operator.obey(at, 3).isEmpty() ? UNCHANGED : CHANGED;
     }
 
-    Outcome follow(Place at) {
+    Outcome follow(WalkMachine at) {
         return change(at, followCommand(at));
     }
 
-    String followCommand(Place at) {
+    String followCommand(WalkMachine at) {
         return "site follow " + world.leadingSiteFor(at).address() + (world.setup.users() ? " --with-users" : "");
     }
 
-    Outcome followByForce(Place at) {
+    Outcome followByForce(WalkMachine at) {
         return change(at, followCommand(at) + " --force --yes --save " + world.newFile("lost.jsonl"));
     }
 
     /** O2: after a switch, the new leading site has all keys of the old one. */
-    Outcome takeOver(Place at) {
+    Outcome takeOver(WalkMachine at) {
         Optional<Map<String, String>> owed = world.sourceOf(at)
                 .filter(source -> source.leads() && at.live().orElseThrow().follows())
-                .flatMap(Place::live)
+                .flatMap(WalkMachine::live)
                 .map(look -> look.values(key -> key.startsWith(Clients.OWN)));
         Outcome outcome = change(at, "site switch --wait 5s");
         if (at.leads() && owed.isPresent()) {
@@ -133,8 +133,8 @@ record SiteActions(World world, Operator operator, Oracles oracles) {
         return outcome;
     }
 
-    Outcome failOver(Place at) {
-        Optional<Place> source = world.sourceOf(at).filter(Place::leads);
+    Outcome failOver(WalkMachine at) {
+        Optional<WalkMachine> source = world.sourceOf(at).filter(WalkMachine::leads);
         if (source.isEmpty() || !at.live().orElseThrow().follows()) {
             return SKIPPED;
         }
@@ -149,7 +149,7 @@ record SiteActions(World world, Operator operator, Oracles oracles) {
         return CHANGED;
     }
 
-    Outcome rejoin(Place at) {
+    Outcome rejoin(WalkMachine at) {
         if (at.retriesForce) {
             return SKIPPED;
         }
@@ -162,8 +162,8 @@ record SiteActions(World world, Operator operator, Oracles oracles) {
         return wasStopped || said.text().contains("has taken over") ? CHANGED : UNCHANGED;
     }
 
-    Outcome replay(Place at) {
-        Place leader = world.leadingSiteFor(at);
+    Outcome replay(WalkMachine at) {
+        WalkMachine leader = world.leadingSiteFor(at);
         Said lost = operator.kv(at, "site lost");
         String changes =
                 lost.text().lines().filter(line -> line.startsWith("{")).collect(Collectors.joining("\n"));
@@ -178,36 +178,36 @@ record SiteActions(World world, Operator operator, Oracles oracles) {
         return CHANGED;
     }
 
-    Outcome forget(Place at) {
-        Look look = at.live().orElseThrow();
+    Outcome forget(WalkMachine at) {
+        MachineObservation look = at.live().orElseThrow();
         return Stream.concat(look.status().standbys().stream(), look.status().others().stream())
                 .flatMap(site -> world.place(site).stream())
-                .min(Comparator.comparing(Place::runs))
+                .min(Comparator.comparing(WalkMachine::runs))
                 .map(other -> change(at, "site forget " + other.address()))
                 .orElse(SKIPPED);
     }
 
-    Outcome share(Place at, String options) {
-        Place other = world.peerFor(at);
+    Outcome share(WalkMachine at, String options) {
+        WalkMachine other = world.peerFor(at);
         return other.runs() ? change(at, shareCommand(at, other) + " --wait 5s" + options) : SKIPPED;
     }
 
     /** A site keeps the name that it has, which after a switch may be that of another machine. */
-    static String shareCommand(Place at, Place other) {
+    static String shareCommand(WalkMachine at, WalkMachine other) {
         return "site share " + Clients.SHARED + " --with " + other.address() + " --conflicts keep"
                 + (hasName(at) ? "" : " --name " + at)
                 + (hasName(other) ? "" : " --their-name " + other);
     }
 
-    private static boolean hasName(Place place) {
+    private static boolean hasName(WalkMachine place) {
         return place.seen().filter(look -> !look.shares().isEmpty()).isPresent();
     }
 
-    Outcome unshare(Place at, String options) {
+    Outcome unshare(WalkMachine at, String options) {
         return change(at, "site unshare " + Clients.SHARED + options);
     }
 
-    Outcome expel(Place at) {
+    Outcome expel(WalkMachine at) {
         return at.live().orElseThrow().peers().stream()
                 .min(Comparator.comparing(SharedPrefix.Peer::works))
                 .map(peer -> unshare(at, " --peer " + peer.name()))

@@ -34,8 +34,8 @@ final class WalkTest {
             walker.begin();
             World world = walker.world();
             Oracles oracles = new Oracles(world);
-            Place a = world.place("a");
-            Keyspace keys = a.client().keys().withTimeout(World.PATIENCE);
+            WalkMachine a = world.place("a");
+            Keyspace keys = a.client().keys().withTimeout(World.TIMEOUT);
             List<KeyValue> own = keys.list(Clients.OWN).keyValues();
             assertThat(oracles.brokenRules()).isEmpty();
 
@@ -50,7 +50,7 @@ final class WalkTest {
                             "O6 a deleted key is back",
                             "O6 an addition counts twice");
             keys.delete("lock");
-            assertThatThrownBy(() -> Oracles.within(World.PATIENCE, () -> world.clients.writeEverywhere() == null))
+            assertThatThrownBy(() -> Oracles.within(World.TIMEOUT, () -> world.clients.writeEverywhere() == null))
                     .hasMessageContaining("a lock has two holders");
         }
     }

@@ -17,7 +17,7 @@ final class Walker implements AutoCloseable {
     private static final int MAX_ADVISED_COMMANDS = 6;
 
     /** A machine at the end of the set-up. */
-    private record Start(Place place, Path disk, Place.Image image, Place.Backup backup) {}
+    private record Start(WalkMachine place, Path disk, WalkMachine.Image image, WalkMachine.Backup backup) {}
 
     private final World world;
     private final Operator operator;
@@ -47,12 +47,12 @@ final class Walker implements AutoCloseable {
         return new DiskActions(world, operator, oracles);
     }
 
-    PastActions past() {
-        return new PastActions(world, operator, disks());
+    PointInTimeActions past() {
+        return new PointInTimeActions(world, operator, disks());
     }
 
-    MomentActions moments() {
-        return new MomentActions(world, operator, oracles);
+    TimeLookupActions moments() {
+        return new TimeLookupActions(world, operator, oracles);
     }
 
     MemberActions members() {
@@ -73,9 +73,9 @@ final class Walker implements AutoCloseable {
     }
 
     private void build() throws IOException {
-        Place a = world.place("a");
+        WalkMachine a = world.place("a");
         world.places.forEach(world::start);
-        for (Place place : world.setup.isCluster() ? List.of(a) : world.places) {
+        for (WalkMachine place : world.setup.isCluster() ? List.of(a) : world.places) {
             operator.insist(place, "endpoint health");
             disks().enableAuth(place);
         }
@@ -90,22 +90,23 @@ final class Walker implements AutoCloseable {
         awaitRest();
         write();
         write();
-        for (Place place : world.places) {
+        for (WalkMachine place : world.places) {
             disks().backUp(place);
             disks().copy(place);
             awaitRest();
         }
         write();
         awaitRest();
-        world.places.forEach(Place::powerOff);
+        world.places.forEach(WalkMachine::powerOff);
         Files.move(world.desk(), kept);
-        for (Place place : world.places) {
-            Place.Backup backup = Objects.requireNonNull(place.backup);
+        for (WalkMachine place : world.places) {
+            WalkMachine.Backup backup = Objects.requireNonNull(place.backup);
             Start start = new Start(
                     place,
                     kept.resolve(place.name),
-                    new Place.Image(kept.resolve(place.image.folder().getFileName()), place.history),
-                    new Place.Backup(kept.resolve(backup.file().getFileName()), backup.revision(), backup.data()));
+                    new WalkMachine.Image(kept.resolve(place.image.folder().getFileName()), place.history),
+                    new WalkMachine.Backup(
+                            kept.resolve(backup.file().getFileName()), backup.revision(), backup.data()));
             Folders.copy(place.disk(), start.disk());
             starts.add(start);
         }
@@ -113,7 +114,7 @@ final class Walker implements AutoCloseable {
     }
 
     private void awaitRest() {
-        if (!Oracles.within(World.PATIENCE.multipliedBy(2), oracles::isAtRest)) {
+        if (!Oracles.within(World.TIMEOUT.multipliedBy(2), oracles::isAtRest)) {
             throw new IllegalStateException("the set-up does not come to rest: " + oracles.unrest());
         }
         oracles.settle();
@@ -129,14 +130,14 @@ final class Walker implements AutoCloseable {
         world.places.forEach(world::moveDataAway);
         world.reset(firstLedger.copy());
         for (Start start : starts) {
-            Place place = start.place();
+            WalkMachine place = start.place();
             Folders.copy(start.disk(), place.disk());
             place.image = start.image();
             place.backup = start.backup();
             place.history = start.image().history();
         }
         oracles = new Oracles(world);
-        world.places.forEach(Place::start);
+        world.places.forEach(WalkMachine::start);
         awaitRest();
         if (world.setup.isCluster()) {
             makeLeader(world.place("a"));
@@ -146,9 +147,9 @@ final class Walker implements AutoCloseable {
         oracles.settle();
     }
 
-    private void makeLeader(Place wanted) {
-        Oracles.within(World.PATIENCE, () -> {
-            for (Place place : world.others(wanted)) {
+    private void makeLeader(WalkMachine wanted) {
+        Oracles.within(World.TIMEOUT, () -> {
+            for (WalkMachine place : world.others(wanted)) {
                 if (place.node().isLeader()) {
                     operator.kv(
                             place,
@@ -161,7 +162,7 @@ final class Walker implements AutoCloseable {
 
     /** Takes a step, lets the clients write if it has changed something, and asks the oracles. */
     Outcome take(Step step) {
-        Place at = world.place(step.at());
+        WalkMachine at = world.place(step.at());
         if (!step.action().appliesAt(at)) {
             return Outcome.SKIPPED;
         }
@@ -184,7 +185,7 @@ final class Walker implements AutoCloseable {
     }
 
     private void write() {
-        List<Place> accepted = world.clients.writeEverywhere();
+        List<WalkMachine> accepted = world.clients.writeEverywhere();
         requireOneLeader(accepted);
         if (roaming != null) {
             roaming.write(accepted);
@@ -198,7 +199,7 @@ final class Walker implements AutoCloseable {
     }
 
     /** O4: with a site lease, two sites of one history never accept writes, even if they can't reach each other. */
-    private void requireOneLeader(List<Place> accepted) {
+    private void requireOneLeader(List<WalkMachine> accepted) {
         if (world.isLeaseHeld()
                 && accepted.stream().map(place -> place.history).distinct().count() < accepted.size()) {
             throw new Violation("O4 two sites accept writes despite the site lease", accepted.toString());
@@ -207,7 +208,7 @@ final class Walker implements AutoCloseable {
 
     /** O5: the site at which commands were refused is the same after a restart. */
     void restartUnchanged(String name) {
-        Place at = world.place(name);
+        WalkMachine at = world.place(name);
         if (world.setup.isCluster() || at.live().isEmpty()) {
             return;
         }
@@ -215,7 +216,7 @@ final class Walker implements AutoCloseable {
         world.crash(at);
         world.start(at);
         oracles.settle();
-        String after = at.live().map(Look::standing).orElse("stopped");
+        String after = at.live().map(MachineObservation::standing).orElse("stopped");
         if (!after.equals(before)) {
             throw new Violation("O5 a site has changed with its restart", "before: " + before + "; after: " + after);
         }
@@ -224,8 +225,8 @@ final class Walker implements AutoCloseable {
     /** Ends a walk: the network and all machines come back, and the operator ends an outage if there is one. */
     void end() {
         world.log("## the end");
-        boolean changed = disks().mendNetwork() == Outcome.CHANGED;
-        for (Place place : world.places) {
+        boolean changed = disks().healNetwork() == Outcome.CHANGED;
+        for (WalkMachine place : world.places) {
             if (place.retriesForce) {
                 place.dropForce();
             }
@@ -243,7 +244,7 @@ final class Walker implements AutoCloseable {
     private boolean endOutage() {
         int commands = 0;
         boolean outage = false;
-        long deadline = System.nanoTime() + World.PATIENCE.toNanos();
+        long deadline = System.nanoTime() + World.TIMEOUT.toNanos();
         while (world.places.stream().noneMatch(world.clients::acceptsWrites)) {
             if (commands >= MAX_ADVISED_COMMANDS || System.nanoTime() - deadline > 0) {
                 throw new Violation(
@@ -270,7 +271,7 @@ final class Walker implements AutoCloseable {
         if (world.setup.isCluster()) {
             return members().recoverAll() == Outcome.CHANGED ? 1 : 0;
         }
-        for (Place place : world.running()) {
+        for (WalkMachine place : world.running()) {
             int commands = operator.obey(place, most).size();
             if (commands > 0) {
                 return commands;
@@ -293,7 +294,7 @@ final class Walker implements AutoCloseable {
             roaming.close();
             roaming = null;
         }
-        world.places.forEach(Place::powerOff);
+        world.places.forEach(WalkMachine::powerOff);
     }
 
     @Override

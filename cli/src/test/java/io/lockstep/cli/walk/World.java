@@ -1,7 +1,7 @@
 package io.lockstep.cli.walk;
 
-import io.lockstep.cli.Machines;
-import io.lockstep.cli.Machines.Machine;
+import io.lockstep.cli.ManualExampleMachines;
+import io.lockstep.cli.ManualExampleMachines.Machine;
 import io.lockstep.client.KeyValue;
 import io.lockstep.client.Site;
 import java.io.IOException;
@@ -24,10 +24,10 @@ import org.jspecify.annotations.Nullable;
 /** The machines of one set-up, the network between them, and the record of the current walk. */
 final class World implements AutoCloseable {
     /** How long the product may take for anything. Only a walk that fails waits so long. */
-    static final Duration PATIENCE = Duration.ofSeconds(Long.getLong("walk.patience", 40));
+    static final Duration TIMEOUT = Duration.ofSeconds(Long.getLong("walk.patience", 40));
 
     final Setup setup;
-    final List<Place> places = new ArrayList<>();
+    final List<WalkMachine> places = new ArrayList<>();
     final Random random = new Random(0);
     final Clients clients = new Clients(this);
     Ledger ledger = new Ledger();
@@ -39,9 +39,9 @@ final class World implements AutoCloseable {
     final Set<String> replayed = new HashSet<>();
 
     private final Path folder;
-    private final Machines machines;
+    private final ManualExampleMachines machines;
     private final List<String> transcript = new ArrayList<>();
-    private final Set<Place> isolated = new HashSet<>();
+    private final Set<WalkMachine> isolated = new HashSet<>();
     private @Nullable KeyValue locked;
     private boolean orderly = true;
     private boolean leaseHeld;
@@ -50,12 +50,12 @@ final class World implements AutoCloseable {
     World(Setup setup, Path folder) throws IOException {
         this.setup = setup;
         this.folder = folder;
-        this.machines = new Machines(folder);
+        this.machines = new ManualExampleMachines(folder);
         Files.createDirectories(desk());
         List<String> settings = new ArrayList<>();
         if (setup.users()) {
-            Path password = Files.writeString(folder.resolve("password"), Place.PASSWORD);
-            settings.addAll(List.of("site-user: " + Place.USER, "site-password-file: " + password));
+            Path password = Files.writeString(folder.resolve("password"), WalkMachine.PASSWORD);
+            settings.addAll(List.of("site-user: " + WalkMachine.USER, "site-password-file: " + password));
         }
         if (setup.lease()) {
             settings.add("site-lease: 3s");
@@ -70,7 +70,7 @@ final class World implements AutoCloseable {
                     "10." + site + ".0", setup.isCluster() ? setup.names().size() : 1, own.toArray(String[]::new)));
         }
         for (String name : setup.names()) {
-            places.add(new Place(name, all.get(places.size()), setup.users()));
+            places.add(new WalkMachine(name, all.get(places.size()), setup.users()));
         }
     }
 
@@ -79,7 +79,7 @@ final class World implements AutoCloseable {
         return folder.resolve("desk");
     }
 
-    Path archiveOf(Place place) {
+    Path archiveOf(WalkMachine place) {
         return folder.resolve("archive-" + (setup.isCluster() ? 0 : places.indexOf(place)));
     }
 
@@ -111,18 +111,18 @@ final class World implements AutoCloseable {
         wasFilled = false;
         replayed.clear();
         transcript.clear();
-        mendNetwork();
+        healNetwork();
         Folders.delete(desk());
         places.forEach(place -> Folders.delete(archiveOf(place)));
         Files.createDirectory(desk());
     }
 
-    Place place(String name) {
+    WalkMachine place(String name) {
         return places.get(setup.names().indexOf(name));
     }
 
     /** Returns the machine that a site's record names. */
-    Optional<Place> place(Site site) {
+    Optional<WalkMachine> place(Site site) {
         return places.stream()
                 .filter(place -> site.endpoints().stream()
                         .anyMatch(endpoint ->
@@ -130,15 +130,15 @@ final class World implements AutoCloseable {
                 .findFirst();
     }
 
-    Optional<Place> sourceOf(Place standby) {
+    Optional<WalkMachine> sourceOf(WalkMachine standby) {
         return standby.seen().flatMap(look -> look.status().source()).flatMap(this::place);
     }
 
-    List<Place> running() {
-        return places.stream().filter(Place::runs).toList();
+    List<WalkMachine> running() {
+        return places.stream().filter(WalkMachine::runs).toList();
     }
 
-    List<Place> others(Place place) {
+    List<WalkMachine> others(WalkMachine place) {
         return places.stream().filter(other -> !other.equals(place)).toList();
     }
 
@@ -169,27 +169,27 @@ final class World implements AutoCloseable {
     }
 
     /** The site that this one would follow: one that leads, and if possible one that holds the same keys. */
-    Place leadingSiteFor(Place site) {
+    WalkMachine leadingSiteFor(WalkMachine site) {
         return others(site).stream()
-                .min(Comparator.comparing((Place other) -> !areRelated(site, other))
+                .min(Comparator.comparing((WalkMachine other) -> !areRelated(site, other))
                         .thenComparing(other -> !other.leads()))
                 .orElseThrow();
     }
 
     /** The site that this one would share with. */
-    Place peerFor(Place site) {
+    WalkMachine peerFor(WalkMachine site) {
         return others(site).stream()
-                .min(Comparator.comparing((Place other) -> areRelated(site, other))
+                .min(Comparator.comparing((WalkMachine other) -> areRelated(site, other))
                         .thenComparing(other -> !other.leads()))
                 .orElseThrow();
     }
 
-    private boolean areRelated(Place one, Place other) {
+    private boolean areRelated(WalkMachine one, WalkMachine other) {
         return setup.belongsToA(one.name) == setup.belongsToA(other.name);
     }
 
     /** Starts a node, and returns why it refuses if it does. */
-    Optional<RuntimeException> start(Place place) {
+    Optional<RuntimeException> start(WalkMachine place) {
         Optional<RuntimeException> refusal = place.start();
         note(place + " starts"
                 + refusal.map(why -> ", and refuses: " + why.getMessage()).orElse(""));
@@ -197,7 +197,7 @@ final class World implements AutoCloseable {
         return refusal;
     }
 
-    void crash(Place place) {
+    void crash(WalkMachine place) {
         if (place.runs()) {
             note(place + " crashes");
             place.powerOff();
@@ -205,7 +205,7 @@ final class World implements AutoCloseable {
     }
 
     /** Takes the disk out of a machine. The writes that no other disk has shown are lost by the walk's own fault. */
-    void destroyDisk(Place place) {
+    void destroyDisk(WalkMachine place) {
         crash(place);
         ledger.excuse(value -> others(place).stream().noneMatch(other -> ledger.holds(other, value)));
         note(place + " loses its disk");
@@ -213,7 +213,7 @@ final class World implements AutoCloseable {
     }
 
     /** Removes the data as a step of a procedure, which is no excuse for a loss. */
-    void moveDataAway(Place place) {
+    void moveDataAway(WalkMachine place) {
         crash(place);
         Folders.delete(place.disk());
         place.forgetLook();
@@ -222,7 +222,7 @@ final class World implements AutoCloseable {
     }
 
     /** Cuts a member off from the other members. */
-    void isolate(Place member) {
+    void isolate(WalkMachine member) {
         note(member + " is cut off from the other members");
         isolated.add(member);
         applyCuts();
@@ -235,7 +235,7 @@ final class World implements AutoCloseable {
         places.forEach(place -> place.cable().cut());
     }
 
-    void mendNetwork() {
+    void healNetwork() {
         isolated.clear();
         places.forEach(place -> place.cable().heal());
         applyCuts();
@@ -245,13 +245,13 @@ final class World implements AutoCloseable {
         return !isolated.isEmpty();
     }
 
-    boolean reach(Place one, Place other) {
+    boolean reach(WalkMachine one, WalkMachine other) {
         return one.runs() && other.runs() && !isolated.contains(one) && !isolated.contains(other);
     }
 
     private void applyCuts() {
         if (setup.isCluster()) {
-            for (Place member : running()) {
+            for (WalkMachine member : running()) {
                 member.node()
                         .faults()
                         .cutOff(running().stream()
@@ -280,7 +280,7 @@ final class World implements AutoCloseable {
     /** The commands and events of this walk, with the machines' names in place of their addresses. */
     String transcript() {
         String text = String.join("\n", transcript).replace(desk() + "/", "").replace(folder + "/", "");
-        for (Place place : places) {
+        for (WalkMachine place : places) {
             text = text.replace(place.address(), place + ":2379")
                     .replace(place.localAddress(), place + ":2379")
                     .replace(place.peerUrl(), "http://" + place + ":2380");
@@ -290,7 +290,7 @@ final class World implements AutoCloseable {
 
     @Override
     public void close() {
-        places.forEach(Place::close);
+        places.forEach(WalkMachine::close);
         machines.close();
         Folders.delete(folder);
     }

@@ -1,27 +1,27 @@
 package io.lockstep.node.embedded;
 
-/** Gives tests in other packages a {@link Relay}: a port in front of a node's client port, which they can cut. */
+/** Gives tests in other packages a {@link PausableTcpProxy}: a port in front of a node's client port, which they can cut. */
 public final class Cable implements AutoCloseable {
-    private final Relay relay;
+    private final PausableTcpProxy proxy;
 
     public Cable(String clientUrl) {
-        relay = Relay.to(clientUrl);
+        proxy = PausableTcpProxy.to(clientUrl);
     }
 
     public String url() {
-        return relay.url();
+        return proxy.url();
     }
 
     public void cut() {
-        relay.cut();
+        proxy.cut();
     }
 
     public void heal() {
-        relay.heal();
+        proxy.heal();
     }
 
     @Override
     public void close() {
-        relay.close();
+        proxy.close();
     }
 }

@@ -1,16 +1,16 @@
 package io.lockstep.harness.cluster;
 
 import io.lockstep.client.Endpoint;
-import io.lockstep.harness.disk.Disk;
-import io.lockstep.harness.disk.LoopDisk;
-import io.lockstep.harness.network.Hosts;
-import io.lockstep.harness.network.Network;
-import io.lockstep.harness.network.Relays;
-import io.lockstep.harness.process.Gear;
-import io.lockstep.harness.process.Janitor;
-import io.lockstep.harness.process.KeptFiles;
-import io.lockstep.harness.process.RunFolder;
-import io.lockstep.harness.process.Tool;
+import io.lockstep.harness.disk.LoopDeviceDisk;
+import io.lockstep.harness.disk.NodeDisk;
+import io.lockstep.harness.network.NamespaceNetwork;
+import io.lockstep.harness.network.PartitionableNetwork;
+import io.lockstep.harness.network.RelayNetwork;
+import io.lockstep.harness.process.ClusterFeature;
+import io.lockstep.harness.process.OrphanedRunCleaner;
+import io.lockstep.harness.process.RequiredProgram;
+import io.lockstep.harness.process.ResultFileOwnership;
+import io.lockstep.harness.process.RunResources;
 import io.lockstep.harness.server.ServerKind;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -34,7 +34,7 @@ import org.jspecify.annotations.Nullable;
  * an empty string on success, and otherwise describes the problem.
  *
  * <p>Closing the cluster ends every process and removes every namespace, interface, mount and file. A shutdown hook
- * does the same if the JVM exits first. If the JVM is killed, a {@link Janitor} does.
+ * does the same if the JVM exits first. If the JVM is killed, a {@link OrphanedRunCleaner} does.
  */
 public final class Cluster implements AutoCloseable {
     /** The client port, which is the same on every node. */
@@ -44,9 +44,9 @@ public final class Cluster implements AutoCloseable {
      * The description of a cluster.
      *
      * @param logFolder where the members' logs go; they are kept after the run
-     * @param gear the optional features that the planned faults need
+     * @param features the optional features that the planned faults need
      */
-    public record Spec(ServerKind kind, int nodes, Path logFolder, Set<Gear> gear) {
+    public record Spec(ServerKind kind, int nodes, Path logFolder, Set<ClusterFeature> features) {
         public static final int MAX_NODES = 7;
 
         public Spec(ServerKind kind, int nodes, Path logFolder) {
@@ -54,61 +54,61 @@ public final class Cluster implements AutoCloseable {
         }
 
         public Spec {
-            gear = Set.copyOf(gear);
+            features = Set.copyOf(features);
             if (nodes < 1 || nodes > MAX_NODES) {
                 throw new IllegalArgumentException("nodes must be 1 to " + MAX_NODES + ", not " + nodes);
             }
         }
     }
 
-    private final RunFolder run;
+    private final RunResources run;
     private final Spec spec;
     private final String token;
-    private final Hosts hosts;
+    private final PartitionableNetwork hosts;
     private final List<ServerKind.Address> addresses;
-    private final Equipment equipment;
-    private final Health health;
-    private final StepStops stepStops;
-    private final Janitor janitor;
-    private final List<Member> members = new ArrayList<>();
-    private @Nullable Standby standby;
+    private final FaultInjectorSet injectors;
+    private final ClusterHealthPoller health;
+    private final ReadPauseController readPauses;
+    private final OrphanedRunCleaner cleaner;
+    private final List<MemberProcess> members = new ArrayList<>();
+    private @Nullable StandbySite standby;
     /** This field and the next two are written by the thread that injects faults, and read by other threads. */
-    private final List<Compaction> compactions = new CopyOnWriteArrayList<>();
+    private final List<RequestedCompaction> compactions = new CopyOnWriteArrayList<>();
 
-    private final List<String> wrongs = new CopyOnWriteArrayList<>();
-    private volatile Set<Hosts.Link> cut = Set.of();
+    private final List<String> violations = new CopyOnWriteArrayList<>();
+    private volatile Set<PartitionableNetwork.Link> cut = Set.of();
     private final Thread hook = new Thread(this::removeQuietly, "jepsen-cleanup");
 
-    private Cluster(RunFolder run, Spec spec) throws IOException {
+    private Cluster(RunResources run, Spec spec) throws IOException {
         this.run = run;
         this.spec = spec;
         this.token = "jepsen-" + run.path().getFileName() + "-" + System.nanoTime();
-        this.hosts = spec.gear().contains(Gear.RELAYS)
-                ? new Relays(run, spec.nodes(), node -> member(node).pids())
-                : new Network(run, spec.nodes());
+        this.hosts = spec.features().contains(ClusterFeature.RELAYS)
+                ? new RelayNetwork(run, spec.nodes(), node -> member(node).pids())
+                : new NamespaceNetwork(run, spec.nodes());
         this.addresses =
                 IntStream.rangeClosed(1, spec.nodes()).mapToObj(hosts::address).toList();
-        this.equipment = new Equipment(spec.gear(), run);
-        this.health = new Health(addresses, this::isAlive);
-        this.stepStops = new StepStops(run.path(), members);
-        this.janitor = new Janitor();
+        this.injectors = new FaultInjectorSet(spec.features(), run);
+        this.health = new ClusterHealthPoller(addresses, this::isAlive);
+        this.readPauses = new ReadPauseController(run.path(), members);
+        this.cleaner = new OrphanedRunCleaner();
     }
 
     /** @throws IOException if programs are missing; the message names the packages to install */
-    public static void requireTools(Set<Gear> gear) throws IOException {
-        Tool.require(Tool.of(gear));
+    public static void requireTools(Set<ClusterFeature> features) throws IOException {
+        RequiredProgram.require(RequiredProgram.of(features));
     }
 
     /** Builds the hosts and starts the members; they may not be ready yet. */
     public static Cluster start(Spec spec) throws IOException {
-        requireTools(spec.gear());
-        Equipment.require(spec.gear());
-        Cluster cluster = new Cluster(RunFolder.claim(), spec);
+        requireTools(spec.features());
+        FaultInjectorSet.require(spec.features());
+        Cluster cluster = new Cluster(RunResources.claim(), spec);
         Runtime.getRuntime().addShutdownHook(cluster.hook);
         try {
             cluster.build();
-            if (spec.gear().contains(Gear.STANDBY)) {
-                cluster.standby = Standby.start(cluster, spec);
+            if (spec.features().contains(ClusterFeature.STANDBY)) {
+                cluster.standby = StandbySite.start(cluster, spec);
             }
         } catch (IOException | RuntimeException e) {
             cluster.close();
@@ -120,26 +120,26 @@ public final class Cluster implements AutoCloseable {
     /** The lock makes the shutdown hook wait, so that it misses no member. */
     private synchronized void build() throws IOException {
         hosts.up();
-        equipment.install(spec.nodes());
-        KeptFiles.folder(spec.logFolder());
+        injectors.install(spec.nodes());
+        ResultFileOwnership.folder(spec.logFolder());
         for (ServerKind.Address address : addresses) {
-            Disk disk = equipment.disk(address.name());
-            Member.Program program = new Member.Program(
-                    hosts.runThere(members.size() + 1),
+            NodeDisk disk = injectors.disk(address.name());
+            MemberProcess.Program program = new MemberProcess.Program(
+                    hosts.commandPrefix(members.size() + 1),
                     spec.kind().command(launch(address, disk, false)),
-                    equipment.environment(address.name()));
-            members.add(new Member(address, program, spec.logFolder().resolve(address.name() + ".log"), disk));
+                    injectors.environment(address.name()));
+            members.add(new MemberProcess(address, program, spec.logFolder().resolve(address.name() + ".log"), disk));
         }
-        for (Member member : members) {
+        for (MemberProcess member : members) {
             member.start();
         }
     }
 
-    private ServerKind.Launch launch(ServerKind.Address address, Disk disk, boolean joins) {
+    private ServerKind.Launch launch(ServerKind.Address address, NodeDisk disk, boolean joins) {
         return new ServerKind.Launch(address, addresses, token, disk.dataFolder(), joins);
     }
 
-    private Member member(int node) {
+    private MemberProcess member(int node) {
         return members.get(node - 1);
     }
 
@@ -165,17 +165,17 @@ public final class Cluster implements AutoCloseable {
         return standby != null;
     }
 
-    /** Returns the standby, which exists only with {@link Gear#STANDBY}. */
-    public Standby standby() {
-        return Equipment.had(standby, Gear.STANDBY);
+    /** Returns the standby, which exists only with {@link ClusterFeature#STANDBY}. */
+    public StandbySite standby() {
+        return FaultInjectorSet.installed(standby, ClusterFeature.STANDBY);
     }
 
     /** Returns whether the second cluster shares prefixes with this one, instead of following it. */
     public boolean shares() {
-        return spec.gear().contains(Gear.SHARING);
+        return spec.features().contains(ClusterFeature.SHARING);
     }
 
-    RunFolder folder() {
+    RunResources folder() {
         return run;
     }
 
@@ -183,16 +183,17 @@ public final class Cluster implements AutoCloseable {
         return spec.kind();
     }
 
-    public Health health() {
+    public ClusterHealthPoller health() {
         return health;
     }
 
-    public Equipment equipment() {
-        return equipment;
+    public FaultInjectorSet injectors() {
+        return injectors;
     }
 
-    public LoopDisk disk(int node) {
-        return Equipment.had(member(node).disk instanceof LoopDisk disk ? disk : null, Gear.DISKS);
+    public LoopDeviceDisk disk(int node) {
+        return FaultInjectorSet.installed(
+                member(node).disk instanceof LoopDeviceDisk disk ? disk : null, ClusterFeature.DISKS);
     }
 
     /** Returns a node's member name, such as {@code n1}. */
@@ -220,13 +221,13 @@ public final class Cluster implements AutoCloseable {
     }
 
     /** Returns an operator who talks to this node. */
-    public Operator operator(int node) {
-        return new Operator(host(node) + ":" + CLIENT_PORT, Operator.TIMEOUT);
+    public AdminClient operator(int node) {
+        return new AdminClient(host(node) + ":" + CLIENT_PORT, AdminClient.TIMEOUT);
     }
 
     /** Returns an operator for requests about sites, who talks to the leader, or to node 1 if there is no leader. */
-    public Operator siteOperator() {
-        return new Operator(clientTarget(health.leader().orElse(1)), Operator.SITE_TIMEOUT);
+    public AdminClient siteOperator() {
+        return new AdminClient(clientTarget(health.leader().orElse(1)), AdminClient.SITE_TIMEOUT);
     }
 
     /** Returns the members' client ports for the Java client. */
@@ -245,7 +246,7 @@ public final class Cluster implements AutoCloseable {
         if (!missing.isEmpty() || standby == null) {
             return missing;
         }
-        return shares() ? Sharing.of(this).begin(timeout) : standby.follow(timeout);
+        return shares() ? SharingSitePair.of(this).begin(timeout) : standby.follow(timeout);
     }
 
     /**
@@ -258,7 +259,7 @@ public final class Cluster implements AutoCloseable {
             return missing;
         }
         if (shares()) {
-            return Sharing.of(this).awaitService(timeout);
+            return SharingSitePair.of(this).awaitService(timeout);
         }
         String behind = standby.cluster().health().awaitReads(timeout);
         return behind.isEmpty() ? "" : "standby " + behind;
@@ -271,28 +272,28 @@ public final class Cluster implements AutoCloseable {
 
     /** Drops packets in exactly the directions {@code (from, to)} that match. Earlier cuts end. */
     public String cut(BiPredicate<Integer, Integer> isCut) {
-        List<Hosts.Link> links = nodes().stream()
-                .flatMap(from -> nodes().stream().map(to -> new Hosts.Link(from, to)))
+        List<PartitionableNetwork.Link> links = nodes().stream()
+                .flatMap(from -> nodes().stream().map(to -> new PartitionableNetwork.Link(from, to)))
                 .filter(link -> link.from() != link.to() && isCut.test(link.from(), link.to()))
                 .toList();
         cut = Set.copyOf(links);
         hosts.cut(links);
-        List<Hosts.Link> open = hosts.notCut(links);
+        List<PartitionableNetwork.Link> open = hosts.notCut(links);
         return open.isEmpty() ? "" : "packets still pass: " + open;
     }
 
     public String healNetwork() {
         hosts.cut(List.of());
         cut = Set.of();
-        return hosts.isWhole() ? "" : "something is still cut";
+        return hosts.isFullyConnected() ? "" : "something is still cut";
     }
 
     /** Returns whether the current cuts keep a node from exchanging packets with a majority. */
     public boolean isCutOff(int node) {
-        Set<Hosts.Link> now = cut;
+        Set<PartitionableNetwork.Link> now = cut;
         long reached = nodes().stream()
-                .filter(other -> !now.contains(new Hosts.Link(node, other)))
-                .filter(other -> !now.contains(new Hosts.Link(other, node)))
+                .filter(other -> !now.contains(new PartitionableNetwork.Link(node, other)))
+                .filter(other -> !now.contains(new PartitionableNetwork.Link(other, node)))
                 .count();
         return reached <= size() / 2;
     }
@@ -302,7 +303,7 @@ public final class Cluster implements AutoCloseable {
         for (int node : nodes) {
             member(node).start();
         }
-        return onEach(nodes, Member::isAlive, "does not run");
+        return onEach(nodes, MemberProcess::isAlive, "does not run");
     }
 
     /** Starts a node with other values for some flags. The values apply to this start only. */
@@ -312,22 +313,22 @@ public final class Cluster implements AutoCloseable {
 
     /** Stops processes cleanly (SIGTERM). */
     public String stop(Collection<Integer> nodes) {
-        return onEach(nodes, Member::stop, "did not end");
+        return onEach(nodes, MemberProcess::stop, "did not end");
     }
 
     public String kill(Collection<Integer> nodes) {
-        return onEach(nodes, Member::kill, "was not killed");
+        return onEach(nodes, MemberProcess::kill, "was not killed");
     }
 
     public String pause(Collection<Integer> nodes) {
-        return onEach(nodes, Member::pause, "was not stopped");
+        return onEach(nodes, MemberProcess::pause, "was not stopped");
     }
 
     public String resume(Collection<Integer> nodes) {
-        return onEach(nodes, Member::resume, "was not continued");
+        return onEach(nodes, MemberProcess::resume, "was not continued");
     }
 
-    private String onEach(Collection<Integer> nodes, Predicate<Member> fault, String otherwise) {
+    private String onEach(Collection<Integer> nodes, Predicate<MemberProcess> fault, String otherwise) {
         List<String> ineffective = new ArrayList<>();
         for (int node : nodes) {
             if (!fault.test(member(node))) {
@@ -337,9 +338,9 @@ public final class Cluster implements AutoCloseable {
         return String.join(", ", ineffective);
     }
 
-    /** Allows these nodes' processes to exit before their next start, without being reported by {@link #surprises}. */
-    public void excuse(Collection<Integer> nodes) {
-        nodes.forEach(node -> member(node).excuse());
+    /** Allows these nodes' processes to exit before their next start, without being reported by {@link #unexpectedEvents}. */
+    public void allowExit(Collection<Integer> nodes) {
+        nodes.forEach(node -> member(node).allowExit());
     }
 
     public boolean isAlive(int node) {
@@ -362,24 +363,24 @@ public final class Cluster implements AutoCloseable {
     }
 
     /** Returns the lifetimes of each node's processes, by node number. */
-    public Map<Integer, List<Life>> lives() {
-        Map<Integer, List<Life>> lives = new HashMap<>();
-        nodes().forEach(node -> lives.put(node, member(node).lives()));
+    public Map<Integer, List<ProcessLifetime>> lifetimes() {
+        Map<Integer, List<ProcessLifetime>> lives = new HashMap<>();
+        nodes().forEach(node -> lives.put(node, member(node).lifetimes()));
         if (standby != null) {
-            standby.cluster().lives().forEach((node, all) -> lives.put(size() + node, all));
+            standby.cluster().lifetimes().forEach((node, all) -> lives.put(size() + node, all));
         }
         return lives;
     }
 
     /** Makes a node run another version of the server from its next start on. The node keeps its data. */
-    public void runBy(int node, ServerKind server) {
-        Member member = member(node);
+    public void setServer(int node, ServerKind server) {
+        MemberProcess member = member(node);
         member.setCommand(server.command(launch(member.address(), member.disk, false)));
     }
 
     /** Starts a node without its data, as a member that was added to the cluster under the same name and address. */
     public void join(int node) throws IOException {
-        Member member = member(node);
+        MemberProcess member = member(node);
         member.kill();
         member.disk.clear();
         member.setCommand(spec.kind().command(launch(member.address(), member.disk, true)));
@@ -387,17 +388,17 @@ public final class Cluster implements AutoCloseable {
     }
 
     /** Records that a node may have been removed from the cluster since this time, even if it still runs. */
-    public void leaves(int node, long sinceNanos) {
-        member(node).leave(sinceNanos);
+    public void recordRemoval(int node, long sinceNanos) {
+        member(node).recordRemoval(sinceNanos);
     }
 
     /** Records the current time as the moment when a node, whose process was already running, became a member. */
-    public void hasJoined(int node) {
-        member(node).hasJoined();
+    public void recordJoin(int node) {
+        member(node).recordJoin();
     }
 
     /** Deletes the data of a node that is down. */
-    public void empty(int node) throws IOException {
+    public void wipe(int node) throws IOException {
         member(node).disk.clear();
     }
 
@@ -410,45 +411,51 @@ public final class Cluster implements AutoCloseable {
      * {@code millis}.
      */
     public String stopAtSteps(long millis, long seed) {
-        return stepStops.during(millis, seed);
+        return readPauses.during(millis, seed);
     }
 
     /** Returns how often members have paused at each stopping point inside a read. */
     public Map<String, Integer> stepStops() {
-        return stepStops.counts();
+        return readPauses.counts();
     }
 
     /** Asks a node to compact the history up to a revision. */
     public void compact(int node, long revision) {
-        compactions.add(new Compaction(revision, System.nanoTime()));
+        compactions.add(new RequestedCompaction(revision, System.nanoTime()));
         operator(node).ask(client -> client.maintenance().compact(revision, false));
     }
 
     /** Records that, since the given time, members may lack the history before this revision. */
-    public void forgets(long revision, long sinceNanos) {
-        compactions.add(new Compaction(revision, sinceNanos));
+    public void recordCompaction(long revision, long sinceNanos) {
+        compactions.add(new RequestedCompaction(revision, sinceNanos));
     }
 
     /** Returns the highest revision up to which history may have been compacted, or 0 if there was no compaction. */
     public long compactedTo() {
-        return compactions.stream().mapToLong(Compaction::revision).max().orElse(0);
+        return compactions.stream()
+                .mapToLong(RequestedCompaction::revision)
+                .max()
+                .orElse(0);
     }
 
-    public List<Compaction> compactions() {
+    public List<RequestedCompaction> compactions() {
         return List.copyOf(compactions);
     }
 
-    /** Records that a server has broken a guarantee. {@link #surprises} reports it. */
-    public void wrong(String what) {
-        wrongs.add(what);
+    /** Records that a server has broken a guarantee. {@link #unexpectedEvents} reports it. */
+    public void recordViolation(String what) {
+        violations.add(what);
     }
 
     /** Returns the recorded violations, and the processes that exited unexpectedly. */
-    public List<String> surprises() {
+    public List<String> unexpectedEvents() {
         Stream<String> ofStandby = standby == null
                 ? Stream.empty()
-                : standby.cluster().surprises().stream().map(surprise -> "standby: " + surprise);
-        return Stream.of(wrongs.stream(), members.stream().flatMap(member -> member.surprises().stream()), ofStandby)
+                : standby.cluster().unexpectedEvents().stream().map(surprise -> "standby: " + surprise);
+        return Stream.of(
+                        violations.stream(),
+                        members.stream().flatMap(member -> member.unexpectedExits().stream()),
+                        ofStandby)
                 .flatMap(each -> each)
                 .toList();
     }
@@ -460,7 +467,8 @@ public final class Cluster implements AutoCloseable {
 
     public List<Path> logs() {
         Stream<Path> ofStandby = standby == null ? Stream.empty() : standby.cluster().logs().stream();
-        return Stream.concat(members.stream().map(Member::log), ofStandby).toList();
+        return Stream.concat(members.stream().map(MemberProcess::log), ofStandby)
+                .toList();
     }
 
     @Override
@@ -479,13 +487,13 @@ public final class Cluster implements AutoCloseable {
             standby.close();
         }
         health.close();
-        members.forEach(Member::retire);
+        members.forEach(MemberProcess::retire);
         hosts.close();
         try {
             run.remove();
         } catch (IOException | RuntimeException e) {
             System.err.println("could not clean up " + run.path() + "; the next run will try again: " + e.getMessage());
         }
-        janitor.close();
+        cleaner.close();
     }
 }

@@ -1,8 +1,8 @@
 package io.lockstep.harness.cluster;
 
-import io.lockstep.harness.disk.LoopDisk;
-import io.lockstep.harness.process.Gear;
-import io.lockstep.harness.process.RunFolder;
+import io.lockstep.harness.disk.LoopDeviceDisk;
+import io.lockstep.harness.process.ClusterFeature;
+import io.lockstep.harness.process.RunResources;
 import io.lockstep.harness.process.UserNamespace;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -15,10 +15,10 @@ import java.util.Set;
  * also affects Go programs, which bypass preloaded libraries.
  */
 public final class FreezableDisks implements AutoCloseable {
-    private final RunFolder run;
-    private final List<LoopDisk> disks = new ArrayList<>();
+    private final RunResources run;
+    private final List<LoopDeviceDisk> disks = new ArrayList<>();
 
-    private FreezableDisks(RunFolder run) {
+    private FreezableDisks(RunResources run) {
         this.run = run;
     }
 
@@ -27,11 +27,11 @@ public final class FreezableDisks implements AutoCloseable {
         if (!UserNamespace.isRoot()) {
             throw new IOException("freezing a disk needs root, because only root can mount one");
         }
-        Cluster.requireTools(Set.of(Gear.DISKS));
-        FreezableDisks created = new FreezableDisks(RunFolder.claim());
+        Cluster.requireTools(Set.of(ClusterFeature.DISKS));
+        FreezableDisks created = new FreezableDisks(RunResources.claim());
         try {
             for (int number = 1; number <= count; number++) {
-                LoopDisk disk = new LoopDisk(created.run.path(), "n" + number);
+                LoopDeviceDisk disk = new LoopDeviceDisk(created.run.path(), "n" + number);
                 disk.create();
                 created.disks.add(disk);
             }
@@ -44,7 +44,7 @@ public final class FreezableDisks implements AutoCloseable {
 
     /** Returns a data folder on each disk. The folders do not exist yet. */
     public List<Path> dataFolders() {
-        return disks.stream().map(LoopDisk::dataFolder).toList();
+        return disks.stream().map(LoopDeviceDisk::dataFolder).toList();
     }
 
     /** Blocks all writes to a disk, counted from 0. A process that is blocked on the disk can't even be killed. */

@@ -2,12 +2,12 @@ package io.lockstep.harness.cluster;
 
 import io.lockstep.client.Endpoint;
 import io.lockstep.client.KvClient;
-import io.lockstep.harness.network.SlowLinks;
-import io.lockstep.harness.process.Pause;
+import io.lockstep.harness.network.BandwidthLimitedLinks;
 import io.lockstep.harness.process.ProcessUsage;
 import io.lockstep.harness.process.ServerProcess;
+import io.lockstep.harness.process.Wait;
 import io.lockstep.harness.server.ServerKind;
-import io.lockstep.node.boot.ports.SparePorts;
+import io.lockstep.node.boot.ports.TestPortAllocator;
 import io.lockstep.proto.file.DurableFiles;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -47,7 +47,7 @@ public final class LoopbackCluster implements AutoCloseable {
 
     private final Servers system;
     private final Path folder;
-    private final @Nullable SlowLinks links;
+    private final @Nullable BandwidthLimitedLinks links;
     /** The current process of each member. The caller's thread writes this list; the shutdown hook also reads it. */
     private final List<ServerProcess> servers = new CopyOnWriteArrayList<>();
 
@@ -78,7 +78,7 @@ public final class LoopbackCluster implements AutoCloseable {
         }
     }
 
-    private LoopbackCluster(Servers system, Path folder, @Nullable SlowLinks links) {
+    private LoopbackCluster(Servers system, Path folder, @Nullable BandwidthLimitedLinks links) {
         this.system = system;
         this.folder = folder;
         this.links = links;
@@ -110,7 +110,7 @@ public final class LoopbackCluster implements AutoCloseable {
             LoopbackCluster cluster = new LoopbackCluster(
                     system,
                     Files.createTempDirectory(parent, system.label().replace(' ', '-') + "-"),
-                    linkBytesPerSecond == 0 ? null : new SlowLinks(linkBytesPerSecond));
+                    linkBytesPerSecond == 0 ? null : new BandwidthLimitedLinks(linkBytesPerSecond));
             try {
                 cluster.launch(dataFolders);
                 cluster.awaitReady();
@@ -129,10 +129,10 @@ public final class LoopbackCluster implements AutoCloseable {
     private void launch(List<Path> dataFolders) throws IOException {
         int members = system.members();
         List<Integer> ports =
-                Stream.generate(SparePorts::take).limit(2L * members).toList();
+                Stream.generate(TestPortAllocator::take).limit(2L * members).toList();
         for (int i = 0; i < members; i++) {
             int peerPort = ports.get(members + i);
-            int reachedAt = links == null ? peerPort : links.before(peerPort);
+            int reachedAt = links == null ? peerPort : links.relayTo(peerPort);
             addresses.add(new ServerKind.Address(
                     "n" + (i + 1), "127.0.0.1", ports.get(i), peerPort, "127.0.0.1:" + reachedAt));
         }
@@ -181,8 +181,9 @@ public final class LoopbackCluster implements AutoCloseable {
 
     /** Returns the leader's number, after waiting up to a minute for one. Needs servers with etcd's API. */
     public int leader() throws InterruptedException {
-        try (Health health = new Health(addresses, node -> servers.get(node - 1).isAlive())) {
-            return Pause.poll(Duration.ofSeconds(LEADER_SECONDS), POLL_MILLIS, health::leader, Optional::isPresent)
+        try (ClusterHealthPoller health =
+                new ClusterHealthPoller(addresses, node -> servers.get(node - 1).isAlive())) {
+            return Wait.poll(Duration.ofSeconds(LEADER_SECONDS), POLL_MILLIS, health::leader, Optional::isPresent)
                     .map(node -> node - 1)
                     .orElseThrow(() -> new Failure(system.label() + " has had no leader for " + LEADER_SECONDS + " s"));
         }

@@ -26,11 +26,11 @@ public final class Shell {
     }
 
     /** Runs a command and returns its output. If the exit code is not 0, throws with the command and its output. */
-    public static String must(String... command) {
-        return mustWithInput("", command);
+    public static String run(String... command) {
+        return runWithInput("", command);
     }
 
-    public static String mustWithInput(String input, String... command) {
+    public static String runWithInput(String input, String... command) {
         Result result = tryWithInput(input, command);
         if (!result.ok()) {
             throw new IllegalStateException(
@@ -46,9 +46,9 @@ public final class Shell {
     /** Prepares a command, with the system folders such as /usr/sbin added to its PATH. */
     public static ProcessBuilder process(List<String> command) {
         List<String> located = new ArrayList<>(command);
-        located.set(0, Tool.locate(command.get(0)));
+        located.set(0, RequiredProgram.locate(command.get(0)));
         ProcessBuilder builder = new ProcessBuilder(located);
-        builder.environment().put("PATH", Tool.PATH);
+        builder.environment().put("PATH", RequiredProgram.PATH);
         return builder;
     }
 
@@ -60,7 +60,7 @@ public final class Shell {
                 stdin.write(input.getBytes(StandardCharsets.UTF_8));
             }
             CompletableFuture<String> output =
-                    CompletableFuture.supplyAsync(() -> readAll(process.getInputStream()), new OwnThread());
+                    CompletableFuture.supplyAsync(() -> readAll(process.getInputStream()), new ThreadPerTaskExecutor());
             if (!process.waitFor(TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
                 process.destroyForcibly();
                 return new Result(-1, "timed out after " + TIMEOUT_SECONDS + " s");

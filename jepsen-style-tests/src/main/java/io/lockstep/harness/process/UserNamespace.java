@@ -37,10 +37,10 @@ public final class UserNamespace {
                     + ": use \"kv tour\" to see a partition here");
         }
         if (System.getenv(INSIDE) != null) {
-            new OwnThread().execute(UserNamespace::exitWithOuterProgram);
+            new ThreadPerTaskExecutor().execute(UserNamespace::exitWithOuterProgram);
             // ip needs a writable /run for the names of network namespaces, and the new loopback is still down.
-            Shell.must("mount", "-t", "tmpfs", "tmpfs", "/run");
-            Shell.must("ip", "link", "set", "lo", "up");
+            Shell.run("mount", "-t", "tmpfs", "tmpfs", "/run");
+            Shell.run("ip", "link", "set", "lo", "up");
             return OptionalInt.empty();
         }
         int user = user();
@@ -65,7 +65,7 @@ public final class UserNamespace {
     /** Passes a signal on, and waits until the inner program has cleaned up. */
     private static void stop(Process inner) {
         inner.destroy();
-        Pause.until(CLEANUP, POLL_MILLIS, () -> !inner.isAlive());
+        Wait.until(CLEANUP, POLL_MILLIS, () -> !inner.isAlive());
     }
 
     /** Standard input is a pipe from the outer program, so it ends even if that is killed. */
@@ -84,7 +84,7 @@ public final class UserNamespace {
     }
 
     private static boolean hasPrograms() {
-        return Tool.of(List.of()).stream().noneMatch(Tool::isMissing);
+        return RequiredProgram.of(List.of()).stream().noneMatch(RequiredProgram::isMissing);
     }
 
     private static boolean canEnter() {

@@ -1,13 +1,13 @@
 package io.lockstep.harness.server;
 
-import io.lockstep.harness.process.ChildJava;
+import io.lockstep.harness.process.ChildJvmCommand;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
 /** A Lockstep server, started by its launcher or as a main class on a class path. */
-public record LockstepServer(List<String> program, List<String> extraFlags, String mistake) implements ServerKind {
+public record LockstepServer(List<String> program, List<String> extraFlags, String plantedBug) implements ServerKind {
     public static final String MAIN_CLASS = "io.lockstep.node.Main";
     /** The system property with the server's class path. By default the server uses the class path of this JVM. */
     public static final String CLASS_PATH_PROPERTY = "lockstep.server.classpath";
@@ -28,7 +28,7 @@ public record LockstepServer(List<String> program, List<String> extraFlags, Stri
     }
 
     public static LockstepServer onClassPath(List<String> extraFlags) {
-        return onClassPath(classPath(), ClassArchive.flagsFor(classPath()), extraFlags);
+        return onClassPath(classPath(), CdsArchive.flagsFor(classPath()), extraFlags);
     }
 
     public static String classPath() {
@@ -39,10 +39,10 @@ public record LockstepServer(List<String> program, List<String> extraFlags, Stri
      * Returns a server with a small heap and the serial collector, because three servers share a small machine with the
      * clients.
      *
-     * @param archiveFlags the flags from {@link ClassArchive} for exactly this class path
+     * @param archiveFlags the flags from {@link CdsArchive} for exactly this class path
      */
     public static LockstepServer onClassPath(String classPath, List<String> archiveFlags, List<String> extraFlags) {
-        List<String> program = new ArrayList<>(ChildJava.command(
+        List<String> program = new ArrayList<>(ChildJvmCommand.command(
                 "-Xmx256m",
                 "-XX:MetaspaceSize=128m", // a smaller value causes a full GC during the start
                 "-XX:+UseSerialGC",
@@ -64,10 +64,10 @@ public record LockstepServer(List<String> program, List<String> extraFlags, Stri
 
     @Override
     public LockstepServer with(List<String> flags) {
-        return new LockstepServer(program, ServerKind.merged(extraFlags, flags), mistake);
+        return new LockstepServer(program, ServerKind.merged(extraFlags, flags), plantedBug);
     }
 
-    public LockstepServer withMistake(String name) {
+    public LockstepServer withPlantedBug(String name) {
         return new LockstepServer(program, extraFlags, name);
     }
 

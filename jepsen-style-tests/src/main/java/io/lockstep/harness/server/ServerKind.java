@@ -28,7 +28,7 @@ public interface ServerKind {
     }
 
     /** Returns the name of the bug that was planted in this server, or an empty string. */
-    default String mistake() {
+    default String plantedBug() {
         return "";
     }
 

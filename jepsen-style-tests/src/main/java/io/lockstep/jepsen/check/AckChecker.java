@@ -24,8 +24,8 @@ import java.util.Set;
 public final class AckChecker {
     private static final String NAME = "acks";
 
-    private final Evidence evidence;
-    private final Findings findings = new Findings();
+    private final CheckerInput input;
+    private final ViolationCollector findings = new ViolationCollector();
     private int judgedReads;
 
     /** The outcomes of the {@code accepted} and {@code all} writes, and the members that were reported as missing. */
@@ -36,15 +36,15 @@ public final class AckChecker {
         }
     }
 
-    private AckChecker(Evidence evidence) {
-        this.evidence = evidence;
+    private AckChecker(CheckerInput input) {
+        this.input = input;
     }
 
-    public static CheckResult check(Evidence evidence) {
-        AckChecker checker = new AckChecker(evidence);
+    public static CheckResult check(CheckerInput input) {
+        AckChecker checker = new AckChecker(input);
         checker.checkAll();
         checker.checkQuorum();
-        Counts counts = count(evidence.history());
+        Counts counts = count(input.history());
         return checker.findings.result(
                 NAME,
                 String.format(
@@ -121,7 +121,7 @@ public final class AckChecker {
     private void checkAll() {
         List<Operation> writes = new ArrayList<>();
         List<Operation> reads = new ArrayList<>();
-        for (Operation operation : evidence.history()) {
+        for (Operation operation : input.history()) {
             if (operation.outcome() != Outcome.OK) {
                 continue;
             }
@@ -142,7 +142,7 @@ public final class AckChecker {
      * since the member's last start count.
      */
     private void checkRead(Operation read, List<Operation> writesByReturn) {
-        long started = evidence.memberSince(read.node(), read.returnedNanos());
+        long started = input.memberSince(read.node(), read.returnedNanos());
         Operation newest = null;
         for (Operation write : writesByReturn) {
             if (write.returnedNanos() >= read.invokedNanos()) {
@@ -162,7 +162,7 @@ public final class AckChecker {
         if (read.known().revision() < newest.known().revision()) {
             findings.violation(
                     "not everywhere: %s lacks %s",
-                    read.describe(evidence.originNanos()), newest.describe(evidence.originNanos()));
+                    read.describe(input.originNanos()), newest.describe(input.originNanos()));
         }
     }
 
@@ -174,20 +174,20 @@ public final class AckChecker {
                 && read.known().versions().isEmpty()) {
             findings.violation(
                     "not everywhere: %s does not find %s",
-                    read.describe(evidence.originNanos()), write.describe(evidence.originNanos()));
+                    read.describe(input.originNanos()), write.describe(input.originNanos()));
         }
     }
 
     private void checkQuorum() {
-        Ending ending = Ending.of(evidence.history());
-        for (Operation operation : evidence.history()) {
+        Ending ending = Ending.of(input.history());
+        for (Operation operation : input.history()) {
             if (!(operation.action() instanceof Action.Write) || !operation.changedStore()) {
                 continue;
             }
             if (ending.lacks(operation)) {
-                findings.violation("lost: %s", operation.describe(evidence.originNanos()));
+                findings.violation("lost: %s", operation.describe(input.originNanos()));
             } else if (!ending.tellsOf(operation)) {
-                findings.doubt("no final read covers %s", operation.describe(evidence.originNanos()));
+                findings.inconclusive("no final read covers %s", operation.describe(input.originNanos()));
             }
         }
     }

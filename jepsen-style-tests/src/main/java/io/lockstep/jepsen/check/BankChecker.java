@@ -18,7 +18,7 @@ public final class BankChecker {
 
     /** @param overdraft whether an account may be below zero */
     public static CheckResult check(List<Audit> audits, long total, boolean overdraft) {
-        Findings findings = new Findings();
+        ViolationCollector findings = new ViolationCollector();
         for (Audit audit : audits) {
             long sum = audit.balances().values().stream()
                     .mapToLong(Long::longValue)
@@ -33,7 +33,7 @@ public final class BankChecker {
             });
         }
         if (audits.isEmpty()) {
-            findings.doubt("nobody read the accounts");
+            findings.inconclusive("nobody read the accounts");
         }
         return findings.result(NAME, audits.size() + " audits, each with a sum of " + total);
     }

@@ -11,7 +11,7 @@ import java.util.regex.Pattern;
  * @param picture time spans that illustrate the first problem, if that names no operations; may be empty
  */
 public record CheckResult(
-        String checker, Verdict verdict, String summary, List<String> problems, List<Stretch> picture) {
+        String checker, Verdict verdict, String summary, List<String> problems, List<ChartInterval> picture) {
     /** The character that pads long values. The texts of problems omit the padding. */
     public static final String FILLER = "~";
 

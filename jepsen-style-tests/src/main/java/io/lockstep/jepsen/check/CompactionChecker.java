@@ -9,7 +9,7 @@ import java.util.Objects;
 
 /**
  * Checks which old revisions can be read. A read must succeed unless a compaction of its revision was requested, and
- * must fail once that compaction is acknowledged. {@link Certificate} checks the values that were read.
+ * must fail once that compaction is acknowledged. {@link RevisionOrderChecker} checks the values that were read.
  */
 public final class CompactionChecker {
     private static final String NAME = "compaction";
@@ -21,7 +21,7 @@ public final class CompactionChecker {
     private CompactionChecker() {}
 
     public static CheckResult check(List<Operation> history, long originNanos) {
-        Findings findings = new Findings();
+        ViolationCollector findings = new ViolationCollector();
         List<Operation> compactions = new ArrayList<>();
         List<Operation> reads = new ArrayList<>();
         for (Operation operation : history) {
@@ -58,7 +58,7 @@ public final class CompactionChecker {
             }
         }
         if (refused == 0 && !compactions.isEmpty()) {
-            findings.doubt("no read was refused as compacted");
+            findings.inconclusive("no read was refused as compacted");
         }
         return findings.result(
                 NAME,

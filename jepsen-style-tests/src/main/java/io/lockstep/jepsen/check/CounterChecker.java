@@ -25,11 +25,11 @@ public final class CounterChecker {
     private record Moment(long nanos, long amount) {}
 
     /** @param calls the calls that took effect, and as open calls those that may have */
-    public static CheckResult check(List<Call<Use>> calls) {
-        Findings findings = new Findings();
+    public static CheckResult check(List<TimedCall<Use>> calls) {
+        ViolationCollector findings = new ViolationCollector();
         List<Moment> answered = new ArrayList<>();
         List<Moment> tried = new ArrayList<>();
-        for (Call<Use> call : calls) {
+        for (TimedCall<Use> call : calls) {
             if (call.what() instanceof Add add) {
                 tried.add(new Moment(call.invokedNanos(), add.amount()));
                 if (!call.open()) {
@@ -40,7 +40,7 @@ public final class CounterChecker {
         Sums least = new Sums(answered);
         Sums most = new Sums(tried);
         int reads = 0;
-        for (Call<Use> call : calls) {
+        for (TimedCall<Use> call : calls) {
             if (call.what() instanceof Read read) {
                 reads++;
                 long low = least.before(call.invokedNanos());
@@ -51,7 +51,7 @@ public final class CounterChecker {
             }
         }
         if (reads == 0) {
-            findings.doubt("nobody read the number");
+            findings.inconclusive("nobody read the number");
         }
         return findings.result(NAME, tried.size() + " additions, " + reads + " reads");
     }

@@ -1,6 +1,6 @@
 package io.lockstep.jepsen.check;
 
-import io.lockstep.jepsen.history.Version;
+import io.lockstep.jepsen.history.KeyVersion;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -21,7 +21,7 @@ public final class EventLog {
      * @param after null: the key was deleted
      */
     public record Change(
-            long revision, String key, @Nullable Version after) {}
+            long revision, String key, @Nullable KeyVersion after) {}
 
     private final NavigableMap<Long, List<Change>> byRevision = new TreeMap<>();
     private final Map<String, NavigableMap<Long, Change>> byKey = new HashMap<>();
@@ -55,13 +55,13 @@ public final class EventLog {
     }
 
     /** The key as it was once the revision was complete. */
-    public Optional<Version> stateAt(String key, long revision) {
+    public Optional<KeyVersion> stateAt(String key, long revision) {
         return stateIn(byKey.get(key), revision);
     }
 
     /** The keys with the prefix as they were once the revision was complete, in order. */
-    public List<Version> scanAt(String prefix, long revision) {
-        List<Version> found = new ArrayList<>();
+    public List<KeyVersion> scanAt(String prefix, long revision) {
+        List<KeyVersion> found = new ArrayList<>();
         for (Map.Entry<String, NavigableMap<Long, Change>> entry :
                 sortedKeys.tailMap(prefix, true).entrySet()) {
             if (!entry.getKey().startsWith(prefix)) {
@@ -72,7 +72,7 @@ public final class EventLog {
         return found;
     }
 
-    private static Optional<Version> stateIn(@Nullable NavigableMap<Long, Change> changes, long revision) {
+    private static Optional<KeyVersion> stateIn(@Nullable NavigableMap<Long, Change> changes, long revision) {
         if (changes == null) {
             return Optional.empty();
         }
@@ -86,7 +86,7 @@ public final class EventLog {
      * Checks the rules of any log: revisions have no gaps, and each key's revisions and version follow from its
      * previous state.
      */
-    void checkRules(Findings findings) {
+    void checkRules(ViolationCollector findings) {
         for (long revision = 2; revision <= lastRevision; revision++) {
             if (at(revision).isEmpty()) {
                 findings.violation("revision %d changed nothing: revisions rise only with a change", revision);
@@ -107,7 +107,7 @@ public final class EventLog {
             }
         });
         byKey.forEach((key, changes) -> {
-            Version before = null;
+            KeyVersion before = null;
             for (Change change : changes.values()) {
                 checkStep(key, before, change, findings);
                 before = change.after();
@@ -115,8 +115,8 @@ public final class EventLog {
         });
     }
 
-    private static void checkStep(String key, @Nullable Version before, Change change, Findings findings) {
-        Version after = change.after();
+    private static void checkStep(String key, @Nullable KeyVersion before, Change change, ViolationCollector findings) {
+        KeyVersion after = change.after();
         if (after == null) {
             if (before == null) {
                 findings.violation("revision %d deletes %s, which was not there", change.revision(), key);

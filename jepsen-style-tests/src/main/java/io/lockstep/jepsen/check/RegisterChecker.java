@@ -3,9 +3,9 @@ package io.lockstep.jepsen.check;
 import io.lockstep.jepsen.history.Action;
 import io.lockstep.jepsen.history.Answer;
 import io.lockstep.jepsen.history.Consistency;
+import io.lockstep.jepsen.history.KeyVersion;
 import io.lockstep.jepsen.history.Operation;
 import io.lockstep.jepsen.history.Outcome;
-import io.lockstep.jepsen.history.Version;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * is linearizable exactly if each key's part is. This checker ignores revisions, so a server cannot hide behind
  * revisions that are wrong but consistent.
  *
- * <p>{@link Certificate} checks stale reads, reads at old revisions, and scans.
+ * <p>{@link RevisionOrderChecker} checks stale reads, reads at old revisions, and scans.
  */
 public final class RegisterChecker {
     private static final String NAME = "linearizability";
@@ -32,25 +32,26 @@ public final class RegisterChecker {
     }
 
     public CheckResult check(List<Operation> history, long originNanos) {
-        Map<String, List<Call<Register.Use>>> byKey = new TreeMap<>();
+        Map<String, List<TimedCall<RegisterModel.Use>>> byKey = new TreeMap<>();
         int judged = 0;
         for (Operation operation : history) {
-            Map<String, Register.Use> uses = usesOf(operation);
+            Map<String, RegisterModel.Use> uses = usesOf(operation);
             uses.forEach((key, use) -> byKey.computeIfAbsent(key, unused -> new ArrayList<>())
-                    .add(new Call<>(
+                    .add(new TimedCall<>(
                             use,
                             operation.invokedNanos(),
                             operation.latestEffectNanos(),
                             operation.describe(originNanos))));
             judged += uses.isEmpty() ? 0 : 1;
         }
-        Findings findings = new Findings();
-        Linearizability<Register.State, Register.Use> checker = new Linearizability<>(new Register(), budgetPerKey);
+        ViolationCollector findings = new ViolationCollector();
+        LinearizabilitySearch<RegisterModel.State, RegisterModel.Use> checker =
+                new LinearizabilitySearch<>(new RegisterModel(), budgetPerKey);
         byKey.forEach((key, calls) -> {
-            Linearizability.Judgement judgement = checker.judge(calls);
+            LinearizabilitySearch.Judgement judgement = checker.judge(calls);
             switch (judgement.verdict()) {
                 case VALID -> {}
-                case UNKNOWN -> findings.doubt("key %s: %s", key, judgement.explanation());
+                case UNKNOWN -> findings.inconclusive("key %s: %s", key, judgement.explanation());
                 case INVALID -> findings.violation("key %s: %s", key, judgement.explanation());
             }
         });
@@ -58,7 +59,7 @@ public final class RegisterChecker {
     }
 
     /** Translates an operation into one register operation for each key that it touches. */
-    private static Map<String, Register.Use> usesOf(Operation operation) {
+    private static Map<String, RegisterModel.Use> usesOf(Operation operation) {
         boolean known = operation.outcome() == Outcome.OK;
         if (operation.outcome() == Outcome.FAIL
                 || (!known && !operation.action().mutates())) {
@@ -67,47 +68,47 @@ public final class RegisterChecker {
         if (operation.action() instanceof Action.Transact transact) {
             return known && !operation.known().succeeded() ? reads(transact, operation) : steps(transact, known);
         }
-        Register.Use use = useOf(operation, known);
+        RegisterModel.Use use = useOf(operation, known);
         return use == null ? Map.of() : Map.of(operation.action().key(), use);
     }
 
-    private static Map<String, Register.Use> reads(Action.Transact transact, Operation operation) {
-        Map<String, Register.Use> uses = new HashMap<>();
-        transact.keys().forEach(key -> uses.put(key, new Register.Seen(null)));
-        operation.known().versions().forEach(found -> uses.put(found.key(), new Register.Seen(found.value())));
+    private static Map<String, RegisterModel.Use> reads(Action.Transact transact, Operation operation) {
+        Map<String, RegisterModel.Use> uses = new HashMap<>();
+        transact.keys().forEach(key -> uses.put(key, new RegisterModel.Seen(null)));
+        operation.known().versions().forEach(found -> uses.put(found.key(), new RegisterModel.Seen(found.value())));
         return uses;
     }
 
     /**
-     * Splits a transaction into one register operation for each key. {@link Certificate} checks that the transaction is
+     * Splits a transaction into one register operation for each key. {@link RevisionOrderChecker} checks that the transaction is
      * atomic.
      */
-    private static Map<String, Register.Use> steps(Action.Transact transact, boolean known) {
-        Map<String, Register.Use> uses = new HashMap<>();
-        transact.puts().forEach((key, value) -> uses.put(key, new Register.Put(value)));
+    private static Map<String, RegisterModel.Use> steps(Action.Transact transact, boolean known) {
+        Map<String, RegisterModel.Use> uses = new HashMap<>();
+        transact.puts().forEach((key, value) -> uses.put(key, new RegisterModel.Put(value)));
         transact.conditions().forEach((key, expected) -> {
             String value = transact.puts().get(key);
             if (value != null) {
-                uses.put(key, new Register.Swap(expected.orElse(null), value, known ? Boolean.TRUE : null));
+                uses.put(key, new RegisterModel.Swap(expected.orElse(null), value, known ? Boolean.TRUE : null));
             } else if (known) {
-                uses.put(key, new Register.Seen(expected.orElse(null)));
+                uses.put(key, new RegisterModel.Seen(expected.orElse(null)));
             }
         });
         return uses;
     }
 
-    private static Register.@Nullable Use useOf(Operation operation, boolean known) {
+    private static RegisterModel.@Nullable Use useOf(Operation operation, boolean known) {
         Action action = operation.action();
         if (action instanceof Action.Read read) {
             return read.consistency() == Consistency.LINEARIZABLE
-                    ? new Register.Seen(valueOf(operation.known()))
+                    ? new RegisterModel.Seen(valueOf(operation.known()))
                     : null;
         }
         if (action instanceof Action.Write write) {
-            return new Register.Put(write.value());
+            return new RegisterModel.Put(write.value());
         }
         if (action instanceof Action.Delete) {
-            return new Register.Cleared(known ? operation.known().succeeded() : null);
+            return new RegisterModel.Cleared(known ? operation.known().succeeded() : null);
         }
         if (action instanceof Action.CompareAndSet swap) {
             if (known && !operation.known().succeeded()) {
@@ -115,16 +116,16 @@ public final class RegisterChecker {
                 // than the failed comparison does.
                 String found = valueOf(operation.known());
                 return Objects.equals(found, swap.expected())
-                        ? new Register.Swap(swap.expected(), swap.value(), false)
-                        : new Register.Seen(found);
+                        ? new RegisterModel.Swap(swap.expected(), swap.value(), false)
+                        : new RegisterModel.Seen(found);
             }
-            return new Register.Swap(swap.expected(), swap.value(), known ? Boolean.TRUE : null);
+            return new RegisterModel.Swap(swap.expected(), swap.value(), known ? Boolean.TRUE : null);
         }
         return null;
     }
 
     private static @Nullable String valueOf(Answer answer) {
-        List<Version> versions = answer.versions();
+        List<KeyVersion> versions = answer.versions();
         return versions.isEmpty() ? null : versions.get(0).value();
     }
 }

@@ -3,9 +3,9 @@ package io.lockstep.jepsen.check;
 import io.lockstep.jepsen.history.Action;
 import io.lockstep.jepsen.history.Answer;
 import io.lockstep.jepsen.history.Consistency;
+import io.lockstep.jepsen.history.KeyVersion;
 import io.lockstep.jepsen.history.Operation;
 import io.lockstep.jepsen.history.Outcome;
-import io.lockstep.jepsen.history.Version;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -26,7 +26,7 @@ public final class SessionChecker {
     private static final String NAME = "session";
 
     private final long originNanos;
-    private final Findings findings = new Findings();
+    private final ViolationCollector findings = new ViolationCollector();
     private int reads;
     private int afterOwnWrite;
     private int elsewhere;
@@ -110,7 +110,7 @@ public final class SessionChecker {
 
     private void judgeValue(Operation operation, Action.Read read, Seen seen) {
         @Nullable Long expected = seen.numbers.get(read.key());
-        List<Version> versions = operation.known().versions();
+        List<KeyVersion> versions = operation.known().versions();
         if (versions.isEmpty()) {
             if (expected != null) {
                 findings.violation(

@@ -2,9 +2,9 @@ package io.lockstep.jepsen.check;
 
 import io.lockstep.jepsen.history.Action;
 import io.lockstep.jepsen.history.Consistency;
+import io.lockstep.jepsen.history.KeyVersion;
 import io.lockstep.jepsen.history.Operation;
 import io.lockstep.jepsen.history.Outcome;
-import io.lockstep.jepsen.history.Version;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -51,14 +51,14 @@ public final class SetChecker {
     }
 
     public static CheckResult check(List<Operation> history, String prefix, long originNanos) {
-        Findings findings = new Findings();
+        ViolationCollector findings = new ViolationCollector();
         Map<String, Element> elements = new HashMap<>();
         List<Operation> scans = new ArrayList<>();
         for (Operation operation : history) {
             if (operation.action() instanceof Action.Write
                     && operation.action().key().startsWith(prefix)) {
                 if (elements.put(operation.action().key(), new Element(operation)) != null) {
-                    findings.doubt(
+                    findings.inconclusive(
                             "element %s was added twice", operation.action().key());
                 }
             } else if (isJudged(operation, prefix)) {
@@ -81,9 +81,10 @@ public final class SetChecker {
                 && scan.consistency() == Consistency.LINEARIZABLE;
     }
 
-    private static void learn(Operation scan, Map<String, Element> elements, Findings findings, long originNanos) {
+    private static void learn(
+            Operation scan, Map<String, Element> elements, ViolationCollector findings, long originNanos) {
         Set<String> shown = new HashSet<>();
-        for (Version version : scan.known().versions()) {
+        for (KeyVersion version : scan.known().versions()) {
             Element element = elements.get(version.key());
             if (!shown.add(version.key())) {
                 findings.violation("duplicate %s in %s", version.key(), scan.describe(originNanos));
@@ -119,7 +120,7 @@ public final class SetChecker {
         }
     }
 
-    private static void report(Element element, List<Operation> scans, Findings findings, long originNanos) {
+    private static void report(Element element, List<Operation> scans, ViolationCollector findings, long originNanos) {
         Operation last = scans.isEmpty() ? null : scans.get(scans.size() - 1);
         if (element.firstMissing != null) {
             boolean lost = element.lastMissing == last;
@@ -130,7 +131,7 @@ public final class SetChecker {
                     element.missing,
                     element.firstMissing.describe(originNanos));
         } else if (element.write.outcome() == Outcome.OK && element.lastPresent == null) {
-            findings.doubt("acknowledged, but no later scan covers it: %s", element.write.describe(originNanos));
+            findings.inconclusive("acknowledged, but no later scan covers it: %s", element.write.describe(originNanos));
         }
     }
 }

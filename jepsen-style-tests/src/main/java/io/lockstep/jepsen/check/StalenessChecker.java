@@ -20,7 +20,7 @@ public final class StalenessChecker {
     private final TrueStaleness staleness;
     private final long originNanos;
     private final boolean clockBeyond;
-    private final Findings findings = new Findings();
+    private final ViolationCollector findings = new ViolationCollector();
     private final List<Age> ages = new ArrayList<>();
     private int judged;
     private int understated;

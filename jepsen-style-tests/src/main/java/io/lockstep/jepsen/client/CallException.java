@@ -23,6 +23,6 @@ public final class CallException extends Exception {
 
     /** True if the node could not be reached at all. */
     public boolean neverConnected() {
-        return Errors.neverConnected(status);
+        return ErrorClassifier.neverConnected(status);
     }
 }

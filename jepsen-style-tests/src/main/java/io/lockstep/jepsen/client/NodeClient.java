@@ -20,7 +20,7 @@ import io.lockstep.api.TxnResponse;
 import io.lockstep.harness.cluster.Cluster;
 import io.lockstep.jepsen.history.Action;
 import io.lockstep.jepsen.history.Answer;
-import io.lockstep.jepsen.history.Version;
+import io.lockstep.jepsen.history.KeyVersion;
 import io.lockstep.proto.share.SharesGrpc;
 import java.util.Optional;
 import java.util.Set;
@@ -28,7 +28,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 
 /** A client of one node. Each call is sent at most once. */
-public final class NodeClient implements Caller {
+public final class NodeClient implements ClientAdapter {
     public static final long DEFAULT_DEADLINE_MILLIS = 1_500;
     private static final long HASH_DEADLINE_MILLIS = 10_000;
     private static final int MAX_ANSWER_BYTES = 64 << 20;
@@ -60,19 +60,20 @@ public final class NodeClient implements Caller {
     public Answer perform(Action action, long deadlineMillis) throws CallException {
         KVGrpc.KVBlockingStub stub = kv.withDeadlineAfter(deadlineMillis, TimeUnit.MILLISECONDS);
         try {
-            return new SharedWire(api(stub), shares.withDeadlineAfter(deadlineMillis, TimeUnit.MILLISECONDS))
+            return new SharedActionTranslator(
+                            api(stub), shares.withDeadlineAfter(deadlineMillis, TimeUnit.MILLISECONDS))
                     .perform(action);
         } catch (StatusRuntimeException e) {
-            if (Errors.neverConnected(e.getStatus())) {
+            if (ErrorClassifier.neverConnected(e.getStatus())) {
                 // Otherwise the next calls would fail untried while gRPC backs off, for up to two minutes.
                 channel.resetConnectBackoff();
             }
-            throw new CallException(Errors.outcomeOf(action, e.getStatus()), e.getStatus());
+            throw new CallException(ErrorClassifier.outcomeOf(action, e.getStatus()), e.getStatus());
         }
     }
 
-    private static Wire.Api api(KVGrpc.KVBlockingStub stub) {
-        return new Wire.Api() {
+    private static ActionTranslator.Api api(KVGrpc.KVBlockingStub stub) {
+        return new ActionTranslator.Api() {
             @Override
             public RangeResponse range(RangeRequest request) {
                 return stub.range(request);
@@ -100,7 +101,7 @@ public final class NodeClient implements Caller {
         };
     }
 
-    private Wire.Api patient() {
+    private ActionTranslator.Api withLongDeadline() {
         return api(kv.withDeadlineAfter(HASH_DEADLINE_MILLIS, TimeUnit.MILLISECONDS));
     }
 
@@ -110,8 +111,8 @@ public final class NodeClient implements Caller {
      * @param revision 0 for the newest
      */
     Answer everythingAt(long revision) {
-        return Wire.range(
-                patient(),
+        return ActionTranslator.range(
+                withLongDeadline(),
                 RangeRequest.newBuilder()
                         .setKey(ByteString.copyFrom(new byte[1]))
                         .setRangeEnd(ByteString.copyFrom(new byte[1]))
@@ -141,12 +142,16 @@ public final class NodeClient implements Caller {
     }
 
     private Set<String> keysAt(long revision) {
-        return everythingAt(revision).versions().stream().map(Version::key).collect(Collectors.toSet());
+        return everythingAt(revision).versions().stream().map(KeyVersion::key).collect(Collectors.toSet());
     }
 
     /** Reads one key from this node's own state at a revision. Thread safe. */
-    Optional<Version> stateAt(String key, long revision) {
-        return Wire.range(patient(), Wire.key(key).setSerializable(true).setRevision(revision)).versions().stream()
+    Optional<KeyVersion> stateAt(String key, long revision) {
+        return ActionTranslator.range(
+                        withLongDeadline(),
+                        ActionTranslator.key(key).setSerializable(true).setRevision(revision))
+                .versions()
+                .stream()
                 .findFirst();
     }
 

@@ -242,7 +242,9 @@ public sealed interface Action {
      * @param value null to delete the key
      */
     record Resolve(
-            String key, List<Rival> replaces, @Nullable String value) implements Action {
+            String key,
+            List<ConflictingVersion> replaces,
+            @Nullable String value) implements Action {
         public Resolve {
             replaces = List.copyOf(replaces);
         }

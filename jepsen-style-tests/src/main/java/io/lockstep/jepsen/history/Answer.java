@@ -15,10 +15,10 @@ import java.util.List;
 public record Answer(
         long revision,
         boolean succeeded,
-        List<Version> versions,
+        List<KeyVersion> versions,
         long stalenessMillis,
         Acknowledged acknowledged,
-        List<Rival> rivals) {
+        List<ConflictingVersion> rivals) {
     public static final long UNPROVEN = -1;
 
     /**
@@ -43,17 +43,21 @@ public record Answer(
 
     /** Creates an answer that lists no conflicts. */
     public Answer(
-            long revision, boolean succeeded, List<Version> versions, long stalenessMillis, Acknowledged acknowledged) {
+            long revision,
+            boolean succeeded,
+            List<KeyVersion> versions,
+            long stalenessMillis,
+            Acknowledged acknowledged) {
         this(revision, succeeded, versions, stalenessMillis, acknowledged, List.of());
     }
 
     /** Creates the answer to a read. */
-    public Answer(long revision, boolean succeeded, List<Version> versions, long stalenessMillis) {
+    public Answer(long revision, boolean succeeded, List<KeyVersion> versions, long stalenessMillis) {
         this(revision, succeeded, versions, stalenessMillis, Acknowledged.COMMITTED);
     }
 
     /** Creates an answer without a bound on staleness. */
-    public Answer(long revision, boolean succeeded, List<Version> versions) {
+    public Answer(long revision, boolean succeeded, List<KeyVersion> versions) {
         this(revision, succeeded, versions, UNPROVEN);
     }
 }

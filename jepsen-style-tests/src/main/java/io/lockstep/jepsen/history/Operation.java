@@ -107,7 +107,7 @@ public record Operation(
                             : ", not by " + known.acknowledged().missing());
         }
         if (known.versions().size() == 1) {
-            Version only = known.versions().get(0);
+            KeyVersion only = known.versions().get(0);
             text.append(", ")
                     .append(only.value())
                     .append(" (mod ")

@@ -35,8 +35,8 @@ public record Promotion(
     public record Lost(
             long revision,
             String key,
-            @Nullable Version after,
-            @Nullable Version before) {}
+            @Nullable KeyVersion after,
+            @Nullable KeyVersion before) {}
 
     public Promotion {
         lost = List.copyOf(lost);

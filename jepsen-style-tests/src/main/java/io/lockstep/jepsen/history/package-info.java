@@ -1,6 +1,6 @@
 /**
  * The history of a run: the operations that clients sent, and the answers that they got. The values are immutable, and
- * only {@link io.lockstep.jepsen.history.Recorder} is shared between threads. Workloads and checkers use this package,
+ * only {@link io.lockstep.jepsen.history.HistoryRecorder} is shared between threads. Workloads and checkers use this package,
  * which knows neither.
  */
 @NullMarked

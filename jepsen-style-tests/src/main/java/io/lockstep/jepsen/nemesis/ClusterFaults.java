@@ -6,11 +6,11 @@ import io.grpc.StatusRuntimeException;
 import io.lockstep.api.RangeRequest;
 import io.lockstep.client.ClientException;
 import io.lockstep.client.Consistency;
+import io.lockstep.harness.cluster.AdminClient;
 import io.lockstep.harness.cluster.Cluster;
 import io.lockstep.harness.cluster.NodeStatus;
-import io.lockstep.harness.cluster.Operator;
-import io.lockstep.harness.disk.Syncs;
-import io.lockstep.harness.process.Pause;
+import io.lockstep.harness.disk.FsyncFaultInjector;
+import io.lockstep.harness.process.Wait;
 import io.lockstep.harness.server.ServerKind;
 import io.lockstep.jepsen.client.NodeClient;
 import java.io.IOException;
@@ -53,7 +53,7 @@ final class ClusterFaults {
      * Repeats an attempt until it succeeds, because a cluster that has just lost a member rejects many requests.
      * Returns an empty string, or the text {@code otherwise} on timeout.
      */
-    static String within(Duration timeout, String otherwise, Attempt attempt) {
+    static String retryWithin(Duration timeout, String otherwise, Attempt attempt) {
         long deadline = System.nanoTime() + timeout.toNanos();
         String why = "";
         while (System.nanoTime() - deadline < 0) {
@@ -64,7 +64,7 @@ final class ClusterFaults {
             } catch (StatusRuntimeException | ClientException | IOException e) {
                 why = ": " + e.getMessage();
             }
-            Pause.millis(RETRY_MILLIS);
+            Wait.millis(RETRY_MILLIS);
         }
         return otherwise + why;
     }
@@ -93,12 +93,12 @@ final class ClusterFaults {
     static Fault halves(Cluster cluster, List<Integer> all) {
         Fault gone = replaceDead(cluster, all);
         List<Integer> rest = all.subList(1, all.size());
-        Fault apart = NetworkFaults.apart(cluster, rest.subList(0, rest.size() / 2));
+        Fault apart = NetworkFaults.partition(cluster, rest.subList(0, rest.size() / 2));
         return Fault.of(() -> gone.begin().and(apart.begin()), () -> apart.end().and(gone.end()));
     }
 
     static String awaitEnd(Cluster cluster, int node) throws IOException {
-        return within(TIMEOUT, "n" + node + " is still running after its removal", () -> !cluster.isAlive(node));
+        return retryWithin(TIMEOUT, "n" + node + " is still running after its removal", () -> !cluster.isAlive(node));
     }
 
     private static Fault leave(Cluster cluster, int node, boolean dead) {
@@ -106,16 +106,16 @@ final class ClusterFaults {
                 () -> {
                     long member = member(cluster, node);
                     String killed = dead ? cluster.kill(List.of(node)) : "";
-                    cluster.excuse(List.of(node));
+                    cluster.allowExit(List.of(node));
                     return ProblemList.of(
                             killed, remove(cluster, neighbour(cluster, node), node, member), awaitEnd(cluster, node));
                 },
-                () -> comeBack(cluster, neighbour(cluster, node), node));
+                () -> rejoin(cluster, neighbour(cluster, node), node));
     }
 
     /** Returns the member id of a running node. Retries, because on a busy machine the node may not answer at once. */
     static long member(Cluster cluster, int node) {
-        return Pause.poll(TIMEOUT, RETRY_MILLIS, () -> cluster.health().status(node), Optional::isPresent)
+        return Wait.poll(TIMEOUT, RETRY_MILLIS, () -> cluster.health().status(node), Optional::isPresent)
                 .map(NodeStatus::member)
                 .orElseThrow(() -> new IllegalStateException("n" + node + " does not report its member id"));
     }
@@ -134,8 +134,8 @@ final class ClusterFaults {
 
     /** @param other the node that receives the request */
     static String remove(Cluster cluster, int other, int node, long member) throws IOException {
-        cluster.leaves(node, System.nanoTime());
-        return within(TIMEOUT, "n" + node + " was not removed", () -> {
+        cluster.recordRemoval(node, System.nanoTime());
+        return retryWithin(TIMEOUT, "n" + node + " was not removed", () -> {
             if (isMember(cluster, other, node)) {
                 cluster.operator(other).ask(client -> client.cluster().remove(member));
             }
@@ -148,8 +148,8 @@ final class ClusterFaults {
      *
      * @param other the node that receives the request
      */
-    static ProblemList comeBack(Cluster cluster, int other, int node) throws IOException {
-        String added = within(TIMEOUT, "n" + node + " was not added", () -> {
+    static ProblemList rejoin(Cluster cluster, int other, int node) throws IOException {
+        String added = retryWithin(TIMEOUT, "n" + node + " was not added", () -> {
             if (!isMember(cluster, other, node)) {
                 cluster.operator(other).ask(client -> client.cluster().add(List.of(cluster.peerUrl(node)), false));
             }
@@ -160,7 +160,7 @@ final class ClusterFaults {
     }
 
     static String awaitLeader(Cluster cluster, int node) {
-        return within(
+        return retryWithin(
                 Nemesis.RECOVERY,
                 "n" + node + " finds no leader",
                 () -> cluster.health()
@@ -171,7 +171,7 @@ final class ClusterFaults {
 
     /** Waits until all new members are voters. etcd lacks the metric for this, but makes them voters at once. */
     static String awaitVotes(Cluster cluster) {
-        return within(Nemesis.RECOVERY, "a new member has no vote", () -> {
+        return retryWithin(Nemesis.RECOVERY, "a new member has no vote", () -> {
             Optional<Integer> leader = cluster.health().leader();
             return leader.isPresent() && metric(cluster, leader.get(), CHANGING) == 0;
         });
@@ -192,14 +192,14 @@ final class ClusterFaults {
         return new Fault() {
             @Override
             public ProblemList begin() throws IOException {
-                int leader = Aim.leader(cluster);
+                int leader = FaultTarget.leader(cluster);
                 int next = 1 + leader % cluster.size();
                 long member = member(cluster, next);
-                return ProblemList.of(within(TIMEOUT, "n" + next + " does not lead", () -> {
+                return ProblemList.of(retryWithin(TIMEOUT, "n" + next + " does not lead", () -> {
                     if (cluster.health().leader().equals(Optional.of(next))) {
                         return true;
                     }
-                    cluster.operator(Aim.leader(cluster))
+                    cluster.operator(FaultTarget.leader(cluster))
                             .ask(client -> client.maintenance()
                                     .moveLeader(client.endpoints().get(0), member));
                     return false;
@@ -207,11 +207,11 @@ final class ClusterFaults {
             }
 
             @Override
-            public ProblemList last(long millis) throws IOException {
+            public ProblemList sustain(long millis) throws IOException {
                 ProblemList problems = ProblemList.NONE;
                 long endNanos = System.nanoTime() + millis * 1_000_000;
                 while (System.nanoTime() - endNanos < 0) {
-                    Pause.millis(BETWEEN_MOVES_MILLIS);
+                    Wait.millis(BETWEEN_MOVES_MILLIS);
                     problems = problems.and(begin());
                 }
                 return problems;
@@ -229,7 +229,7 @@ final class ClusterFaults {
         return Fault.of(
                 () -> {
                     List<Long> revisions = new ArrayList<>();
-                    String silent = within(TIMEOUT, "not every node has a history to compact", () -> {
+                    String silent = retryWithin(TIMEOUT, "not every node has a history to compact", () -> {
                         revisions.clear();
                         nodes.forEach(node -> cluster.health()
                                 .status(node)
@@ -241,8 +241,8 @@ final class ClusterFaults {
                     if (!silent.isEmpty()) {
                         return ProblemList.of(silent);
                     }
-                    Pause.millis(HEARD_MILLIS);
-                    int leader = Aim.leader(cluster);
+                    Wait.millis(HEARD_MILLIS);
+                    int leader = FaultTarget.leader(cluster);
                     long revision = lastDeletion(cluster, leader, Collections.min(revisions));
                     cluster.compact(leader, revision);
                     boolean gone = isCompacted(cluster.operator(leader), revision - 1);
@@ -253,7 +253,7 @@ final class ClusterFaults {
                 () -> ProblemList.NONE);
     }
 
-    private static boolean isCompacted(Operator operator, long revision) {
+    private static boolean isCompacted(AdminClient operator, long revision) {
         RangeRequest read = RangeRequest.newBuilder()
                 .setKey(ByteString.copyFromUtf8("k"))
                 .setRevision(revision)
@@ -279,17 +279,17 @@ final class ClusterFaults {
     }
 
     /** Partitions a follower until the others have truncated the entries that it needs: it then gets a snapshot. */
-    static Fault away(Cluster cluster, List<Integer> nodes) {
-        return new Away(cluster, nodes);
+    static Fault laggingFollower(Cluster cluster, List<Integer> nodes) {
+        return new LaggingFollower(cluster, nodes);
     }
 
     /** Makes a follower need a snapshot, and crashes it at the moment when the snapshot becomes its state. */
-    static FaultKind.Maker crashAtInstall(Syncs.Point point) {
-        return (cluster, nodes) -> new Away(cluster, nodes) {
+    static FaultKind.Factory crashAtInstall(FsyncFaultInjector.CrashPoint point) {
+        return (cluster, nodes) -> new LaggingFollower(cluster, nodes) {
             @Override
             ProblemList comeBack(Fault apart) throws IOException {
-                cluster.excuse(nodes);
-                nodes.forEach(node -> cluster.equipment().syncs().crash(cluster.name(node), point, LIVE_STATE));
+                cluster.allowExit(nodes);
+                nodes.forEach(node -> cluster.injectors().syncs().crash(cluster.name(node), point, LIVE_STATE));
                 return apart.end()
                         .and(ProcessFaults.awaitCrash(cluster, nodes, point))
                         .and(ProcessFaults.restoreSyncs(cluster, nodes))
@@ -301,14 +301,14 @@ final class ClusterFaults {
     /**
      * Makes a follower need a snapshot, and damages that snapshot. The follower must reject it and get an intact one.
      */
-    static FaultKind.Maker awayWithSnapshot(FileDamage.Way way) {
-        return (cluster, nodes) -> new Away(cluster, nodes) {
+    static FaultKind.Factory corruptSnapshot(FileCorruption.Way way) {
+        return (cluster, nodes) -> new LaggingFollower(cluster, nodes) {
             @Override
             ProblemList comeBack(Fault apart) throws IOException {
                 int node = nodes.get(0);
                 List<Integer> others =
                         cluster.nodes().stream().filter(other -> other != node).toList();
-                SnapshotDamage damage = new SnapshotDamage(cluster, others, way);
+                SnapshotCorruption damage = new SnapshotCorruption(cluster, others, way);
                 long refusedBefore = timesPrinted(cluster, node, ARRIVED_DAMAGED);
                 ProblemList problems;
                 try {
@@ -318,12 +318,12 @@ final class ClusterFaults {
                 }
                 try {
                     problems = problems.and(
-                            within(REFUSAL, "n" + node + " accepted a damaged snapshot, or was sent none", () -> {
+                            retryWithin(REFUSAL, "n" + node + " accepted a damaged snapshot, or was sent none", () -> {
                                 damage.inflict();
                                 return timesPrinted(cluster, node, ARRIVED_DAMAGED) > refusedBefore;
                             }));
                 } finally {
-                    damage.mend();
+                    damage.repair();
                 }
                 return problems.and(awaitInstalled());
             }
@@ -337,7 +337,7 @@ final class ClusterFaults {
         }
     }
 
-    private static class Away implements Fault {
+    private static class LaggingFollower implements Fault {
         /** This timeout is long because an etcd member must miss thousands of entries. */
         private static final Duration TIMEOUT = Duration.ofSeconds(90);
         /** How many entries to add between two pauses. The members need time to take their snapshots. */
@@ -349,10 +349,10 @@ final class ClusterFaults {
         private final ServerKind.Snapshots snapshots;
         private double installedBefore;
 
-        Away(Cluster cluster, List<Integer> nodes) {
+        LaggingFollower(Cluster cluster, List<Integer> nodes) {
             this.cluster = cluster;
             this.node = nodes.get(0);
-            this.apart = NetworkFaults.apart(cluster, nodes);
+            this.apart = NetworkFaults.partition(cluster, nodes);
             this.snapshots = cluster.kind().snapshots();
         }
 
@@ -367,11 +367,11 @@ final class ClusterFaults {
          * itself, because clients that wait for the absent member write little.
          */
         @Override
-        public final ProblemList last(long millis) throws IOException {
+        public final ProblemList sustain(long millis) throws IOException {
             long behind =
                     cluster.health().status(node).map(NodeStatus::logIndex).orElse(0L);
-            Pause.millis(millis);
-            return ProblemList.of(within(TIMEOUT, "too little was written for a snapshot", () -> {
+            Wait.millis(millis);
+            return ProblemList.of(retryWithin(TIMEOUT, "too little was written for a snapshot", () -> {
                 Optional<Integer> leader = cluster.health().leader();
                 leader.ifPresent(other -> cluster.health().padLog(other, PADDING));
                 return leader.flatMap(cluster.health()::status)
@@ -391,7 +391,7 @@ final class ClusterFaults {
         }
 
         final String awaitInstalled() throws IOException {
-            return within(
+            return retryWithin(
                     TIMEOUT,
                     "n" + node + " came back without a snapshot",
                     () -> metric(cluster, node, snapshots.installed()) > installedBefore);

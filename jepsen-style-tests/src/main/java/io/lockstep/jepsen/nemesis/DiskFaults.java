@@ -2,9 +2,9 @@ package io.lockstep.jepsen.nemesis;
 
 import io.lockstep.api.AlarmMember;
 import io.lockstep.client.ClientException;
+import io.lockstep.harness.cluster.AdminClient;
 import io.lockstep.harness.cluster.Cluster;
-import io.lockstep.harness.cluster.Operator;
-import io.lockstep.harness.process.Pause;
+import io.lockstep.harness.process.Wait;
 import java.io.IOException;
 import java.util.List;
 
@@ -38,12 +38,12 @@ final class DiskFaults {
     static Fault full(Cluster cluster, List<Integer> nodes) {
         return Fault.of(
                 () -> {
-                    cluster.excuse(nodes);
+                    cluster.allowExit(nodes);
                     return ProblemList.ofEach(nodes, node -> cluster.disk(node).fill());
                 },
                 () -> {
                     for (int node : nodes) {
-                        cluster.disk(node).empty();
+                        cluster.disk(node).freeSpace();
                     }
                     return ProblemList.of(cluster.start(nodes), disarm(cluster));
                 });
@@ -54,8 +54,8 @@ final class DiskFaults {
      */
     private static String disarm(Cluster cluster) {
         for (int attempt = 0; attempt < DISARM_ATTEMPTS; attempt++) {
-            Pause.millis(DISARM_RETRY_MILLIS);
-            Operator operator = cluster.operator(1 + attempt % cluster.size());
+            Wait.millis(DISARM_RETRY_MILLIS);
+            AdminClient operator = cluster.operator(1 + attempt % cluster.size());
             try {
                 boolean ready = cluster.health().awaitReady(Nemesis.RECOVERY).isEmpty();
                 List<AlarmMember> alarms =
@@ -85,8 +85,8 @@ final class DiskFaults {
     static Fault readOnly(Cluster cluster, List<Integer> nodes) {
         return Fault.of(
                 () -> {
-                    cluster.excuse(nodes);
-                    return ProblemList.ofEach(nodes, node -> cluster.disk(node).breakDown());
+                    cluster.allowExit(nodes);
+                    return ProblemList.ofEach(nodes, node -> cluster.disk(node).makeReadOnly());
                 },
                 () -> {
                     cluster.kill(nodes); // some nodes have already exited
@@ -95,10 +95,10 @@ final class DiskFaults {
                 });
     }
 
-    static FaultKind.Maker slow(long delayMillis) {
+    static FaultKind.Factory slow(long delayMillis) {
         return (cluster, nodes) -> Fault.of(
                 () -> {
-                    nodes.forEach(node -> cluster.equipment().syncs().delay(cluster.name(node), delayMillis));
+                    nodes.forEach(node -> cluster.injectors().syncs().delay(cluster.name(node), delayMillis));
                     return ProblemList.NONE;
                 },
                 () -> ProcessFaults.restoreSyncs(cluster, nodes));
@@ -107,8 +107,8 @@ final class DiskFaults {
     static Fault failingSyncs(Cluster cluster, List<Integer> nodes) {
         return Fault.of(
                 () -> {
-                    cluster.excuse(nodes);
-                    nodes.forEach(node -> cluster.equipment().syncs().fail(cluster.name(node)));
+                    cluster.allowExit(nodes);
+                    nodes.forEach(node -> cluster.injectors().syncs().fail(cluster.name(node)));
                     return ProblemList.NONE;
                 },
                 () -> ProcessFaults.restoreSyncs(cluster, nodes).and(cluster.start(nodes)));

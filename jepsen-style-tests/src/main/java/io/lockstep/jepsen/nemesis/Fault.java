@@ -1,13 +1,13 @@
 package io.lockstep.jepsen.nemesis;
 
-import io.lockstep.harness.process.Pause;
+import io.lockstep.harness.process.Wait;
 import io.lockstep.jepsen.history.Promotion;
-import io.lockstep.jepsen.history.Restore;
+import io.lockstep.jepsen.history.SiteRestore;
 import java.io.IOException;
 import java.util.List;
 
 /**
- * One fault, created for one step of a plan. The methods {@link #begin}, {@link #last} and {@link #end} verify their
+ * One fault, created for one step of a plan. The methods {@link #begin}, {@link #sustain} and {@link #end} verify their
  * effect, and return the problems that they found.
  */
 interface Fault {
@@ -15,8 +15,8 @@ interface Fault {
     ProblemList begin() throws IOException;
 
     /** Keeps the fault in effect for this long, or longer if the fault needs it. */
-    default ProblemList last(long millis) throws IOException {
-        Pause.millis(millis);
+    default ProblemList sustain(long millis) throws IOException {
+        Wait.millis(millis);
         return ProblemList.NONE;
     }
 
@@ -34,17 +34,17 @@ interface Fault {
     }
 
     /** Returns the restores of a sharing site that this fault has made. Call it after {@link #end}. */
-    default List<Restore> restores() {
+    default List<SiteRestore> restores() {
         return List.of();
     }
 
     /** One phase of a fault, which verifies its effect. */
-    interface Deed {
+    interface Phase {
         ProblemList run() throws IOException;
     }
 
     /** Returns a fault that needs only one phase to begin and one to end. */
-    static Fault of(Deed begin, Deed end) {
+    static Fault of(Phase begin, Phase end) {
         return new Fault() {
             @Override
             public ProblemList begin() throws IOException {

@@ -1,10 +1,10 @@
 package io.lockstep.jepsen.nemesis;
 
 import io.lockstep.harness.cluster.Cluster;
-import io.lockstep.harness.disk.Syncs;
-import io.lockstep.harness.disk.Syncs.Point;
-import io.lockstep.harness.network.Links.Trouble;
-import io.lockstep.harness.process.Gear;
+import io.lockstep.harness.disk.FsyncFaultInjector;
+import io.lockstep.harness.disk.FsyncFaultInjector.CrashPoint;
+import io.lockstep.harness.network.PacketFaultInjector.PacketFault;
+import io.lockstep.harness.process.ClusterFeature;
 import io.lockstep.harness.server.ServerKind;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -23,105 +23,107 @@ import java.util.stream.Stream;
  * line.
  */
 public enum FaultKind {
-    PARTITION_HALVES(Group.PARTITION, Aim.MINORITY, true, NetworkFaults::apart),
-    PARTITION_LEADER(Group.PARTITION, Aim.LEADER, true, NetworkFaults::apart),
-    PARTITION_ONE_WAY_IN(Group.PARTITION, Aim.LEADER_OR_ONE, true, NetworkFaults::deaf),
-    PARTITION_ONE_WAY_OUT(Group.PARTITION, Aim.LEADER_OR_ONE, true, NetworkFaults::mute),
-    PARTITION_BRIDGE(Group.PARTITION, Aim.ALL, true, NetworkFaults::bridge),
+    PARTITION_HALVES(Group.PARTITION, FaultTarget.MINORITY, true, NetworkFaults::partition),
+    PARTITION_LEADER(Group.PARTITION, FaultTarget.LEADER, true, NetworkFaults::partition),
+    PARTITION_ONE_WAY_IN(Group.PARTITION, FaultTarget.LEADER_OR_ONE, true, NetworkFaults::dropInbound),
+    PARTITION_ONE_WAY_OUT(Group.PARTITION, FaultTarget.LEADER_OR_ONE, true, NetworkFaults::dropOutbound),
+    PARTITION_BRIDGE(Group.PARTITION, FaultTarget.ALL, true, NetworkFaults::bridge),
     /** This fault needs five nodes, because in a ring of three no link is cut. */
-    PARTITION_RING(Group.RING, Aim.ALL, true, NetworkFaults::ring),
-    LINK_FLAP(Group.LINK, Aim.LEADER_OR_ONE, true, NetworkFaults::flap),
+    PARTITION_RING(Group.RING, FaultTarget.ALL, true, NetworkFaults::ring),
+    LINK_FLAP(Group.LINK, FaultTarget.LEADER_OR_ONE, true, NetworkFaults::flap),
 
-    PACKETS_DELAYED(Group.PACKETS, Aim.LEADER_OR_ONE, true, NetworkFaults.trouble(Trouble.DELAY)),
-    PACKETS_LOST(Group.PACKETS, Aim.LEADER_OR_ONE, true, NetworkFaults.trouble(Trouble.LOSS)),
-    PACKETS_DOUBLED(Group.PACKETS, Aim.ALL, true, NetworkFaults.trouble(Trouble.DUPLICATION)),
-    PACKETS_REORDERED(Group.PACKETS, Aim.ALL, true, NetworkFaults.trouble(Trouble.REORDERING)),
-    PACKETS_DAMAGED(Group.PACKETS, Aim.LEADER_OR_ONE, true, NetworkFaults.trouble(Trouble.CORRUPTION)),
+    PACKETS_DELAYED(Group.PACKETS, FaultTarget.LEADER_OR_ONE, true, NetworkFaults.packets(PacketFault.DELAY)),
+    PACKETS_LOST(Group.PACKETS, FaultTarget.LEADER_OR_ONE, true, NetworkFaults.packets(PacketFault.LOSS)),
+    PACKETS_DOUBLED(Group.PACKETS, FaultTarget.ALL, true, NetworkFaults.packets(PacketFault.DUPLICATION)),
+    PACKETS_REORDERED(Group.PACKETS, FaultTarget.ALL, true, NetworkFaults.packets(PacketFault.REORDERING)),
+    PACKETS_DAMAGED(Group.PACKETS, FaultTarget.LEADER_OR_ONE, true, NetworkFaults.packets(PacketFault.CORRUPTION)),
 
-    KILL_LEADER(Group.KILL, Aim.LEADER, true, ProcessFaults::kill),
-    KILL_ONE(Group.KILL, Aim.ONE, true, ProcessFaults::kill),
-    KILL_MINORITY(Group.KILL, Aim.MINORITY, true, ProcessFaults::kill),
-    KILL_MAJORITY(Group.KILL, Aim.MAJORITY, false, ProcessFaults::kill),
-    KILL_ALL(Group.KILL, Aim.ALL, false, ProcessFaults::kill),
+    KILL_LEADER(Group.KILL, FaultTarget.LEADER, true, ProcessFaults::kill),
+    KILL_ONE(Group.KILL, FaultTarget.ONE, true, ProcessFaults::kill),
+    KILL_MINORITY(Group.KILL, FaultTarget.MINORITY, true, ProcessFaults::kill),
+    KILL_MAJORITY(Group.KILL, FaultTarget.MAJORITY, false, ProcessFaults::kill),
+    KILL_ALL(Group.KILL, FaultTarget.ALL, false, ProcessFaults::kill),
 
-    PAUSE_LEADER(Group.PAUSE, Aim.LEADER, true, ProcessFaults::pause),
-    PAUSE_ONE(Group.PAUSE, Aim.ONE, true, ProcessFaults::pause),
-    PAUSE_MINORITY(Group.PAUSE, Aim.MINORITY, true, ProcessFaults::pause),
-    PAUSE_MAJORITY(Group.PAUSE, Aim.MAJORITY, false, ProcessFaults::pause),
-    PAUSE_ALL(Group.PAUSE, Aim.ALL, false, ProcessFaults::pause),
+    PAUSE_LEADER(Group.PAUSE, FaultTarget.LEADER, true, ProcessFaults::pause),
+    PAUSE_ONE(Group.PAUSE, FaultTarget.ONE, true, ProcessFaults::pause),
+    PAUSE_MINORITY(Group.PAUSE, FaultTarget.MINORITY, true, ProcessFaults::pause),
+    PAUSE_MAJORITY(Group.PAUSE, FaultTarget.MAJORITY, false, ProcessFaults::pause),
+    PAUSE_ALL(Group.PAUSE, FaultTarget.ALL, false, ProcessFaults::pause),
 
-    POWER_ONE(Group.POWER, Aim.ONE, true, DiskFaults::power),
-    POWER_MINORITY(Group.POWER, Aim.MINORITY, true, DiskFaults::power),
-    POWER_ALL(Group.POWER, Aim.ALL, false, DiskFaults::power),
+    POWER_ONE(Group.POWER, FaultTarget.ONE, true, DiskFaults::power),
+    POWER_MINORITY(Group.POWER, FaultTarget.MINORITY, true, DiskFaults::power),
+    POWER_ALL(Group.POWER, FaultTarget.ALL, false, DiskFaults::power),
 
-    RESTART_ROLLING(Group.RESTART, Aim.ALL, true, ProcessFaults::restart),
-    CRASH_BEFORE_SYNC(Group.CRASH, Aim.LEADER_OR_ONE, true, ProcessFaults.crash(Point.BEFORE_SYNC)),
-    CRASH_AFTER_SYNC(Group.CRASH, Aim.LEADER_OR_ONE, true, ProcessFaults.crash(Point.AFTER_SYNC)),
-    CRASH_BEFORE_RENAME(Group.CRASH, Aim.LEADER_OR_ONE, true, ProcessFaults.crash(Point.BEFORE_RENAME)),
-    CRASH_AFTER_RENAME(Group.CRASH, Aim.LEADER_OR_ONE, true, ProcessFaults.crash(Point.AFTER_RENAME)),
-    CRASH_BEFORE_INSTALL(Group.CRASH, Aim.FOLLOWER, true, ClusterFaults.crashAtInstall(Point.BEFORE_RENAME)),
-    CRASH_AFTER_INSTALL(Group.CRASH, Aim.FOLLOWER, true, ClusterFaults.crashAtInstall(Point.AFTER_RENAME)),
+    RESTART_ROLLING(Group.RESTART, FaultTarget.ALL, true, ProcessFaults::restart),
+    CRASH_BEFORE_SYNC(Group.CRASH, FaultTarget.LEADER_OR_ONE, true, ProcessFaults.crash(CrashPoint.BEFORE_SYNC)),
+    CRASH_AFTER_SYNC(Group.CRASH, FaultTarget.LEADER_OR_ONE, true, ProcessFaults.crash(CrashPoint.AFTER_SYNC)),
+    CRASH_BEFORE_RENAME(Group.CRASH, FaultTarget.LEADER_OR_ONE, true, ProcessFaults.crash(CrashPoint.BEFORE_RENAME)),
+    CRASH_AFTER_RENAME(Group.CRASH, FaultTarget.LEADER_OR_ONE, true, ProcessFaults.crash(CrashPoint.AFTER_RENAME)),
+    CRASH_BEFORE_INSTALL(
+            Group.CRASH, FaultTarget.FOLLOWER, true, ClusterFaults.crashAtInstall(CrashPoint.BEFORE_RENAME)),
+    CRASH_AFTER_INSTALL(Group.CRASH, FaultTarget.FOLLOWER, true, ClusterFaults.crashAtInstall(CrashPoint.AFTER_RENAME)),
 
     /** One full disk raises an alarm that makes every member refuse writes. */
-    DISK_FULL(Group.DISK, Aim.ONE, false, DiskFaults::full),
+    DISK_FULL(Group.DISK, FaultTarget.ONE, false, DiskFaults::full),
     /** Every write to the file system waits. */
-    DISK_FROZEN(Group.DISK, Aim.LEADER_OR_ONE, true, DiskFaults::frozen),
+    DISK_FROZEN(Group.DISK, FaultTarget.LEADER_OR_ONE, true, DiskFaults::frozen),
     /** Writes reach the page cache, but every fsync hangs. */
-    DISK_HUNG(Group.DISK, Aim.LEADER, true, DiskFaults.slow(Syncs.UNTIL_RESTORED)),
+    DISK_HUNG(Group.DISK, FaultTarget.LEADER, true, DiskFaults.slow(FsyncFaultInjector.UNTIL_RESTORED)),
     /** Each fsync takes longer than a client waits, but not so long that the disk seems to hang. */
-    DISK_CRAWLS(Group.DISK, Aim.LEADER, true, DiskFaults.slow(1_500)),
-    DISK_READ_ONLY(Group.DISK, Aim.LEADER_OR_ONE, true, DiskFaults::readOnly),
-    DISK_SLOW(Group.DISK, Aim.LEADER_OR_ONE, true, DiskFaults.slow(150)),
-    DISK_SYNC_FAILS(Group.DISK, Aim.LEADER_OR_ONE, true, DiskFaults::failingSyncs),
+    DISK_CRAWLS(Group.DISK, FaultTarget.LEADER, true, DiskFaults.slow(1_500)),
+    DISK_READ_ONLY(Group.DISK, FaultTarget.LEADER_OR_ONE, true, DiskFaults::readOnly),
+    DISK_SLOW(Group.DISK, FaultTarget.LEADER_OR_ONE, true, DiskFaults.slow(150)),
+    DISK_SYNC_FAILS(Group.DISK, FaultTarget.LEADER_OR_ONE, true, DiskFaults::failingSyncs),
 
-    DAMAGE_LOG(Group.DAMAGE, Aim.MINORITY, true, Damage.flip(Damage.Part.LOG)),
-    DAMAGE_LOG_END(Group.DAMAGE, Aim.MINORITY, true, Damage.cut(Damage.Part.LOG)),
-    DAMAGE_STATE(Group.DAMAGE, Aim.MINORITY, true, Damage.flip(Damage.Part.STATE)),
-    DAMAGE_STATE_END(Group.DAMAGE, Aim.MINORITY, true, Damage.cut(Damage.Part.STATE)),
-    DAMAGE_SNAPSHOT(Group.DAMAGE, Aim.FOLLOWER, true, ClusterFaults.awayWithSnapshot(FileDamage.Way.FLIP)),
-    DAMAGE_SNAPSHOT_END(Group.DAMAGE, Aim.FOLLOWER, true, ClusterFaults.awayWithSnapshot(FileDamage.Way.CUT)),
-    DISK_EMPTIED(Group.DAMAGE, Aim.MINORITY, true, Damage::emptied),
-    LAST_COPY_DAMAGED(Group.DAMAGE, Aim.ALL, false, LastCopy::damaged),
-    LAST_COPY_EMPTIED(Group.DAMAGE, Aim.ALL, false, LastCopy::emptied),
+    DAMAGE_LOG(Group.DAMAGE, FaultTarget.MINORITY, true, DataCorruptionFault.flip(DataCorruptionFault.Part.LOG)),
+    DAMAGE_LOG_END(Group.DAMAGE, FaultTarget.MINORITY, true, DataCorruptionFault.cut(DataCorruptionFault.Part.LOG)),
+    DAMAGE_STATE(Group.DAMAGE, FaultTarget.MINORITY, true, DataCorruptionFault.flip(DataCorruptionFault.Part.STATE)),
+    DAMAGE_STATE_END(Group.DAMAGE, FaultTarget.MINORITY, true, DataCorruptionFault.cut(DataCorruptionFault.Part.STATE)),
+    DAMAGE_SNAPSHOT(Group.DAMAGE, FaultTarget.FOLLOWER, true, ClusterFaults.corruptSnapshot(FileCorruption.Way.FLIP)),
+    DAMAGE_SNAPSHOT_END(
+            Group.DAMAGE, FaultTarget.FOLLOWER, true, ClusterFaults.corruptSnapshot(FileCorruption.Way.CUT)),
+    DISK_EMPTIED(Group.DAMAGE, FaultTarget.MINORITY, true, DataCorruptionFault::emptied),
+    LAST_COPY_DAMAGED(Group.DAMAGE, FaultTarget.ALL, false, LastReplicaLossFault::damaged),
+    LAST_COPY_EMPTIED(Group.DAMAGE, FaultTarget.ALL, false, LastReplicaLossFault::emptied),
 
-    MEMBER_REPLACED(Group.MEMBERS, Aim.ONE, true, ClusterFaults::replaceDead),
-    MEMBER_REMOVED(Group.MEMBERS, Aim.LEADER_OR_ONE, true, ClusterFaults::removeAlive),
-    MEMBERS_HALVED(Group.MEMBERS, Aim.ALL, false, ClusterFaults::halves),
-    MEMBERS_AT_ONCE(Group.MEMBERS, Aim.LEADER, false, TwoAtOnce::new),
-    LEADER_MOVES(Group.MOVES, Aim.LEADER, true, ClusterFaults::moveLeader),
-    COMPACTION(Group.COMPACT, Aim.ALL, true, ClusterFaults::compact),
-    AWAY_FOLLOWER(Group.SNAPSHOT, Aim.FOLLOWER, true, ClusterFaults::away),
+    MEMBER_REPLACED(Group.MEMBERS, FaultTarget.ONE, true, ClusterFaults::replaceDead),
+    MEMBER_REMOVED(Group.MEMBERS, FaultTarget.LEADER_OR_ONE, true, ClusterFaults::removeAlive),
+    MEMBERS_HALVED(Group.MEMBERS, FaultTarget.ALL, false, ClusterFaults::halves),
+    MEMBERS_AT_ONCE(Group.MEMBERS, FaultTarget.LEADER, false, ConcurrentMemberRemovalFault::new),
+    LEADER_MOVES(Group.MOVES, FaultTarget.LEADER, true, ClusterFaults::moveLeader),
+    COMPACTION(Group.COMPACT, FaultTarget.ALL, true, ClusterFaults::compact),
+    AWAY_FOLLOWER(Group.SNAPSHOT, FaultTarget.FOLLOWER, true, ClusterFaults::laggingFollower),
 
-    STOP_AT_STEPS(Group.STOPS, Aim.ALL, false, ProcessFaults::stops),
-    CLOCK_SLOW(Group.CLOCK, Aim.FOLLOWER, true, ProcessFaults.clockRate(0.82)),
-    CLOCK_FAST(Group.CLOCK, Aim.FOLLOWER, true, ProcessFaults.clockRate(1.2)),
+    STOP_AT_STEPS(Group.STOPS, FaultTarget.ALL, false, ProcessFaults::stops),
+    CLOCK_SLOW(Group.CLOCK, FaultTarget.FOLLOWER, true, ProcessFaults.clockRate(0.82)),
+    CLOCK_FAST(Group.CLOCK, FaultTarget.FOLLOWER, true, ProcessFaults.clockRate(1.2)),
     /** The leader's clock matters because it decides when leases expire. */
-    CLOCK_SLOW_LEADER(Group.CLOCK, Aim.LEADER, true, ProcessFaults.clockRateWhileConnected(0.82)),
-    CLOCK_FAST_LEADER(Group.CLOCK, Aim.LEADER, true, ProcessFaults.clockRateWhileConnected(1.2)),
-    CLOCK_AHEAD(Group.WALL, Aim.LEADER, true, ProcessFaults.wall(Duration.ofMinutes(1))),
-    CLOCK_BEHIND(Group.WALL, Aim.MINORITY, true, ProcessFaults.wall(Duration.ofHours(-1))),
+    CLOCK_SLOW_LEADER(Group.CLOCK, FaultTarget.LEADER, true, ProcessFaults.clockRateWhileConnected(0.82)),
+    CLOCK_FAST_LEADER(Group.CLOCK, FaultTarget.LEADER, true, ProcessFaults.clockRateWhileConnected(1.2)),
+    CLOCK_AHEAD(Group.WALL, FaultTarget.LEADER, true, ProcessFaults.wall(Duration.ofMinutes(1))),
+    CLOCK_BEHIND(Group.WALL, FaultTarget.MINORITY, true, ProcessFaults.wall(Duration.ofHours(-1))),
     /** A follower's clock is slower than {@code --max-clock-drift} allows. */
-    CLOCK_BEYOND(Group.CLOCK_TOO_SLOW, Aim.FOLLOWER, true, ProcessFaults.clockRate(0.5)),
+    CLOCK_BEYOND(Group.CLOCK_TOO_SLOW, FaultTarget.FOLLOWER, true, ProcessFaults.clockRate(0.5)),
     /**
      * A leader with a slow clock notices late that it has lost its followers. Linearizability must not depend on that.
      */
-    CLOCK_BEYOND_LEADER(Group.CLOCK_TOO_SLOW, Aim.LEADER, true, ProcessFaults.clockRate(0.5)),
+    CLOCK_BEYOND_LEADER(Group.CLOCK_TOO_SLOW, FaultTarget.LEADER, true, ProcessFaults.clockRate(0.5)),
     /** The leader's clock is too slow while two members are removed at once. */
     CLOCK_BEYOND_REMOVALS(
             Group.CLOCK_TOO_SLOW,
-            Aim.LEADER,
+            FaultTarget.LEADER,
             false,
-            Together.onSame(ProcessFaults.clockRateWhileConnected(0.5), TwoAtOnce::new)),
+            CombinedFault.onSame(ProcessFaults.clockRateWhileConnected(0.5), ConcurrentMemberRemovalFault::new)),
 
-    KILL_IN_PARTITION(Group.MIXED, Aim.ALL, false, Together.of(PARTITION_LEADER, KILL_ONE)),
-    PAUSE_IN_LOSS(Group.MIXED, Aim.ALL, false, Together.of(PACKETS_LOST, PAUSE_ONE)),
-    MOVES_IN_DELAY(Group.MIXED, Aim.ALL, true, Together.of(PACKETS_DELAYED, LEADER_MOVES)),
-    RESTART_IN_DISORDER(Group.MIXED, Aim.ALL, true, Together.of(PACKETS_REORDERED, RESTART_ROLLING)),
+    KILL_IN_PARTITION(Group.MIXED, FaultTarget.ALL, false, CombinedFault.of(PARTITION_LEADER, KILL_ONE)),
+    PAUSE_IN_LOSS(Group.MIXED, FaultTarget.ALL, false, CombinedFault.of(PACKETS_LOST, PAUSE_ONE)),
+    MOVES_IN_DELAY(Group.MIXED, FaultTarget.ALL, true, CombinedFault.of(PACKETS_DELAYED, LEADER_MOVES)),
+    RESTART_IN_DISORDER(Group.MIXED, FaultTarget.ALL, true, CombinedFault.of(PACKETS_REORDERED, RESTART_ROLLING)),
     ANY_IN_TROUBLE(
             Group.MIXED,
-            Aim.ALL,
+            FaultTarget.ALL,
             false,
-            Together.anyOf(
+            CombinedFault.anyOf(
                     List.of(PACKETS_DELAYED, PACKETS_LOST, PACKETS_DOUBLED, PACKETS_REORDERED),
                     List.of(
                             KILL_LEADER,
@@ -134,44 +136,49 @@ public enum FaultKind {
                             PARTITION_ONE_WAY_IN,
                             PARTITION_ONE_WAY_OUT))),
 
-    CABLE_CUT(Group.SITES, Aim.OPEN, true, SiteFaults::cut),
-    CABLE_SLOW(Group.SITES, Aim.OPEN, true, SiteFaults::slow),
-    STANDBY_KILL_LEADER(Group.SITES, Aim.OPEN, true, SiteFaults.atStandby(KILL_LEADER)),
-    STANDBY_KILL_ALL(Group.SITES, Aim.OPEN, true, SiteFaults.atStandby(KILL_ALL)),
-    STANDBY_PARTITION_LEADER(Group.SITES, Aim.OPEN, true, SiteFaults.atStandby(PARTITION_LEADER)),
-    STANDBY_AWAY(Group.SITES, Aim.OPEN, true, SiteFaults::away),
+    CABLE_CUT(Group.SITES, FaultTarget.NONE, true, StandbyFaults::cut),
+    CABLE_SLOW(Group.SITES, FaultTarget.NONE, true, StandbyFaults::slow),
+    STANDBY_KILL_LEADER(Group.SITES, FaultTarget.NONE, true, StandbyFaults.atStandby(KILL_LEADER)),
+    STANDBY_KILL_ALL(Group.SITES, FaultTarget.NONE, true, StandbyFaults.atStandby(KILL_ALL)),
+    STANDBY_PARTITION_LEADER(Group.SITES, FaultTarget.NONE, true, StandbyFaults.atStandby(PARTITION_LEADER)),
+    STANDBY_AWAY(Group.SITES, FaultTarget.NONE, true, StandbyFaults::away),
     /** During this fault and the following site faults, the first site accepts no writes. */
-    SITE_SWITCH(Group.SITES, Aim.OPEN, false, SiteFaults::switched),
-    SWITCH_IN_KILL(Group.SITES, Aim.OPEN, false, Together.of(KILL_LEADER, SITE_SWITCH)),
-    SWITCH_IN_STANDBY_KILL(Group.SITES, Aim.OPEN, false, Together.of(STANDBY_KILL_LEADER, SITE_SWITCH)),
-    SITE_DEAD(Group.PROMOTION, Aim.OPEN, false, LostSite::dead),
-    SITE_UNREACHABLE(Group.PROMOTION, Aim.OPEN, false, LostSite::unreachable),
+    SITE_SWITCH(Group.SITES, FaultTarget.NONE, false, StandbyFaults::switched),
+    SWITCH_IN_KILL(Group.SITES, FaultTarget.NONE, false, CombinedFault.of(KILL_LEADER, SITE_SWITCH)),
+    SWITCH_IN_STANDBY_KILL(Group.SITES, FaultTarget.NONE, false, CombinedFault.of(STANDBY_KILL_LEADER, SITE_SWITCH)),
+    SITE_DEAD(Group.PROMOTION, FaultTarget.NONE, false, SiteFailoverFault::dead),
+    SITE_UNREACHABLE(Group.PROMOTION, FaultTarget.NONE, false, SiteFailoverFault::unreachable),
 
-    CLUSTER_RESTORED(Group.OPERATOR, Aim.ALL, false, OperatorFaults::restored),
-    LEADER_WIPED(Group.OPERATOR, Aim.LEADER, true, OperatorFaults::wiped),
-    MINORITY_WIPED(Group.OPERATOR, Aim.MINORITY, true, OperatorFaults::wiped),
-    SETTINGS_OF_ONE(Group.OPERATOR, Aim.LEADER_OR_ONE, true, OperatorFaults::changedSettings),
-    SETTINGS_OF_ALL(Group.OPERATOR, Aim.ALL, false, OperatorFaults::changedSettings),
+    CLUSTER_RESTORED(Group.OPERATOR, FaultTarget.ALL, false, OperatorFaults::restored),
+    LEADER_WIPED(Group.OPERATOR, FaultTarget.LEADER, true, OperatorFaults::wiped),
+    MINORITY_WIPED(Group.OPERATOR, FaultTarget.MINORITY, true, OperatorFaults::wiped),
+    SETTINGS_OF_ONE(Group.OPERATOR, FaultTarget.LEADER_OR_ONE, true, OperatorFaults::changedSettings),
+    SETTINGS_OF_ALL(Group.OPERATOR, FaultTarget.ALL, false, OperatorFaults::changedSettings),
 
-    STANDBY_RESTORED(Group.OPERATOR_SITES, Aim.OPEN, true, SiteRepairs::standbyRestored),
-    STANDBY_SEEDED(Group.OPERATOR_SITES, Aim.ONE, true, SiteRepairs::standbySeeded),
-    STANDBY_FORCED(Group.OPERATOR_SITES, Aim.OPEN, true, OperatorFaults::standbyForced),
-    STANDBY_WIPED(Group.OPERATOR_SITES, Aim.OPEN, true, SiteRepairs::standbyWiped),
-    SOURCE_WIPED(Group.OPERATOR_SITES, Aim.ALL, false, WipedSource::new),
-    SWITCH_ABORTED(Group.OPERATOR_SITES, Aim.OPEN, false, SiteRepairs::switchAborted),
-    PROMOTIONS_IN_A_ROW(Group.OPERATOR_SITES, Aim.OPEN, false, LostSite::inARow),
+    STANDBY_RESTORED(Group.OPERATOR_SITES, FaultTarget.NONE, true, SiteOperatorFaults::standbyRestored),
+    STANDBY_SEEDED(Group.OPERATOR_SITES, FaultTarget.ONE, true, SiteOperatorFaults::standbySeeded),
+    STANDBY_FORCED(Group.OPERATOR_SITES, FaultTarget.NONE, true, OperatorFaults::standbyForced),
+    STANDBY_WIPED(Group.OPERATOR_SITES, FaultTarget.NONE, true, SiteOperatorFaults::standbyWiped),
+    SOURCE_WIPED(Group.OPERATOR_SITES, FaultTarget.ALL, false, WipedSourceFault::new),
+    SWITCH_ABORTED(Group.OPERATOR_SITES, FaultTarget.NONE, false, SiteOperatorFaults::switchAborted),
+    PROMOTIONS_IN_A_ROW(Group.OPERATOR_SITES, FaultTarget.NONE, false, SiteFailoverFault::inARow),
 
-    PEERS_APART(Group.SHARED, Aim.OPEN, true, SiteFaults::cut),
-    PEERS_ONE_WAY(Group.SHARED, Aim.OPEN, true, SharedFaults::oneWay),
-    PEERS_SLOW(Group.SHARED, Aim.OPEN, true, SiteFaults::slow),
-    PEER_KILL_LEADER(Group.SHARED, Aim.OPEN, false, SharedFaults.atOneSite(KILL_LEADER)),
-    PEER_KILL_ONE(Group.SHARED, Aim.OPEN, false, SharedFaults.atOneSite(KILL_ONE)),
-    PEER_PAUSE_LEADER(Group.SHARED, Aim.OPEN, false, SharedFaults.atOneSite(PAUSE_LEADER)),
-    PEER_AWAY(Group.SHARED, Aim.OPEN, false, SharedFaults.atOneSite(KILL_ALL)),
-    PEER_COMPACTED(Group.SHARED, Aim.OPEN, true, Together.of(PEERS_APART, SharedFaults.atOneSite(COMPACTION))),
-    PEER_CLOCKS_APART(Group.SHARED, Aim.OPEN, true, Together.of(PEERS_APART, SharedFaults::clocksApart)),
-    PEER_CLOCKS_FAR_APART(Group.SHARED, Aim.OPEN, true, SharedFaults::clocksFarApart),
-    PEER_RESTORED(Group.SHARED, Aim.OPEN, false, RestoredSite::new);
+    PEERS_APART(Group.SHARED, FaultTarget.NONE, true, StandbyFaults::cut),
+    PEERS_ONE_WAY(Group.SHARED, FaultTarget.NONE, true, SharedPrefixFaults::oneWay),
+    PEERS_SLOW(Group.SHARED, FaultTarget.NONE, true, StandbyFaults::slow),
+    PEER_KILL_LEADER(Group.SHARED, FaultTarget.NONE, false, SharedPrefixFaults.atOneSite(KILL_LEADER)),
+    PEER_KILL_ONE(Group.SHARED, FaultTarget.NONE, false, SharedPrefixFaults.atOneSite(KILL_ONE)),
+    PEER_PAUSE_LEADER(Group.SHARED, FaultTarget.NONE, false, SharedPrefixFaults.atOneSite(PAUSE_LEADER)),
+    PEER_AWAY(Group.SHARED, FaultTarget.NONE, false, SharedPrefixFaults.atOneSite(KILL_ALL)),
+    PEER_COMPACTED(
+            Group.SHARED,
+            FaultTarget.NONE,
+            true,
+            CombinedFault.of(PEERS_APART, SharedPrefixFaults.atOneSite(COMPACTION))),
+    PEER_CLOCKS_APART(
+            Group.SHARED, FaultTarget.NONE, true, CombinedFault.of(PEERS_APART, SharedPrefixFaults::clocksApart)),
+    PEER_CLOCKS_FAR_APART(Group.SHARED, FaultTarget.NONE, true, SharedPrefixFaults::clocksFarApart),
+    PEER_RESTORED(Group.SHARED, FaultTarget.NONE, false, SiteRestoreFault::new);
 
     /** The value of {@code --max-clock-drift} for clock faults. A clock that runs at a rate of 0.82 is off by 22 %. */
     public static final int DRIFT_PERCENT = 25;
@@ -190,39 +197,39 @@ public enum FaultKind {
         PARTITION,
         RING,
         LINK,
-        PACKETS(Gear.LINKS),
+        PACKETS(ClusterFeature.LINKS),
         KILL,
         PAUSE,
-        POWER(Gear.DISKS),
+        POWER(ClusterFeature.DISKS),
         RESTART,
-        CRASH(Gear.SYNCS),
-        DISK(Gear.DISKS, Gear.SYNCS),
+        CRASH(ClusterFeature.SYNCS),
+        DISK(ClusterFeature.DISKS, ClusterFeature.SYNCS),
         DAMAGE,
         MEMBERS,
         MOVES,
         COMPACT,
         SNAPSHOT,
-        STOPS(Gear.STEP_STOPS),
-        WALL(Gear.CLOCKS),
-        CLOCK(Gear.CLOCKS),
-        CLOCK_TOO_SLOW(Gear.CLOCKS),
+        STOPS(ClusterFeature.STEP_STOPS),
+        WALL(ClusterFeature.CLOCKS),
+        CLOCK(ClusterFeature.CLOCKS),
+        CLOCK_TOO_SLOW(ClusterFeature.CLOCKS),
         /** Two faults at the same time. */
-        MIXED(Gear.LINKS),
+        MIXED(ClusterFeature.LINKS),
         /** Faults of a standby, and of the link between the standby and its source. */
-        SITES(Gear.STANDBY),
+        SITES(ClusterFeature.STANDBY),
         /** The first site is lost, and the standby is promoted. */
-        PROMOTION(Gear.STANDBY),
+        PROMOTION(ClusterFeature.STANDBY),
         /** An operator's emergency actions, such as restoring a cluster. */
         OPERATOR,
         /** An operator's emergency actions on one of two sites. */
-        OPERATOR_SITES(Gear.STANDBY),
+        OPERATOR_SITES(ClusterFeature.STANDBY),
         /** Faults of two sites that both write, and of the link between them. */
-        SHARED(Gear.STANDBY, Gear.SHARING, Gear.CLOCKS);
+        SHARED(ClusterFeature.STANDBY, ClusterFeature.SHARING, ClusterFeature.CLOCKS);
 
-        private final List<Gear> gear;
+        private final List<ClusterFeature> features;
 
-        Group(Gear... gear) {
-            this.gear = List.of(gear);
+        Group(ClusterFeature... features) {
+            this.features = List.of(features);
         }
 
         /** Returns the name on the command line. */
@@ -242,7 +249,7 @@ public enum FaultKind {
 
         /** Returns whether this group needs two sites. */
         public boolean isOfSites() {
-            return gear.contains(Gear.STANDBY);
+            return features.contains(ClusterFeature.STANDBY);
         }
 
         private boolean isSpecial() {
@@ -251,28 +258,28 @@ public enum FaultKind {
     }
 
     /** Creates the fault for one step of a plan. */
-    interface Maker {
+    interface Factory {
         Fault on(Cluster cluster, List<Integer> nodes);
     }
 
     /** Creates a fault that makes random choices of its own. */
-    interface Chooser {
+    interface RandomizedFactory {
         /** @param pick the step's random number */
         Fault on(Cluster cluster, List<Integer> nodes, int pick);
     }
 
     private final Group group;
-    private final Aim aim;
+    private final FaultTarget target;
     private final boolean leavesQuorum;
-    private final Chooser maker;
+    private final RandomizedFactory maker;
 
-    FaultKind(Group group, Aim aim, boolean leavesQuorum, Maker maker) {
-        this(group, aim, leavesQuorum, (cluster, nodes, pick) -> maker.on(cluster, nodes));
+    FaultKind(Group group, FaultTarget target, boolean leavesQuorum, Factory factory) {
+        this(group, target, leavesQuorum, (cluster, nodes, pick) -> factory.on(cluster, nodes));
     }
 
-    FaultKind(Group group, Aim aim, boolean leavesQuorum, Chooser maker) {
+    FaultKind(Group group, FaultTarget target, boolean leavesQuorum, RandomizedFactory maker) {
         this.group = group;
-        this.aim = aim;
+        this.target = target;
         this.leavesQuorum = leavesQuorum;
         this.maker = maker;
     }
@@ -283,15 +290,15 @@ public enum FaultKind {
 
     /** @param pick a random number that decides the nodes and the fault's other choices */
     Fault on(Cluster cluster, int pick) {
-        return on(cluster, aim.nodes(cluster, pick), pick);
+        return on(cluster, target.nodes(cluster, pick), pick);
     }
 
     Fault on(Cluster cluster, List<Integer> nodes, int pick) {
         return maker.on(cluster, nodes, pick);
     }
 
-    Aim aim() {
-        return aim;
+    FaultTarget target() {
+        return target;
     }
 
     /** Returns whether the cluster must keep accepting writes during this fault, perhaps after an election. */
@@ -310,7 +317,7 @@ public enum FaultKind {
     public boolean movesClocks() {
         return group == Group.SHARED
                 ? this == PEER_CLOCKS_APART || this == PEER_CLOCKS_FAR_APART
-                : gear().contains(Gear.CLOCKS);
+                : features().contains(ClusterFeature.CLOCKS);
     }
 
     /** Returns whether a site is promoted, which loses acknowledged writes. */
@@ -333,8 +340,8 @@ public enum FaultKind {
         };
     }
 
-    public List<Gear> gear() {
-        return group.gear;
+    public List<ClusterFeature> features() {
+        return group.features;
     }
 
     /** Returns whether this fault also works with etcd. */

@@ -1,9 +1,9 @@
 package io.lockstep.jepsen.nemesis;
 
 import io.lockstep.harness.cluster.Cluster;
-import io.lockstep.harness.process.Pause;
+import io.lockstep.harness.process.Wait;
 import io.lockstep.jepsen.history.Promotion;
-import io.lockstep.jepsen.history.Restore;
+import io.lockstep.jepsen.history.SiteRestore;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -32,11 +32,11 @@ public final class Nemesis {
     private static final long POLL_MILLIS = 100;
 
     private final Cluster cluster;
-    private final Plan plan;
+    private final FaultSchedule plan;
     private final Consumer<FaultRecord> done;
     private final LongPredicate clientWroteSince;
     private final List<Promotion> promotions = new ArrayList<>();
-    private final List<Restore> restores = new ArrayList<>();
+    private final List<SiteRestore> restores = new ArrayList<>();
     private boolean hasAwaitedClient;
 
     /**
@@ -44,7 +44,7 @@ public final class Nemesis {
      * @param clientWroteSince whether a client has sent a write after this {@link System#nanoTime}, and got it
      *     acknowledged
      */
-    public Nemesis(Cluster cluster, Plan plan, Consumer<FaultRecord> done, LongPredicate clientWroteSince) {
+    public Nemesis(Cluster cluster, FaultSchedule plan, Consumer<FaultRecord> done, LongPredicate clientWroteSince) {
         this.cluster = cluster;
         this.plan = plan;
         this.done = done;
@@ -55,8 +55,8 @@ public final class Nemesis {
      * Runs the plan, and blocks until it is over. Stops early after an outage, because more faults would show nothing.
      */
     public void run(long originNanos) {
-        for (Plan.Step step : plan.steps()) {
-            Pause.millis(Math.max(QUIET_MILLIS, step.atMillis() - (System.nanoTime() - originNanos) / 1_000_000));
+        for (FaultSchedule.Step step : plan.steps()) {
+            Wait.millis(Math.max(QUIET_MILLIS, step.atMillis() - (System.nanoTime() - originNanos) / 1_000_000));
             FaultRecord fault = carryOut(step);
             done.accept(fault);
             if (fault.recoveryMillis() < 0 || !fault.outage().isEmpty()) {
@@ -71,7 +71,7 @@ public final class Nemesis {
     }
 
     /** Returns the restores of a sharing site that the faults have made so far. */
-    public List<Restore> restores() {
+    public List<SiteRestore> restores() {
         return List.copyOf(restores);
     }
 
@@ -83,18 +83,18 @@ public final class Nemesis {
         }
         ProblemList problems = ProblemList.of(network, cluster.start(cluster.nodes()));
         if (cluster.hasStandby()) {
-            problems = problems.and(cluster.standby().cable().mend())
+            problems = problems.and(cluster.standby().siteLink().restore())
                     .and(new ProblemList(undoEverything(cluster.standby().cluster())));
         }
         return problems.messages();
     }
 
-    private FaultRecord carryOut(Plan.Step step) {
+    private FaultRecord carryOut(FaultSchedule.Step step) {
         List<Integer> nodes;
         Fault fault;
         long began = System.nanoTime();
         try {
-            nodes = step.kind().aim().nodes(cluster, step.pick());
+            nodes = step.kind().target().nodes(cluster, step.pick());
             fault = step.kind().on(cluster, nodes, step.pick());
         } catch (RuntimeException e) {
             String detail = String.valueOf(e.getMessage());
@@ -104,7 +104,7 @@ public final class Nemesis {
         if (!step.kind().group().isOfSites()) {
             began = System.nanoTime(); // a site fault takes effect before begin() returns
         }
-        problems = problems.and(ProblemList.attempt(() -> fault.last(step.lastingMillis())));
+        problems = problems.and(ProblemList.attempt(() -> fault.sustain(step.lastingMillis())));
         String outage = step.kind().leavesQuorum() ? cluster.health().awaitWritesOfMajority(RECOVERY) : "";
         if (outage.isEmpty() && step.kind().leavesQuorum() && !hasAwaitedClient) {
             awaitClientWrite(began);
@@ -125,7 +125,7 @@ public final class Nemesis {
      */
     private void awaitClientWrite(long beganNanos) {
         hasAwaitedClient = true;
-        Pause.until(CLIENT_WRITE, POLL_MILLIS, () -> clientWroteSince.test(beganNanos));
+        Wait.until(CLIENT_WRITE, POLL_MILLIS, () -> clientWroteSince.test(beganNanos));
     }
 
     /** Returns the nodes' names for a report, such as "n1 n3". */

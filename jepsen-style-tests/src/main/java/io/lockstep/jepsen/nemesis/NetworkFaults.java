@@ -1,8 +1,8 @@
 package io.lockstep.jepsen.nemesis;
 
 import io.lockstep.harness.cluster.Cluster;
-import io.lockstep.harness.network.Links;
-import io.lockstep.harness.process.Pause;
+import io.lockstep.harness.network.PacketFaultInjector;
+import io.lockstep.harness.process.Wait;
 import java.io.IOException;
 import java.util.List;
 import java.util.function.BiPredicate;
@@ -17,17 +17,17 @@ final class NetworkFaults {
     private NetworkFaults() {}
 
     /** Partitions these nodes from the others, in both directions. */
-    static Fault apart(Cluster cluster, List<Integer> nodes) {
+    static Fault partition(Cluster cluster, List<Integer> nodes) {
         return cut(cluster, (from, to) -> nodes.contains(from) != nodes.contains(to));
     }
 
     /** Drops the packets that these nodes receive from the others. */
-    static Fault deaf(Cluster cluster, List<Integer> nodes) {
+    static Fault dropInbound(Cluster cluster, List<Integer> nodes) {
         return cut(cluster, (from, to) -> !nodes.contains(from) && nodes.contains(to));
     }
 
     /** Drops the packets that these nodes send to the others. */
-    static Fault mute(Cluster cluster, List<Integer> nodes) {
+    static Fault dropOutbound(Cluster cluster, List<Integer> nodes) {
         return cut(cluster, (from, to) -> nodes.contains(from) && !nodes.contains(to));
     }
 
@@ -53,7 +53,7 @@ final class NetworkFaults {
 
     /** Takes these nodes' links down and up repeatedly, faster than the election timeout. */
     static Fault flap(Cluster cluster, List<Integer> nodes) {
-        Fault apart = apart(cluster, nodes);
+        Fault apart = partition(cluster, nodes);
         return new Fault() {
             @Override
             public ProblemList begin() throws IOException {
@@ -61,13 +61,13 @@ final class NetworkFaults {
             }
 
             @Override
-            public ProblemList last(long millis) throws IOException {
+            public ProblemList sustain(long millis) throws IOException {
                 ProblemList problems = ProblemList.NONE;
                 long endNanos = System.nanoTime() + millis * 1_000_000;
                 while (System.nanoTime() - endNanos < 0) {
-                    Pause.millis(FLAP_MILLIS);
+                    Wait.millis(FLAP_MILLIS);
                     problems = problems.and(apart.end());
-                    Pause.millis(FLAP_MILLIS);
+                    Wait.millis(FLAP_MILLIS);
                     problems = problems.and(apart.begin());
                 }
                 return problems;
@@ -80,18 +80,18 @@ final class NetworkFaults {
         };
     }
 
-    static FaultKind.Maker trouble(Links.Trouble trouble) {
+    static FaultKind.Factory packets(PacketFaultInjector.PacketFault fault) {
         return (cluster, nodes) -> new Fault() {
             @Override
             public ProblemList begin() throws IOException {
                 return ProblemList.ofEach(
-                        nodes, node -> cluster.equipment().links().trouble(node, trouble));
+                        nodes, node -> cluster.injectors().links().inject(node, fault));
             }
 
             @Override
             public ProblemList end() throws IOException {
                 for (int node : nodes) {
-                    cluster.equipment().links().restore(node);
+                    cluster.injectors().links().restore(node);
                 }
                 return ProblemList.NONE;
             }

@@ -1,8 +1,8 @@
 package io.lockstep.jepsen.nemesis;
 
-import io.lockstep.harness.cluster.Backup;
 import io.lockstep.harness.cluster.Cluster;
-import io.lockstep.harness.cluster.Sharing;
+import io.lockstep.harness.cluster.NodeBackup;
+import io.lockstep.harness.cluster.SharingSitePair;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.List;
@@ -24,9 +24,10 @@ final class OperatorFaults {
      */
     static Fault restored(Cluster cluster, List<Integer> nodes) {
         return Fault.of(() -> ProblemList.of(cluster.kill(nodes)), () -> {
-            ProblemList problems = restore(cluster, Backup.newestOfStopped(cluster), List.of());
+            ProblemList problems = restore(cluster, NodeBackup.newestOfStopped(cluster), List.of());
             return cluster.shares()
-                    ? problems.and(Sharing.heal(Sharing.of(cluster).first(), Nemesis.RECOVERY))
+                    ? problems.and(
+                            SharingSitePair.heal(SharingSitePair.of(cluster).first(), Nemesis.RECOVERY))
                     : problems;
         });
     }
@@ -36,7 +37,7 @@ final class OperatorFaults {
      *
      * @param source the client URLs of the site to follow, if any
      */
-    static ProblemList restore(Cluster cluster, Backup backup, List<String> source) throws IOException {
+    static ProblemList restore(Cluster cluster, NodeBackup backup, List<String> source) throws IOException {
         backup.restore(cluster, source);
         return ProblemList.of(cluster.start(cluster.nodes()), cluster.health().awaitReady(Nemesis.RECOVERY));
     }
@@ -49,7 +50,7 @@ final class OperatorFaults {
         Cluster cluster = sites.standby().cluster();
         List<Integer> nodes = cluster.nodes();
         return Fault.of(() -> ProblemList.of(cluster.kill(nodes)), () -> {
-            int survivor = Backup.newestOfStopped(cluster).node();
+            int survivor = NodeBackup.newestOfStopped(cluster).node();
             List<Integer> alone = List.of(survivor);
             cluster.start(survivor, Map.of("--force-new-cluster", "true"));
             ProblemList problems = ProblemList.of(ClusterFaults.awaitLeader(cluster, survivor));
@@ -58,7 +59,7 @@ final class OperatorFaults {
                     cluster.stop(alone), cluster.start(alone), ClusterFaults.awaitLeader(cluster, survivor));
             for (int node : nodes) {
                 if (node != survivor) {
-                    problems = problems.and(ClusterFaults.comeBack(cluster, survivor, node));
+                    problems = problems.and(ClusterFaults.rejoin(cluster, survivor, node));
                 }
             }
             return problems;
@@ -74,9 +75,9 @@ final class OperatorFaults {
                 () -> {
                     ProblemList problems = ProblemList.of(cluster.kill(nodes));
                     for (int node : nodes) {
-                        cluster.empty(node);
+                        cluster.wipe(node);
                         cluster.start(node, AS_NEW);
-                        cluster.leaves(
+                        cluster.recordRemoval(
                                 node, System.nanoTime()); // the node is not a member yet, so no write waits for it
                     }
                     return problems;
@@ -84,9 +85,9 @@ final class OperatorFaults {
                 () -> {
                     String ready = cluster.health().awaitReady(Nemesis.RECOVERY);
                     members(cluster, nodes).forEach((node, member) -> {
-                        cluster.hasJoined(node);
+                        cluster.recordJoin(node);
                         if (member.equals(members.get(node))) {
-                            cluster.wrong("n" + node + " came back without its data as the same member");
+                            cluster.recordViolation("n" + node + " came back without its data as the same member");
                         }
                     });
                     return ProblemList.of(ready, ClusterFaults.awaitVotes(cluster));
@@ -122,9 +123,9 @@ final class OperatorFaults {
             public ProblemList end() throws IOException {
                 String outage = cluster.health().awaitWrites(Nemesis.RECOVERY);
                 if (!outage.isEmpty()) {
-                    cluster.wrong("with the settings " + changes + ": " + outage);
+                    cluster.recordViolation("with the settings " + changes + ": " + outage);
                 } else if (!members(cluster, nodes).equals(members)) {
-                    cluster.wrong("with the settings " + changes + " a node became another member");
+                    cluster.recordViolation("with the settings " + changes + " a node became another member");
                 }
                 return ProblemList.of(cluster.stop(nodes), cluster.start(nodes));
             }

@@ -35,7 +35,7 @@ record ProblemList(List<String> messages) {
     }
 
     /** Runs a phase of a fault. If it throws, the exception's message is the problem. */
-    static ProblemList attempt(Fault.Deed phase) {
+    static ProblemList attempt(Fault.Phase phase) {
         try {
             return phase.run();
         } catch (IOException | RuntimeException e) {

@@ -1,8 +1,8 @@
 package io.lockstep.jepsen.nemesis;
 
 import io.lockstep.harness.cluster.Cluster;
-import io.lockstep.harness.disk.Syncs;
-import io.lockstep.harness.process.Pause;
+import io.lockstep.harness.disk.FsyncFaultInjector;
+import io.lockstep.harness.process.Wait;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -30,7 +30,7 @@ final class ProcessFaults {
             }
 
             @Override
-            public ProblemList last(long millis) {
+            public ProblemList sustain(long millis) {
                 return ProblemList.of(cluster.stopAtSteps(millis, pick));
             }
 
@@ -50,7 +50,7 @@ final class ProcessFaults {
             }
 
             @Override
-            public ProblemList last(long millis) throws IOException {
+            public ProblemList sustain(long millis) throws IOException {
                 ProblemList problems = ProblemList.NONE;
                 for (int node : nodes) {
                     problems = problems.and(
@@ -69,37 +69,37 @@ final class ProcessFaults {
     }
 
     /** Crashes the process at an exact point, just before or after an fsync or a rename. */
-    static FaultKind.Maker crash(Syncs.Point point) {
+    static FaultKind.Factory crash(FsyncFaultInjector.CrashPoint point) {
         return (cluster, nodes) -> Fault.of(
                 () -> {
-                    cluster.excuse(nodes);
-                    nodes.forEach(node -> cluster.equipment().syncs().crash(cluster.name(node), point));
+                    cluster.allowExit(nodes);
+                    nodes.forEach(node -> cluster.injectors().syncs().crash(cluster.name(node), point));
                     return ProblemList.of(awaitCrash(cluster, nodes, point));
                 },
                 () -> restoreSyncs(cluster, nodes).and(cluster.start(nodes)));
     }
 
-    static String awaitCrash(Cluster cluster, List<Integer> nodes, Syncs.Point point) {
+    static String awaitCrash(Cluster cluster, List<Integer> nodes, FsyncFaultInjector.CrashPoint point) {
         for (long waited = 0; nodes.stream().anyMatch(cluster::isAlive); waited += 10) {
             if (waited > CRASH_MILLIS) {
                 return "not all of nodes " + nodes + " reached the crash point " + point;
             }
-            Pause.millis(10);
+            Wait.millis(10);
         }
         return "";
     }
 
     static ProblemList restoreSyncs(Cluster cluster, List<Integer> nodes) throws IOException {
-        return ProblemList.ofEach(nodes, node -> cluster.equipment().syncs().restore(cluster.name(node)));
+        return ProblemList.ofEach(nodes, node -> cluster.injectors().syncs().restore(cluster.name(node)));
     }
 
     /**
      * Makes clocks run at this rate, and partitions their nodes, which must then judge their staleness by the clock
      * alone.
      */
-    static FaultKind.Maker clockRate(double rate) {
+    static FaultKind.Factory clockRate(double rate) {
         return (cluster, nodes) -> {
-            Fault apart = NetworkFaults.apart(cluster, nodes);
+            Fault apart = NetworkFaults.partition(cluster, nodes);
             return Fault.of(
                     () -> runClocks(cluster, nodes, rate).and(apart.begin()),
                     () -> apart.end().and(runClocks(cluster, nodes, 1)));
@@ -107,21 +107,21 @@ final class ProcessFaults {
     }
 
     /** Makes clocks run at this rate, without a partition. */
-    static FaultKind.Maker clockRateWhileConnected(double rate) {
+    static FaultKind.Factory clockRateWhileConnected(double rate) {
         return (cluster, nodes) -> Fault.of(() -> runClocks(cluster, nodes, rate), () -> runClocks(cluster, nodes, 1));
     }
 
     private static ProblemList runClocks(Cluster cluster, List<Integer> nodes, double rate) throws IOException {
-        return ProblemList.ofEach(nodes, node -> cluster.equipment().clocks().run(cluster.name(node), rate));
+        return ProblemList.ofEach(nodes, node -> cluster.injectors().clocks().setRate(cluster.name(node), rate));
     }
 
     /** Makes wall clocks jump ahead or back. No guarantee may depend on the wall clock. */
-    static FaultKind.Maker wall(Duration ahead) {
+    static FaultKind.Factory wall(Duration ahead) {
         return (cluster, nodes) ->
                 Fault.of(() -> setWalls(cluster, nodes, ahead), () -> setWalls(cluster, nodes, Duration.ZERO));
     }
 
     private static ProblemList setWalls(Cluster cluster, List<Integer> nodes, Duration ahead) throws IOException {
-        return ProblemList.ofEach(nodes, node -> cluster.equipment().clocks().setWall(cluster.name(node), ahead));
+        return ProblemList.ofEach(nodes, node -> cluster.injectors().clocks().setWall(cluster.name(node), ahead));
     }
 }

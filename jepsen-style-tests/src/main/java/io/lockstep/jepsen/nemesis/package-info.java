@@ -7,7 +7,7 @@
  * nodes to hit, whether the cluster must keep accepting writes meanwhile, and the code.
  *
  * <p>A new group goes at the end of {@code FaultKind.Group}, because the soak's seeds depend on the order. It needs a
- * line in the help in {@code TestRequest}, and changes the totals that {@code MatrixTest} expects. Four methods have a
+ * line in the help in {@code TestCommandOptions}, and changes the totals that {@code FaultMatrixTest} expects. Four methods have a
  * default, so the compiler does not ask for its case: {@code isForAnyServer} if it does not work with etcd,
  * {@code flagsFor} if the servers need flags, {@code repairMillis} if undoing it takes seconds, and {@code isSpecial}
  * if {@code -n all} should leave it out.

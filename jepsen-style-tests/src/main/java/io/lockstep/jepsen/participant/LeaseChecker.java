@@ -1,9 +1,9 @@
 package io.lockstep.jepsen.participant;
 
+import io.lockstep.jepsen.check.ChartInterval;
 import io.lockstep.jepsen.check.CheckResult;
 import io.lockstep.jepsen.check.EventLog;
-import io.lockstep.jepsen.check.Findings;
-import io.lockstep.jepsen.check.Stretch;
+import io.lockstep.jepsen.check.ViolationCollector;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -31,24 +31,25 @@ final class LeaseChecker {
 
     private final EventLog log;
     private final Map<String, Long> goneNanos;
-    private final Leeway leeway;
-    private final Findings findings = new Findings();
+    private final CheckerTolerances leeway;
+    private final ViolationCollector findings = new ViolationCollector();
     private int expired;
     private int revoked;
     private long latestNanos;
 
-    private LeaseChecker(EventLog log, Map<String, Long> goneNanos, Leeway leeway) {
+    private LeaseChecker(EventLog log, Map<String, Long> goneNanos, CheckerTolerances leeway) {
         this.log = log;
         this.goneNanos = goneNanos;
         this.leeway = leeway;
     }
 
     /** @param watches watches of all leased keys; the first one to see a deletion gives the time of that deletion */
-    static CheckResult check(List<LeaseLife> lives, List<WatchRecord> watches, EventLog log, Leeway leeway) {
-        LeaseChecker checker = new LeaseChecker(log, firstTold(watches), leeway);
+    static CheckResult check(
+            List<LeaseLifetime> lives, List<WatchRecord> watches, EventLog log, CheckerTolerances leeway) {
+        LeaseChecker checker = new LeaseChecker(log, firstDeletionTimes(watches), leeway);
         lives.forEach(checker::judge);
         if (checker.expired == 0) {
-            checker.findings.doubt("no lease was left to expire");
+            checker.findings.inconclusive("no lease was left to expire");
         }
         return checker.findings.result(
                 NAME,
@@ -57,11 +58,11 @@ final class LeaseChecker {
                         lives.size(), checker.expired, checker.revoked, checker.latestNanos / 1e9));
     }
 
-    private static Map<String, Long> firstTold(List<WatchRecord> watches) {
+    private static Map<String, Long> firstDeletionTimes(List<WatchRecord> watches) {
         Map<String, Long> first = new HashMap<>();
         for (WatchRecord watch : watches) {
-            for (Told told : watch.told()) {
-                if (told instanceof Told.Events events) {
+            for (WatchMessage told : watch.told()) {
+                if (told instanceof WatchMessage.Events events) {
                     events.events().stream()
                             .filter(seen -> seen.change().after() == null)
                             .forEach(seen -> first.merge(seen.change().key(), events.nanos(), Math::min));
@@ -71,9 +72,9 @@ final class LeaseChecker {
         return first;
     }
 
-    private void judge(LeaseLife life) {
+    private void judge(LeaseLifetime life) {
         Long gone = life.keys().stream().map(goneNanos::get).reduce(null, LeaseChecker::earlier);
-        List<Stretch> picture = life.picture(gone);
+        List<ChartInterval> picture = life.picture(gone);
         TreeSet<Long> deletions = new TreeSet<>();
         for (String key : life.keys()) {
             Optional<Long> put = revisionOf(key, false);
@@ -104,8 +105,8 @@ final class LeaseChecker {
                 .findFirst();
     }
 
-    private void judgeTime(LeaseLife life, long gone) {
-        for (LeaseLife.Renewal renewal : life.renewals()) {
+    private void judgeTime(LeaseLifetime life, long gone) {
+        for (LeaseLifetime.Renewal renewal : life.renewals()) {
             if (renewal.alive() && renewal.sentNanos() > gone) {
                 findings.violation(
                         life.picture(gone),
@@ -122,7 +123,7 @@ final class LeaseChecker {
         expired++;
         long dueNanos = Long.MIN_VALUE;
         long longestNanos = 0;
-        for (LeaseLife.Renewal renewal : life.renewals()) {
+        for (LeaseLifetime.Renewal renewal : life.renewals()) {
             if (renewal.alive() && renewal.sentNanos() <= gone) {
                 long ttlNanos = TimeUnit.SECONDS.toNanos(renewal.ttlSeconds());
                 long firstNanos = renewal.sentNanos() + leeway.shortest(ttlNanos);
@@ -133,7 +134,7 @@ final class LeaseChecker {
                 dueNanos = Math.max(dueNanos, renewal.receivedNanos() + leeway.longest(ttlNanos));
             }
         }
-        if (leeway.calmNanos(dueNanos, gone) > longestNanos + LATE_NANOS) {
+        if (leeway.faultFreeNanos(dueNanos, gone) > longestNanos + LATE_NANOS) {
             findings.violation(life.picture(gone), "ended %.3f s late: %s", (gone - dueNanos) / 1e9, life);
         }
         latestNanos = Math.max(latestNanos, gone - dueNanos);

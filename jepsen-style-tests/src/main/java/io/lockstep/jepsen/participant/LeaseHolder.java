@@ -15,7 +15,7 @@ import io.lockstep.api.LeaseRevokeRequest;
 import io.lockstep.api.PutRequest;
 import io.lockstep.api.RequestOp;
 import io.lockstep.api.TxnRequest;
-import io.lockstep.harness.process.Pause;
+import io.lockstep.harness.process.Wait;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -53,7 +53,7 @@ final class LeaseHolder implements Runnable {
     private final Predicate<String> isGone;
     private final BooleanSupplier keepGoing;
     private final SplittableRandom random;
-    private final List<LeaseLife> lives = new ArrayList<>(); // written by this thread, read after it has ended
+    private final List<LeaseLifetime> lives = new ArrayList<>(); // written by this thread, read after it has ended
 
     /** @param isGone returns whether a watch has seen the deletion of a key */
     LeaseHolder(
@@ -71,7 +71,7 @@ final class LeaseHolder implements Runnable {
         this.random = random;
     }
 
-    List<LeaseLife> lives() {
+    List<LeaseLifetime> lives() {
         return lives;
     }
 
@@ -86,7 +86,7 @@ final class LeaseHolder implements Runnable {
                 live();
             } catch (StatusRuntimeException e) {
                 // The grant failed, so there is nothing to record.
-                Pause.millis(RETRY_MILLIS);
+                Wait.millis(RETRY_MILLIS);
             }
         }
     }
@@ -98,8 +98,8 @@ final class LeaseHolder implements Runnable {
                 .leaseGrant(LeaseGrantRequest.newBuilder()
                         .setTTL(faithful ? FAITHFUL_TTL_SECONDS : TTL_SECONDS)
                         .build());
-        List<LeaseLife.Renewal> renewals = new ArrayList<>();
-        renewals.add(new LeaseLife.Renewal(sentNanos, System.nanoTime(), granted.getTTL()));
+        List<LeaseLifetime.Renewal> renewals = new ArrayList<>();
+        renewals.add(new LeaseLifetime.Renewal(sentNanos, System.nanoTime(), granted.getTTL()));
         long id = granted.getID();
         List<String> keys = List.of(prefix + Long.toHexString(id) + "/a", prefix + Long.toHexString(id) + "/b");
         boolean attached = put(keys, id);
@@ -107,21 +107,21 @@ final class LeaseHolder implements Runnable {
         for (int count = 0;
                 count < most && keepGoing.getAsBoolean() && last(renewals).alive();
                 count++) {
-            Pause.millis(RENEW_MILLIS);
+            Wait.millis(RENEW_MILLIS);
             renew(id).ifPresent(renewals::add);
         }
         Long revokeSentNanos = !faithful && random.nextInt(4) == 0 ? revoke(id) : null;
         for (int waited = 0; waited < GONE_WITHIN_MILLIS && !isGone.test(keys.get(0)) && keepGoing.getAsBoolean(); ) {
-            Pause.millis(RETRY_MILLIS);
+            Wait.millis(RETRY_MILLIS);
             waited += RETRY_MILLIS;
         }
         if (isGone.test(keys.get(0))) {
             renew(id).ifPresent(renewals::add);
         }
-        lives.add(new LeaseLife(id, keys, attached, renewals, revokeSentNanos));
+        lives.add(new LeaseLifetime(id, keys, attached, renewals, revokeSentNanos));
     }
 
-    private static LeaseLife.Renewal last(List<LeaseLife.Renewal> renewals) {
+    private static LeaseLifetime.Renewal last(List<LeaseLifetime.Renewal> renewals) {
         return renewals.get(renewals.size() - 1);
     }
 
@@ -157,7 +157,7 @@ final class LeaseHolder implements Runnable {
     }
 
     /** Sends one keep-alive. Returns empty if no answer came in time. */
-    private Optional<LeaseLife.Renewal> renew(long lease) {
+    private Optional<LeaseLifetime.Renewal> renew(long lease) {
         CompletableFuture<Long> ttl = new CompletableFuture<>();
         long sentNanos = System.nanoTime();
         Context.CancellableContext call = Context.current().withCancellation();
@@ -168,7 +168,7 @@ final class LeaseHolder implements Runnable {
         });
         try {
             long seconds = ttl.get(DEADLINE_MILLIS, TimeUnit.MILLISECONDS);
-            return Optional.of(new LeaseLife.Renewal(sentNanos, System.nanoTime(), seconds));
+            return Optional.of(new LeaseLifetime.Renewal(sentNanos, System.nanoTime(), seconds));
         } catch (ExecutionException | TimeoutException e) {
             return Optional.empty();
         } catch (InterruptedException e) {

@@ -1,10 +1,10 @@
 package io.lockstep.jepsen.participant;
 
+import io.lockstep.jepsen.check.ChartInterval;
 import io.lockstep.jepsen.check.CheckResult;
 import io.lockstep.jepsen.check.EventLog;
-import io.lockstep.jepsen.check.Findings;
-import io.lockstep.jepsen.check.Stretch;
-import io.lockstep.jepsen.history.Version;
+import io.lockstep.jepsen.check.ViolationCollector;
+import io.lockstep.jepsen.history.KeyVersion;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -27,17 +27,17 @@ final class LockChecker {
     private static final long GRAIN_NANOS = 10_000_000;
 
     private final EventLog log;
-    private final Leeway leeway;
-    private final Findings findings = new Findings();
+    private final CheckerTolerances leeway;
+    private final ViolationCollector findings = new ViolationCollector();
     private int refused;
     private int overlaps;
 
-    private LockChecker(EventLog log, Leeway leeway) {
+    private LockChecker(EventLog log, CheckerTolerances leeway) {
         this.log = log;
         this.leeway = leeway;
     }
 
-    static CheckResult check(List<LockHold> holds, EventLog log, Leeway leeway) {
+    static CheckResult check(List<LockHold> holds, EventLog log, CheckerTolerances leeway) {
         LockChecker checker = new LockChecker(log, leeway);
         Map<String, List<LockHold>> byLock = new TreeMap<>();
         for (LockHold hold : holds) {
@@ -50,7 +50,7 @@ final class LockChecker {
             checker.checkFence(lock);
         });
         if (holds.isEmpty()) {
-            checker.findings.doubt("nobody ever got a lock");
+            checker.findings.inconclusive("nobody ever got a lock");
         }
         return checker.findings.result(
                 NAME,
@@ -79,7 +79,7 @@ final class LockChecker {
         }
     }
 
-    private List<Stretch> picture(LockHold first, LockHold next) {
+    private List<ChartInterval> picture(LockHold first, LockHold next) {
         return Stream.of(first, next)
                 .flatMap(hold -> hold.picture(leeway).stream())
                 .toList();
@@ -98,7 +98,7 @@ final class LockChecker {
             }
         }
         for (LockHold hold : holds) {
-            Set<String> values = written.getOrDefault(LockHolders.protectedBy(hold.lock()), Set.of());
+            Set<String> values = written.getOrDefault(LockParticipant.protectedBy(hold.lock()), Set.of());
             for (LockHold.Write write : hold.writes()) {
                 boolean there = values.contains(write.value());
                 boolean isRefused = write.outcome() == LockHold.Outcome.REFUSED;
@@ -121,8 +121,8 @@ final class LockChecker {
     private void checkFence(String lock) {
         long highest = 0;
         for (EventLog.Change change : log.changes()) {
-            Version after = change.after();
-            if (after == null || !change.key().equals(LockHolders.protectedBy(lock))) {
+            KeyVersion after = change.after();
+            if (after == null || !change.key().equals(LockParticipant.protectedBy(lock))) {
                 continue;
             }
             long token = Long.parseLong(after.value().substring(0, after.value().indexOf('.')));

@@ -1,6 +1,6 @@
 package io.lockstep.jepsen.participant;
 
-import io.lockstep.jepsen.check.Stretch;
+import io.lockstep.jepsen.check.ChartInterval;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.TimeUnit;
@@ -36,10 +36,10 @@ record LockHold(
                 writes);
     }
 
-    List<Stretch> picture(Leeway leeway) {
+    List<ChartInterval> picture(CheckerTolerances leeway) {
         return List.of(
-                new Stretch("lease of " + token, "lasts", leaseSentNanos, leaseEndNanos(leeway)),
-                new Stretch("holder " + token, "has " + lock, acquiredNanos, releaseSentNanos));
+                new ChartInterval("lease of " + token, "lasts", leaseSentNanos, leaseEndNanos(leeway)),
+                new ChartInterval("holder " + token, "has " + lock, acquiredNanos, releaseSentNanos));
     }
 
     /** The outcome of a write that only the holder of the lock may make. */
@@ -53,12 +53,12 @@ record LockHold(
     record Write(String value, Outcome outcome) {}
 
     /** Returns the earliest time at which the holder's lease may end. */
-    long leaseEndNanos(Leeway leeway) {
+    long leaseEndNanos(CheckerTolerances leeway) {
         return leaseSentNanos + leeway.shortest(TimeUnit.SECONDS.toNanos(TTL_SECONDS));
     }
 
     /** Returns the time until which this holder certainly had the lock, so that no other client may get it earlier. */
-    long exclusiveUntilNanos(Leeway leeway) {
+    long exclusiveUntilNanos(CheckerTolerances leeway) {
         return Math.min(releaseSentNanos, leaseEndNanos(leeway));
     }
 }

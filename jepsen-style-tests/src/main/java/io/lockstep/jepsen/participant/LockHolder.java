@@ -16,7 +16,7 @@ import io.lockstep.api.TxnRequest;
 import io.lockstep.api.lock.LockGrpc;
 import io.lockstep.api.lock.LockRequest;
 import io.lockstep.api.lock.UnlockRequest;
-import io.lockstep.harness.process.Pause;
+import io.lockstep.harness.process.Wait;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
@@ -85,7 +85,7 @@ final class LockHolder implements Runnable {
                         .getID();
                 hold(lease, leaseSentNanos);
             } catch (StatusRuntimeException e) {
-                Pause.millis(RETRY_MILLIS); // the grant or the lock failed, so there is nothing to record
+                Wait.millis(RETRY_MILLIS); // the grant or the lock failed, so there is nothing to record
             }
         }
     }
@@ -105,11 +105,11 @@ final class LockHolder implements Runnable {
         }
         long token = own.getKvs(0).getCreateRevision();
         if (random.nextInt(ONE_IN_SO_MANY_SLEEPS) == 0) {
-            Pause.millis(TimeUnit.SECONDS.toMillis(LockHold.TTL_SECONDS + 1));
+            Wait.millis(TimeUnit.SECONDS.toMillis(LockHold.TTL_SECONDS + 1));
         }
         List<LockHold.Write> writes = new ArrayList<>();
         for (int left = 1 + random.nextInt(MAX_WRITES); left > 0; left--) {
-            Pause.millis(random.nextInt(WRITE_PAUSE_MILLIS));
+            Wait.millis(random.nextInt(WRITE_PAUSE_MILLIS));
             String value = token + "." + writes.size();
             writes.add(new LockHold.Write(value, write(key, token, value)));
         }

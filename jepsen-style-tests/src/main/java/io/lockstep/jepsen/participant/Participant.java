@@ -19,7 +19,7 @@ public interface Participant extends AutoCloseable {
     }
 
     /** Returns this participant's records. Call it once, after {@link #awaitEnd}. */
-    Seen seen();
+    ParticipantHistory history();
 
     @Override
     void close();

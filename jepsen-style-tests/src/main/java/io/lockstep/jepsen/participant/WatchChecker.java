@@ -2,8 +2,8 @@ package io.lockstep.jepsen.participant;
 
 import io.lockstep.jepsen.check.CheckResult;
 import io.lockstep.jepsen.check.EventLog;
-import io.lockstep.jepsen.check.Findings;
-import io.lockstep.jepsen.history.Version;
+import io.lockstep.jepsen.check.ViolationCollector;
+import io.lockstep.jepsen.history.KeyVersion;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -17,23 +17,23 @@ final class WatchChecker {
     private static final String NAME = "watch";
 
     private final EventLog log;
-    private final Leeway leeway;
+    private final CheckerTolerances leeway;
 
-    private final Findings findings = new Findings();
+    private final ViolationCollector findings = new ViolationCollector();
     private int events;
     private int resumed;
     private int progress;
 
-    private WatchChecker(EventLog log, Leeway leeway) {
+    private WatchChecker(EventLog log, CheckerTolerances leeway) {
         this.log = log;
         this.leeway = leeway;
     }
 
-    static CheckResult check(List<WatchRecord> records, EventLog log, Leeway leeway) {
+    static CheckResult check(List<WatchRecord> records, EventLog log, CheckerTolerances leeway) {
         WatchChecker checker = new WatchChecker(log, leeway);
         records.forEach(checker::judge);
         if (checker.events == 0) {
-            checker.findings.doubt("no watch received any event");
+            checker.findings.inconclusive("no watch received any event");
         }
         return checker.findings.result(
                 NAME,
@@ -69,7 +69,7 @@ final class WatchChecker {
         }
 
         Optional<String> firstWrong() {
-            for (Told told : record.told()) {
+            for (WatchMessage told : record.told()) {
                 Optional<String> wrong = wrongIn(told);
                 if (wrong.isPresent()) {
                     return wrong;
@@ -83,23 +83,23 @@ final class WatchChecker {
                     : Optional.empty();
         }
 
-        private Optional<String> wrongIn(Told told) {
-            if (told instanceof Told.Created answer) {
+        private Optional<String> wrongIn(WatchMessage told) {
+            if (told instanceof WatchMessage.Created answer) {
                 return created(answer);
             }
-            if (told instanceof Told.Events answer) {
+            if (told instanceof WatchMessage.Events answer) {
                 return events(answer);
             }
-            if (told instanceof Told.Progress answer) {
+            if (told instanceof WatchMessage.Progress answer) {
                 return progress(answer.revision());
             }
-            return told instanceof Told.Canceled canceled ? canceled(canceled) : Optional.empty();
+            return told instanceof WatchMessage.Canceled canceled ? canceled(canceled) : Optional.empty();
         }
 
         /**
          * Checks that a cancellation was justified by a compaction. The watch then continues at the compact revision.
          */
-        private Optional<String> canceled(Told.Canceled answer) {
+        private Optional<String> canceled(WatchMessage.Canceled answer) {
             if (answer.compactRevision() <= Math.max(askedFrom, Math.max(lastRevision, lastProgress) + 1)) {
                 return Optional.of("was cancelled, although its next revision was not compacted: " + answer);
             }
@@ -112,7 +112,7 @@ final class WatchChecker {
             return Optional.empty();
         }
 
-        private Optional<String> created(Told.Created answer) {
+        private Optional<String> created(WatchMessage.Created answer) {
             askedFrom = answer.from() > 0 ? answer.from() : answer.revision() + 1;
             if (answer.revision() < 1 || answer.revision() > log.lastRevision()) {
                 return Optional.of("created at revision " + answer.revision() + ", which never existed");
@@ -130,12 +130,12 @@ final class WatchChecker {
             return Optional.empty();
         }
 
-        private Optional<String> events(Told.Events answer) {
+        private Optional<String> events(WatchMessage.Events answer) {
             if (!created) {
                 return Optional.of("received " + answer + " before it was created");
             }
             List<EventLog.Change> group = new ArrayList<>();
-            for (Told.Seen seen : answer.events()) {
+            for (WatchMessage.ReceivedEvent seen : answer.events()) {
                 if (group.isEmpty()) {
                     group = nextRevision();
                 }
@@ -167,7 +167,7 @@ final class WatchChecker {
             return group;
         }
 
-        private Optional<String> event(Told.Seen seen, List<EventLog.Change> group, long toldNanos) {
+        private Optional<String> event(WatchMessage.ReceivedEvent seen, List<EventLog.Change> group, long toldNanos) {
             EventLog.Change change = seen.change();
             if (change.revision() <= lastProgress) {
                 return Optional.of(
@@ -179,10 +179,10 @@ final class WatchChecker {
             if (!group.remove(change)) {
                 return Optional.of("received " + change + " where " + group.get(0) + " was expected");
             }
-            Version expected = record.spec().before()
+            KeyVersion expected = record.spec().before()
                     ? log.stateAt(change.key(), change.revision() - 1).orElse(null)
                     : null;
-            boolean forgotten = seen.before() == null && leeway.allowNothingBefore(change, toldNanos, isFirst);
+            boolean forgotten = seen.before() == null && leeway.allowsMissingPrevKv(change, toldNanos, isFirst);
             return forgotten || Objects.equals(seen.before(), expected)
                     ? Optional.empty()
                     : Optional.of("received the previous value " + seen.before() + " for " + change + ", expected "

@@ -1,8 +1,8 @@
 package io.lockstep.jepsen.recipe;
 
+import io.lockstep.jepsen.check.ChartInterval;
 import io.lockstep.jepsen.check.CheckResult;
-import io.lockstep.jepsen.check.Findings;
-import io.lockstep.jepsen.check.Stretch;
+import io.lockstep.jepsen.check.ViolationCollector;
 import java.util.List;
 import java.util.stream.IntStream;
 
@@ -19,10 +19,10 @@ final class BarrierChecker {
      * @param parties how many parties the barrier waits for; they are numbered from 0
      * @param driftNanos how much earlier than its owner expects a lease may end, because of clock drift
      */
-    static CheckResult check(List<Visit> visits, int parties, long driftNanos) {
-        Findings findings = new Findings();
-        for (Visit visit : visits) {
-            List<Visit> near = visits.stream()
+    static CheckResult check(List<BarrierVisit> visits, int parties, long driftNanos) {
+        ViolationCollector findings = new ViolationCollector();
+        for (BarrierVisit visit : visits) {
+            List<BarrierVisit> near = visits.stream()
                     .filter(other -> other.enterNanos() <= visit.endNanos() && visit.enterNanos() <= other.endNanos())
                     .toList();
             if (visit.hasEntered() && !hadAll(visit, near, parties)) {
@@ -33,16 +33,16 @@ final class BarrierChecker {
                     .forEach(other -> findings.violation(
                             picture(near), "left while another party was inside: %s; %s", visit, other));
         }
-        long entered = visits.stream().filter(Visit::hasEntered).count();
+        long entered = visits.stream().filter(BarrierVisit::hasEntered).count();
         if (entered == 0) {
-            findings.doubt("no party ever entered the barrier");
+            findings.inconclusive("no party ever entered the barrier");
         }
-        long left = visits.stream().filter(Visit::hasLeft).count();
+        long left = visits.stream().filter(BarrierVisit::hasLeft).count();
         return findings.result(NAME, String.format("%d visits, %d entered, %d left", visits.size(), entered, left));
     }
 
     /** Whether all parties may have been waiting at some moment during this party's call of {@code enter}. */
-    private static boolean hadAll(Visit visit, List<Visit> near, int parties) {
+    private static boolean hadAll(BarrierVisit visit, List<BarrierVisit> near, int parties) {
         return near.stream()
                 .mapToLong(other -> Math.max(other.enterNanos(), visit.enterNanos()))
                 .filter(nanos -> nanos <= visit.enteredNanos())
@@ -55,14 +55,14 @@ final class BarrierChecker {
      * Returns whether the party of {@code other} was inside the barrier for the whole time that the party of
      * {@code visit} spent in {@code leave}.
      */
-    private static boolean isLeftBehind(Visit other, Visit visit, long driftNanos) {
+    private static boolean isLeftBehind(BarrierVisit other, BarrierVisit visit, long driftNanos) {
         return other.party() != visit.party()
                 && other.enteredNanos() < visit.leaveNanos()
                 && other.leaveNanos() > visit.leftNanos()
                 && other.aliveNanos() - driftNanos > visit.leftNanos();
     }
 
-    private static List<Stretch> picture(List<Visit> near) {
-        return near.stream().map(Visit::picture).toList();
+    private static List<ChartInterval> picture(List<BarrierVisit> near) {
+        return near.stream().map(BarrierVisit::picture).toList();
     }
 }

@@ -17,24 +17,24 @@ final class BarrierUser implements Runnable {
     private static final int INSIDE_MILLIS = 20;
     private static final int ONE_IN_SO_MANY_DIES = 12;
 
-    private final Workplace place;
+    private final RecipeUserContext context;
     private final int party;
     private final int parties;
-    private final List<Visit> visits = new ArrayList<>(); // written by this thread, read after it has ended
+    private final List<BarrierVisit> visits = new ArrayList<>(); // written by this thread, read after it has ended
 
-    BarrierUser(Workplace place, int party, int parties) {
-        this.place = place;
+    BarrierUser(RecipeUserContext context, int party, int parties) {
+        this.context = context;
         this.party = party;
         this.parties = parties;
     }
 
-    List<Visit> visits() {
+    List<BarrierVisit> visits() {
         return visits;
     }
 
     @Override
     public void run() {
-        place.repeat(() -> visit(NAME, Workplace.TIMEOUT, place.oneIn(ONE_IN_SO_MANY_DIES)));
+        context.repeat(() -> visit(NAME, RecipeUserContext.TIMEOUT, context.oneIn(ONE_IN_SO_MANY_DIES)));
         try {
             visit(LAST_NAME, LAST_TIMEOUT, false);
         } catch (ClientException noLease) {
@@ -43,17 +43,17 @@ final class BarrierUser implements Runnable {
     }
 
     private void visit(String name, Duration timeout, boolean dies) {
-        Lease lease = place.openLease();
-        Barrier barrier = place.keys().barrier(name, parties);
+        Lease lease = context.openLease();
+        Barrier barrier = context.keys().barrier(name, parties);
         long enterNanos = System.nanoTime();
-        long enteredNanos = Visit.NEVER;
+        long enteredNanos = BarrierVisit.NEVER;
         long aliveNanos = enterNanos;
-        long leaveNanos = Visit.NEVER;
-        long leftNanos = Visit.NEVER;
+        long leaveNanos = BarrierVisit.NEVER;
+        long leftNanos = BarrierVisit.NEVER;
         try {
             barrier.enter(lease, timeout);
             enteredNanos = System.nanoTime();
-            place.pauseUpTo(INSIDE_MILLIS);
+            context.pauseUpTo(INSIDE_MILLIS);
             long nowNanos = System.nanoTime();
             aliveNanos = lease.isAlive() ? nowNanos : aliveNanos;
             if (!dies) {
@@ -64,7 +64,7 @@ final class BarrierUser implements Runnable {
         } catch (ClientException others) {
             // The other parties did not arrive, or did not leave, in time.
         }
-        long goneNanos = place.end(lease);
-        visits.add(new Visit(party, enterNanos, enteredNanos, aliveNanos, leaveNanos, leftNanos, goneNanos));
+        long goneNanos = context.end(lease);
+        visits.add(new BarrierVisit(party, enterNanos, enteredNanos, aliveNanos, leaveNanos, leftNanos, goneNanos));
     }
 }

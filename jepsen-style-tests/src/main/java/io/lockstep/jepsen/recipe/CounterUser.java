@@ -11,34 +11,34 @@ final class CounterUser implements Runnable {
     private static final int PAUSE_MILLIS = 40;
     private static final int ONE_IN_SO_MANY_READS = 5;
 
-    private final Workplace place;
+    private final RecipeUserContext context;
     private final Counter counter;
-    private final List<Addition> additions = new ArrayList<>(); // written by this thread, read after it has ended
+    private final List<CounterCall> additions = new ArrayList<>(); // written by this thread, read after it has ended
 
-    CounterUser(Workplace place) {
-        this.place = place;
-        this.counter = place.keys().counter(NAME);
+    CounterUser(RecipeUserContext context) {
+        this.context = context;
+        this.counter = context.keys().counter(NAME);
     }
 
-    List<Addition> additions() {
+    List<CounterCall> additions() {
         return additions;
     }
 
     @Override
     public void run() {
-        place.repeat(() -> {
-            place.pauseUpTo(PAUSE_MILLIS);
-            if (place.oneIn(ONE_IN_SO_MANY_READS)) {
+        context.repeat(() -> {
+            context.pauseUpTo(PAUSE_MILLIS);
+            if (context.oneIn(ONE_IN_SO_MANY_READS)) {
                 read();
             } else {
-                int amount = 1 + place.random().nextInt(MAX_AMOUNT);
-                additions.add(Addition.of(amount, () -> counter.add(amount)));
+                int amount = 1 + context.random().nextInt(MAX_AMOUNT);
+                additions.add(CounterCall.of(amount, () -> counter.add(amount)));
             }
         });
     }
 
     /** Records a read of the counter. After the last addition, a read must show the sum of all. */
     void read() {
-        additions.add(Addition.of(0, counter::get));
+        additions.add(CounterCall.of(0, counter::get));
     }
 }

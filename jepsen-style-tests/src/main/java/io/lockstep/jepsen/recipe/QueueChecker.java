@@ -2,7 +2,7 @@ package io.lockstep.jepsen.recipe;
 
 import io.lockstep.jepsen.check.CheckResult;
 import io.lockstep.jepsen.check.EventLog;
-import io.lockstep.jepsen.check.Findings;
+import io.lockstep.jepsen.check.ViolationCollector;
 import io.lockstep.jepsen.history.Outcome;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -19,15 +19,16 @@ import java.util.stream.Collectors;
 public final class QueueChecker {
     private static final String NAME = "queue";
 
-    private final Findings findings = new Findings();
-    private final List<Added> added;
-    private final List<Taken> failed;
-    private final Map<String, List<Taken>> takenByValue;
+    private final ViolationCollector findings = new ViolationCollector();
+    private final List<EnqueueAttempt> added;
+    private final List<DequeueAttempt> failed;
+    private final Map<String, List<DequeueAttempt>> takenByValue;
 
-    private QueueChecker(List<Added> added, List<Taken> taken) {
+    private QueueChecker(List<EnqueueAttempt> added, List<DequeueAttempt> taken) {
         this.added = added;
         this.failed = taken.stream().filter(take -> !take.hasItem()).toList();
-        this.takenByValue = taken.stream().filter(Taken::hasItem).collect(Collectors.groupingBy(Taken::value));
+        this.takenByValue =
+                taken.stream().filter(DequeueAttempt::hasItem).collect(Collectors.groupingBy(DequeueAttempt::value));
     }
 
     /**
@@ -36,8 +37,8 @@ public final class QueueChecker {
      * @param driftNanos how much earlier than its owner expects a lease may end, because of clock drift
      */
     static CheckResult check(
-            List<Added> added,
-            List<Taken> taken,
+            List<EnqueueAttempt> added,
+            List<DequeueAttempt> taken,
             boolean emptied,
             Map<String, List<String>> finished,
             long driftNanos) {
@@ -45,13 +46,13 @@ public final class QueueChecker {
         if (emptied) {
             checker.checkNoneIsLost(finished);
         } else {
-            checker.findings.doubt("the queue was not emptied in time");
+            checker.findings.inconclusive("the queue was not emptied in time");
         }
         checker.checkEnds(finished);
         checker.checkTakers(finished, driftNanos);
         checker.checkOrder();
         if (taken.isEmpty()) {
-            checker.findings.doubt("nobody ever took an item");
+            checker.findings.inconclusive("nobody ever took an item");
         }
         long twice = checker.takenByValue.values().stream()
                 .filter(takes -> takes.size() > 1)
@@ -60,7 +61,7 @@ public final class QueueChecker {
                 NAME,
                 String.format(
                         "%d items added, %d finished, %d taken more than once",
-                        added.stream().filter(Added::isAnswered).count(), finished.size(), twice));
+                        added.stream().filter(EnqueueAttempt::isAnswered).count(), finished.size(), twice));
     }
 
     /**
@@ -85,9 +86,10 @@ public final class QueueChecker {
     }
 
     private void checkEnds(Map<String, List<String>> finished) {
-        Map<String, Added> known = added.stream().collect(Collectors.toMap(Added::value, Function.identity()));
+        Map<String, EnqueueAttempt> known =
+                added.stream().collect(Collectors.toMap(EnqueueAttempt::value, Function.identity()));
         finished.forEach((value, takers) -> {
-            Added item = known.get(value);
+            EnqueueAttempt item = known.get(value);
             if (takers.size() > 1) {
                 findings.violation("%s was finished by each of %s", value, takers);
             }
@@ -99,38 +101,43 @@ public final class QueueChecker {
 
     private void checkTakers(Map<String, List<String>> finished, long driftNanos) {
         takenByValue.forEach((value, takes) -> {
-            List<Span<Taken>> spans = new ArrayList<>();
-            for (Taken take : takes) {
+            List<HeldInterval<DequeueAttempt>> spans = new ArrayList<>();
+            for (DequeueAttempt take : takes) {
                 boolean isInLog = finished.getOrDefault(value, List.of()).contains(take.taker());
-                if (isInLog ? take.finished() == Fenced.REFUSED : take.finished() == Fenced.DONE) {
+                if (isInLog
+                        ? take.finished() == FencedWriteOutcome.REFUSED
+                        : take.finished() == FencedWriteOutcome.DONE) {
                     findings.violation("the log says otherwise: %s", take);
                 }
                 if (take.lost() && isInLog) {
                     findings.violation("finished after its lease had ended: %s", take);
                 }
-                spans.add(new Span<>(take, 1, take.answeredNanos(), take.heldNanos() - driftNanos));
+                spans.add(new HeldInterval<>(take, 1, take.answeredNanos(), take.heldNanos() - driftNanos));
                 takes.stream()
-                        .filter(other -> other.finished() == Fenced.DONE && take.sentNanos() > other.goneNanos())
+                        .filter(other ->
+                                other.finished() == FencedWriteOutcome.DONE && take.sentNanos() > other.goneNanos())
                         .forEach(other -> findings.violation("taken after its end: %s, after %s", take, other));
             }
-            Span.check(
+            HeldInterval.check(
                     spans,
                     1,
                     both -> findings.violation(
-                            both.stream().map(Taken::picture).toList(), "two takers have the same item: %s", both));
+                            both.stream().map(DequeueAttempt::picture).toList(),
+                            "two takers have the same item: %s",
+                            both));
         });
     }
 
     /** @param firstSentNanos when the first call that took the item was sent */
-    private record Waiting(Added item, long firstSentNanos) {}
+    private record Waiting(EnqueueAttempt item, long firstSentNanos) {}
 
     private void checkOrder() {
         List<Waiting> all = added.stream()
-                .filter(Added::isAnswered)
+                .filter(EnqueueAttempt::isAnswered)
                 .map(item -> new Waiting(item, firstSentNanos(item)))
                 .toList();
-        for (Added later : added) {
-            for (Taken take : takenByValue.getOrDefault(later.value(), List.of())) {
+        for (EnqueueAttempt later : added) {
+            for (DequeueAttempt take : takenByValue.getOrDefault(later.value(), List.of())) {
                 all.stream()
                         .filter(earlier -> earlier.firstSentNanos() > take.answeredNanos()
                                 && earlier.item().answeredNanos() < later.sentNanos()
@@ -142,15 +149,15 @@ public final class QueueChecker {
         }
     }
 
-    private long firstSentNanos(Added item) {
+    private long firstSentNanos(EnqueueAttempt item) {
         return takenByValue.getOrDefault(item.value(), List.of()).stream()
-                .mapToLong(Taken::sentNanos)
+                .mapToLong(DequeueAttempt::sentNanos)
                 .min()
                 .orElse(Long.MAX_VALUE);
     }
 
     /** Returns whether the failed call may have held an item while the call {@code take} was running. */
-    private static boolean mayHaveHeldIt(Taken failed, Taken take) {
+    private static boolean mayHaveHeldIt(DequeueAttempt failed, DequeueAttempt take) {
         return failed.sentNanos() <= take.answeredNanos() && failed.goneNanos() >= take.sentNanos();
     }
 }

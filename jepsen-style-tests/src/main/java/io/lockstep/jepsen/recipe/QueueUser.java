@@ -29,33 +29,34 @@ public final class QueueUser implements Runnable {
     private static final int ONE_IN_SO_MANY_DIES = 12;
     private static final int ONE_IN_SO_MANY_LOSES_ITS_LEASE = 12;
 
-    private final Workplace place;
+    private final RecipeUserContext context;
     private final WorkQueue queue;
-    private final List<Added> added = new ArrayList<>(); // both lists are read only after this thread has ended
-    private final List<Taken> taken = new ArrayList<>();
+    private final List<EnqueueAttempt> added =
+            new ArrayList<>(); // both lists are read only after this thread has ended
+    private final List<DequeueAttempt> taken = new ArrayList<>();
 
-    QueueUser(Workplace place) {
-        this.place = place;
-        this.queue = place.keys().queue(NAME);
+    QueueUser(RecipeUserContext context) {
+        this.context = context;
+        this.queue = context.keys().queue(NAME);
     }
 
-    List<Added> added() {
+    List<EnqueueAttempt> added() {
         return added;
     }
 
-    List<Taken> taken() {
+    List<DequeueAttempt> taken() {
         return taken;
     }
 
     @Override
     public void run() {
-        place.repeat(() -> {
-            int items = 1 + place.random().nextInt(MAX_ITEMS);
+        context.repeat(() -> {
+            int items = 1 + context.random().nextInt(MAX_ITEMS);
             for (int i = 0; i < items; i++) {
                 add();
             }
             for (int i = 0; i < items; i++) {
-                take(place.openLease(), place.oneIn(ONE_IN_SO_MANY_DIES));
+                take(context.openLease(), context.oneIn(ONE_IN_SO_MANY_DIES));
             }
         });
     }
@@ -67,36 +68,43 @@ public final class QueueUser implements Runnable {
                 if (queue.length() == 0) {
                     return true;
                 }
-                take(place.openLease(), false);
+                take(context.openLease(), false);
             } catch (ClientException tryAgain) {
-                place.pauseUpTo(WORK_MILLIS);
+                context.pauseUpTo(WORK_MILLIS);
             }
         }
         return false;
     }
 
     private void add() {
-        String value = place.name() + "-" + added.size();
+        String value = context.name() + "-" + added.size();
         long sentNanos = System.nanoTime();
         Outcome outcome = Outcome.OK;
         try {
             queue.add(value);
         } catch (ClientException e) {
-            outcome = Workplace.outcomeOf(e);
+            outcome = RecipeUserContext.outcomeOf(e);
         }
-        added.add(new Added(value, sentNanos, System.nanoTime(), outcome));
+        added.add(new EnqueueAttempt(value, sentNanos, System.nanoTime(), outcome));
     }
 
     private void take(Lease lease, boolean dies) {
-        String taker = place.name() + "-" + taken.size();
+        String taker = context.name() + "-" + taken.size();
         long sentNanos = System.nanoTime();
         Optional<WorkQueue.Item> item;
         try {
             item = queue.take(lease, Duration.ofSeconds(1));
         } catch (ClientException e) {
             long answeredNanos = System.nanoTime();
-            taken.add(new Taken(
-                    "", taker, sentNanos, answeredNanos, answeredNanos, place.end(lease), false, Fenced.REFUSED));
+            taken.add(new DequeueAttempt(
+                    "",
+                    taker,
+                    sentNanos,
+                    answeredNanos,
+                    answeredNanos,
+                    context.end(lease),
+                    false,
+                    FencedWriteOutcome.REFUSED));
             return;
         }
         long answeredNanos = System.nanoTime();
@@ -104,26 +112,29 @@ public final class QueueUser implements Runnable {
             lease.close();
             return;
         }
-        place.pauseUpTo(WORK_MILLIS);
+        context.pauseUpTo(WORK_MILLIS);
         long nowNanos = System.nanoTime();
         long heldNanos = lease.isAlive() ? nowNanos : answeredNanos;
-        boolean lost = place.oneIn(ONE_IN_SO_MANY_LOSES_ITS_LEASE) && place.revokeSecretly(lease);
+        boolean lost = context.oneIn(ONE_IN_SO_MANY_LOSES_ITS_LEASE) && context.revokeSecretly(lease);
         if (lost) {
-            place.pauseUpTo(LOST_MILLIS);
+            context.pauseUpTo(LOST_MILLIS);
         }
-        Fenced finished = dies ? Fenced.REFUSED : finish(item.get(), taker);
-        long goneNanos = finished == Fenced.DONE ? System.nanoTime() : place.end(lease);
+        FencedWriteOutcome finished = dies ? FencedWriteOutcome.REFUSED : finish(item.get(), taker);
+        long goneNanos = finished == FencedWriteOutcome.DONE ? System.nanoTime() : context.end(lease);
         lease.close();
-        taken.add(new Taken(item.get().value(), taker, sentNanos, answeredNanos, heldNanos, goneNanos, lost, finished));
+        taken.add(new DequeueAttempt(
+                item.get().value(), taker, sentNanos, answeredNanos, heldNanos, goneNanos, lost, finished));
     }
 
-    private static Fenced finish(WorkQueue.Item item, String taker) {
+    private static FencedWriteOutcome finish(WorkQueue.Item item, String taker) {
         try {
-            return item.done(Txn.of(Op.put(FINISHED + item.value(), taker))) ? Fenced.DONE : Fenced.REFUSED;
+            return item.done(Txn.of(Op.put(FINISHED + item.value(), taker)))
+                    ? FencedWriteOutcome.DONE
+                    : FencedWriteOutcome.REFUSED;
         } catch (UnknownOutcome e) {
-            return Fenced.UNKNOWN;
+            return FencedWriteOutcome.UNKNOWN;
         } catch (ClientException e) {
-            return Fenced.REFUSED;
+            return FencedWriteOutcome.REFUSED;
         }
     }
 }

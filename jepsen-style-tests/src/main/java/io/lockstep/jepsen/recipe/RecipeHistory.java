@@ -16,13 +16,13 @@ import java.util.function.LongUnaryOperator;
  * @param surprises the unexpected exceptions that recipes threw
  */
 public record RecipeHistory(
-        List<Hold> holds,
+        List<LockOrPermitHold> holds,
         int parties,
-        List<Visit> visits,
-        List<Addition> additions,
+        List<BarrierVisit> visits,
+        List<CounterCall> additions,
         String finishedPrefix,
-        List<Added> added,
-        List<Taken> taken,
+        List<EnqueueAttempt> added,
+        List<DequeueAttempt> taken,
         boolean emptied,
         List<String> surprises) {
     public RecipeHistory {
@@ -36,10 +36,10 @@ public record RecipeHistory(
 
     /** @param shortest maps a TTL to the shortest time that such a lease may last, both in nanoseconds */
     public List<CheckResult> check(EventLog log, LongUnaryOperator shortest) {
-        long ttlNanos = Workplace.TTL.toNanos();
+        long ttlNanos = RecipeUserContext.TTL.toNanos();
         long driftNanos = ttlNanos - shortest.applyAsLong(ttlNanos);
-        List<CheckResult> results = new ArrayList<>(AdditionChecker.check(additions));
-        results.add(HoldChecker.check(holds, log, driftNanos));
+        List<CheckResult> results = new ArrayList<>(CounterExactlyOnceChecker.check(additions));
+        results.add(MutualExclusionChecker.check(holds, log, driftNanos));
         results.add(BarrierChecker.check(visits, parties, driftNanos));
         results.add(QueueChecker.check(added, taken, emptied, QueueChecker.finished(log, finishedPrefix), driftNanos));
         results.add(new CheckResult(

@@ -5,10 +5,10 @@ import com.google.gson.JsonElement;
 import com.google.gson.JsonNull;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
-import io.lockstep.harness.cluster.Life;
+import io.lockstep.harness.cluster.ProcessLifetime;
 import io.lockstep.jepsen.check.EventLog;
-import io.lockstep.jepsen.check.Promotions;
-import io.lockstep.jepsen.check.shared.Ending;
+import io.lockstep.jepsen.check.PromotionHistoryRewriter;
+import io.lockstep.jepsen.check.shared.FinalSiteState;
 import io.lockstep.jepsen.history.Operation;
 import io.lockstep.jepsen.history.Promotion;
 import io.lockstep.jepsen.nemesis.FaultKind;
@@ -53,32 +53,32 @@ public final class HistoryFile {
     /** The invocations whose end has not been read, by index. */
     private final Map<Integer, JsonObject> open = new HashMap<>();
 
-    private final Map<Integer, List<Life>> lives = new HashMap<>();
+    private final Map<Integer, List<ProcessLifetime>> lives = new HashMap<>();
     private final Set<String> faultLabels = new HashSet<>();
     private @Nullable String workload;
     private boolean unfinished;
 
     private HistoryFile() {}
 
-    static void writePromotions(Path file, Promotions promotions) throws IOException {
+    static void writePromotions(Path file, PromotionHistoryRewriter promotions) throws IOException {
         Files.writeString(file, GSON.toJson(promotions.all()));
     }
 
     /** Reads the promotions of a run. A missing file means that there were none. */
-    static Promotions readPromotions(Path file) throws IOException {
-        return new Promotions(
+    static PromotionHistoryRewriter readPromotions(Path file) throws IOException {
+        return new PromotionHistoryRewriter(
                 Files.exists(file) ? List.of(GSON.fromJson(Files.readString(file), Promotion[].class)) : List.of());
     }
 
-    static void writeEnding(Path file, Ending ending) throws IOException {
+    static void writeEnding(Path file, FinalSiteState ending) throws IOException {
         Files.writeString(file, GSON.toJson(ending));
     }
 
-    static Ending readEnding(Path file) throws IOException {
+    static FinalSiteState readEnding(Path file) throws IOException {
         if (!Files.exists(file)) {
             throw new IOException(file + " is needed to judge sites that share prefixes");
         }
-        return GSON.fromJson(Files.readString(file), Ending.class);
+        return GSON.fromJson(Files.readString(file), FinalSiteState.class);
     }
 
     /** @param lives the processes of each node, by node */
@@ -87,10 +87,10 @@ public final class HistoryFile {
             String workload,
             List<Operation> history,
             List<FaultRecord> faults,
-            Map<Integer, List<Life>> lives)
+            Map<Integer, List<ProcessLifetime>> lives)
             throws IOException {
         List<JsonObject> lines = new ArrayList<>();
-        lives.forEach((node, all) -> all.forEach(life -> lines.add(startLine(node, life))));
+        lives.forEach((node, all) -> all.forEach(lifetime -> lines.add(startLine(node, lifetime))));
         for (Operation operation : history) {
             lines.add(OperationJson.invocation(operation));
             lines.add(OperationJson.end(operation));
@@ -107,7 +107,7 @@ public final class HistoryFile {
         Files.move(part, file, StandardCopyOption.ATOMIC_MOVE);
     }
 
-    /** Returns the first line of a {@link Journal}. It lists the planned faults, as one may be in progress at the end. */
+    /** Returns the first line of a {@link HistoryJournal}. It lists the planned faults, as one may be in progress at the end. */
     static JsonObject unfinishedHead(String workload, List<FaultKind> planned) {
         JsonObject json = new JsonObject();
         json.addProperty(WORKLOAD, workload);
@@ -136,14 +136,14 @@ public final class HistoryFile {
         return json;
     }
 
-    private static JsonObject startLine(int node, Life life) {
+    private static JsonObject startLine(int node, ProcessLifetime lifetime) {
         JsonObject json = new JsonObject();
-        json.addProperty("time", life.startedNanos());
+        json.addProperty("time", lifetime.startedNanos());
         json.addProperty("process", "nemesis");
         json.addProperty("type", PROCESS_START);
         json.addProperty("node", node);
-        if (life.removedNanos() != Life.NEVER) {
-            json.addProperty("removed", life.removedNanos());
+        if (lifetime.removedNanos() != ProcessLifetime.NEVER) {
+            json.addProperty("removed", lifetime.removedNanos());
         }
         return json;
     }
@@ -187,7 +187,7 @@ public final class HistoryFile {
     }
 
     /** Returns the lifetimes of each node's processes, by node number. */
-    Map<Integer, List<Life>> lives() {
+    Map<Integer, List<ProcessLifetime>> lives() {
         return lives;
     }
 
@@ -208,9 +208,9 @@ public final class HistoryFile {
         } else if (json.has("recoveryMillis")) {
             faultLabels.add(json.get("f").getAsString());
         } else if (json.has("type") && json.get("type").getAsString().equals(PROCESS_START)) {
-            long removed = json.has("removed") ? json.get("removed").getAsLong() : Life.NEVER;
+            long removed = json.has("removed") ? json.get("removed").getAsLong() : ProcessLifetime.NEVER;
             lives.computeIfAbsent(json.get("node").getAsInt(), node -> new ArrayList<>())
-                    .add(new Life(json.get("time").getAsLong(), removed));
+                    .add(new ProcessLifetime(json.get("time").getAsLong(), removed));
         }
     }
 

@@ -8,11 +8,11 @@ import com.google.gson.reflect.TypeToken;
 import io.lockstep.jepsen.history.Ack;
 import io.lockstep.jepsen.history.Action;
 import io.lockstep.jepsen.history.Answer;
+import io.lockstep.jepsen.history.ConflictingVersion;
 import io.lockstep.jepsen.history.Consistency;
+import io.lockstep.jepsen.history.KeyVersion;
 import io.lockstep.jepsen.history.Operation;
 import io.lockstep.jepsen.history.Outcome;
-import io.lockstep.jepsen.history.Rival;
-import io.lockstep.jepsen.history.Version;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -100,7 +100,7 @@ final class OperationJson {
     }
 
     /** Returns a version as an array: key, value, create revision, mod revision, version. */
-    static JsonArray versionJson(Version version) {
+    static JsonArray versionJson(KeyVersion version) {
         JsonArray json = new JsonArray();
         json.add(version.key());
         json.add(version.value());
@@ -110,9 +110,9 @@ final class OperationJson {
         return json;
     }
 
-    static Version versionOf(JsonElement json) {
+    static KeyVersion versionOf(JsonElement json) {
         JsonArray array = json.getAsJsonArray();
-        return new Version(
+        return new KeyVersion(
                 array.get(0).getAsString(),
                 array.get(1).getAsString(),
                 array.get(2).getAsLong(),
@@ -175,7 +175,7 @@ final class OperationJson {
     }
 
     private static Answer answer(JsonObject json) {
-        List<Version> versions = new ArrayList<>();
+        List<KeyVersion> versions = new ArrayList<>();
         json.getAsJsonArray("versions").forEach(each -> versions.add(versionOf(each)));
         return new Answer(
                 json.get("revision").getAsLong(),
@@ -183,7 +183,7 @@ final class OperationJson {
                 versions,
                 json.has("staleness") ? json.get("staleness").getAsLong() : Answer.UNPROVEN,
                 new Answer.Acknowledged(!json.has("committed"), listOf(json.get("missing"), Long[].class)),
-                listOf(json.get("rivals"), Rival[].class));
+                listOf(json.get("rivals"), ConflictingVersion[].class));
     }
 
     /** Reads a list that the file omits if it is empty. */

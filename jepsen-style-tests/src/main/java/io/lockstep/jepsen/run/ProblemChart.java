@@ -7,8 +7,8 @@ import io.lockstep.charts.LaneChart.Fill;
 import io.lockstep.charts.LaneChart.Kind;
 import io.lockstep.charts.LaneChart.Lane;
 import io.lockstep.charts.LaneChart.Span;
+import io.lockstep.jepsen.check.ChartInterval;
 import io.lockstep.jepsen.check.CheckResult;
-import io.lockstep.jepsen.check.Stretch;
 import io.lockstep.jepsen.history.Operation;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -28,38 +28,38 @@ final class ProblemChart {
     private static final Kind NAMED = new Kind("named by the checker", Fill.HATCHED);
     private static final Kind CONCURRENT = new Kind("on the same keys at that time", Fill.PALE);
 
-    private final Outcomes outcomes;
+    private final RunResult outcomes;
 
-    ProblemChart(Outcomes outcomes) {
+    ProblemChart(RunResult outcomes) {
         this.outcomes = outcomes;
     }
 
     /** A chart of a problem, with its caption. */
-    record Objection(Chart chart, String caption) {}
+    record Figure(Chart chart, String caption) {}
 
     /**
      * Draws the first problem: either the operations that it names, with the concurrent operations on the same keys, or
      * the checker's own picture.
      */
-    Optional<Objection> objection(List<CheckResult> bad) {
+    Optional<Figure> figure(List<CheckResult> bad) {
         for (CheckResult result : bad) {
             for (String problem : result.problems()) {
                 Set<Integer> named = Operation.namedIn(problem);
                 if (!named.isEmpty()) {
-                    return Optional.of(objection(result.checker(), named));
+                    return Optional.of(figure(result.checker(), named));
                 }
             }
             if (!result.picture().isEmpty()) {
-                return Optional.of(objection(result.checker(), result.picture()));
+                return Optional.of(figure(result.checker(), result.picture()));
             }
         }
         return Optional.empty();
     }
 
-    private Objection objection(String checker, List<Stretch> picture) {
-        long from = picture.stream().mapToLong(Stretch::fromNanos).min().orElse(0);
+    private Figure figure(String checker, List<ChartInterval> picture) {
+        long from = picture.stream().mapToLong(ChartInterval::fromNanos).min().orElse(0);
         Map<String, List<Span>> lanes = new LinkedHashMap<>();
-        for (Stretch each : picture) {
+        for (ChartInterval each : picture) {
             double began = (each.fromNanos() - from) / 1e6;
             double ended = (each.toNanos() - from) / 1e6;
             lanes.computeIfAbsent(each.lane(), lane -> new ArrayList<>())
@@ -77,7 +77,7 @@ final class ProblemChart {
                 lanes.entrySet().stream()
                         .map(lane -> new Lane(lane.getKey(), lane.getValue()))
                         .toList());
-        return new Objection(
+        return new Figure(
                 chart,
                 String.format(
                         Locale.ROOT,
@@ -86,7 +86,7 @@ final class ProblemChart {
                         (from - outcomes.originNanos()) / 1e9));
     }
 
-    private Objection objection(String checker, Set<Integer> named) {
+    private Figure figure(String checker, Set<Integer> named) {
         List<Operation> guilty = outcomes.history().stream()
                 .filter(operation -> named.contains(operation.index()))
                 .toList();
@@ -94,7 +94,7 @@ final class ProblemChart {
         long to = guilty.stream().mapToLong(Operation::returnedNanos).max().orElse(1);
         Set<String> keys =
                 guilty.stream().map(operation -> operation.action().key()).collect(Collectors.toSet());
-        List<Operation> beside = outcomes.history().stream()
+        List<Operation> concurrent = outcomes.history().stream()
                 .filter(operation -> !named.contains(operation.index())
                         && keys.contains(operation.action().key())
                         && operation.invokedNanos() <= to
@@ -103,7 +103,7 @@ final class ProblemChart {
                 .toList();
         double margin = Math.max(1, (to - from) / 1e6 * 0.04);
         Map<Integer, List<Operation>> byProcess = new TreeMap<>();
-        for (List<Operation> each : List.of(guilty, beside)) {
+        for (List<Operation> each : List.of(guilty, concurrent)) {
             each.forEach(operation -> byProcess
                     .computeIfAbsent(operation.process(), process -> new ArrayList<>())
                     .add(operation));
@@ -119,7 +119,7 @@ final class ProblemChart {
         });
         Chart chart =
                 new LaneChart(LABEL, Axis.linear("ms").within(0, (to - from) / 1e6 + 2 * margin), List.of(), lanes);
-        return new Objection(
+        return new Figure(
                 chart,
                 "The operations that the checker \"" + checker
                         + "\" names are hatched; the others used the same keys at that time. Each bar runs from a"

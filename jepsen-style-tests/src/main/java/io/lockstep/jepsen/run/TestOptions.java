@@ -1,12 +1,12 @@
 package io.lockstep.jepsen.run;
 
-import io.lockstep.harness.process.Gear;
+import io.lockstep.harness.process.ClusterFeature;
 import io.lockstep.harness.process.UserNamespace;
 import io.lockstep.harness.server.ServerKind;
-import io.lockstep.jepsen.client.Driver;
+import io.lockstep.jepsen.client.ClientLibrary;
 import io.lockstep.jepsen.nemesis.FaultKind;
-import io.lockstep.jepsen.nemesis.Plan;
-import io.lockstep.jepsen.workload.Workloads;
+import io.lockstep.jepsen.nemesis.FaultSchedule;
+import io.lockstep.jepsen.workload.WorkloadCatalog;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -32,7 +32,7 @@ public record TestOptions(
         long seed,
         int nodes,
         int operationsPerSecond,
-        Driver driver,
+        ClientLibrary driver,
         ServerKind server,
         boolean staleAsLinearizable,
         Path results,
@@ -52,7 +52,7 @@ public record TestOptions(
             long seed,
             int nodes,
             int operationsPerSecond,
-            Driver driver,
+            ClientLibrary driver,
             ServerKind server,
             boolean staleAsLinearizable,
             Path results) {
@@ -80,12 +80,13 @@ public record TestOptions(
     }
 
     /** Returns the cluster features that the faults, the workload and this machine require. */
-    Set<Gear> gear() {
-        Stream<Gear> ofFaults = faults.stream().flatMap(fault -> fault.gear().stream());
-        Stream<Gear> ofWorkload = Workloads.hasSites(workload)
-                ? Stream.of(Gear.STANDBY)
-                : Workloads.shares(workload) ? FaultKind.PEERS_APART.gear().stream() : Stream.empty();
-        Stream<Gear> ofMachine = UserNamespace.canBuildHosts() && !relays ? Stream.empty() : Stream.of(Gear.RELAYS);
+    Set<ClusterFeature> features() {
+        Stream<ClusterFeature> ofFaults = faults.stream().flatMap(fault -> fault.features().stream());
+        Stream<ClusterFeature> ofWorkload = WorkloadCatalog.hasSites(workload)
+                ? Stream.of(ClusterFeature.STANDBY)
+                : WorkloadCatalog.shares(workload) ? FaultKind.PEERS_APART.features().stream() : Stream.empty();
+        Stream<ClusterFeature> ofMachine =
+                UserNamespace.canBuildHosts() && !relays ? Stream.empty() : Stream.of(ClusterFeature.RELAYS);
         return Stream.of(ofFaults, ofWorkload, ofMachine).flatMap(each -> each).collect(Collectors.toSet());
     }
 
@@ -96,14 +97,14 @@ public record TestOptions(
     }
 
     /** Returns the faults that fit into the time, as the seed chooses them. */
-    public Plan plan() {
-        return Plan.of(seed, faults, time);
+    public FaultSchedule plan() {
+        return FaultSchedule.of(seed, faults, time);
     }
 
     /** The command that repeats the test. */
     public String command() {
-        if (!server.mistake().isEmpty()) {
-            return "kv jepsen mutants " + server.mistake() + " --first-seed " + seed;
+        if (!server.plantedBug().isEmpty()) {
+            return "kv jepsen mutants " + server.plantedBug() + " --first-seed " + seed;
         }
         StringBuilder again = new StringBuilder("kv jepsen test");
         again.append(" -w ").append(workload);
@@ -112,7 +113,7 @@ public record TestOptions(
         again.append(" --nodes ").append(nodes).append(" --rate ").append(operationsPerSecond);
         again.append(" --server ").append(server.name());
         server.file().ifPresent(file -> again.append(" --server-path ").append(file));
-        again.append(driver == Driver.STUBS ? "" : " --driver " + driver.label());
+        again.append(driver == ClientLibrary.STUBS ? "" : " --driver " + driver.label());
         again.append(relays ? " --relays" : "");
         server.extraFlags().forEach(flag -> again.append(" --server-flag ").append(flag));
         return again.append(staleAsLinearizable ? " --stale-as-linearizable" : "")

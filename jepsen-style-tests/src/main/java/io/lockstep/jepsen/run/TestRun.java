@@ -2,32 +2,32 @@ package io.lockstep.jepsen.run;
 
 import io.grpc.StatusRuntimeException;
 import io.lockstep.harness.cluster.Cluster;
-import io.lockstep.harness.cluster.Life;
-import io.lockstep.harness.process.Gear;
-import io.lockstep.harness.process.KeptFiles;
+import io.lockstep.harness.cluster.ProcessLifetime;
+import io.lockstep.harness.process.ClusterFeature;
+import io.lockstep.harness.process.ResultFileOwnership;
 import io.lockstep.jepsen.check.CheckResult;
-import io.lockstep.jepsen.check.Convergence;
+import io.lockstep.jepsen.check.CheckerInput;
+import io.lockstep.jepsen.check.ConvergenceChecker;
 import io.lockstep.jepsen.check.EventLog;
-import io.lockstep.jepsen.check.Evidence;
-import io.lockstep.jepsen.check.Promotions;
+import io.lockstep.jepsen.check.PromotionHistoryRewriter;
 import io.lockstep.jepsen.check.StalenessChecker;
 import io.lockstep.jepsen.check.Verdict;
-import io.lockstep.jepsen.check.shared.Ending;
-import io.lockstep.jepsen.check.shared.SharedChecks;
+import io.lockstep.jepsen.check.shared.FinalSiteState;
+import io.lockstep.jepsen.check.shared.SharedPrefixCheckers;
 import io.lockstep.jepsen.client.CallException;
+import io.lockstep.jepsen.history.HistoryRecorder;
 import io.lockstep.jepsen.history.Operation;
 import io.lockstep.jepsen.history.Outcome;
-import io.lockstep.jepsen.history.Recorder;
-import io.lockstep.jepsen.history.Restore;
+import io.lockstep.jepsen.history.SiteRestore;
 import io.lockstep.jepsen.nemesis.FaultKind;
 import io.lockstep.jepsen.nemesis.FaultRecord;
+import io.lockstep.jepsen.nemesis.FaultSchedule;
 import io.lockstep.jepsen.nemesis.Nemesis;
-import io.lockstep.jepsen.nemesis.Plan;
-import io.lockstep.jepsen.participant.Chronicle;
-import io.lockstep.jepsen.participant.Leeway;
-import io.lockstep.jepsen.participant.Seen;
+import io.lockstep.jepsen.participant.CheckerTolerances;
+import io.lockstep.jepsen.participant.EventLogRecorder;
+import io.lockstep.jepsen.participant.ParticipantHistory;
 import io.lockstep.jepsen.workload.Workload;
-import io.lockstep.jepsen.workload.Workloads;
+import io.lockstep.jepsen.workload.WorkloadCatalog;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -56,8 +56,8 @@ public final class TestRun {
     private final Consumer<Cluster> alongside;
     private final Consumer<String> progress;
     private final Workload workload;
-    private final Journal journal;
-    private final Recorder recorder;
+    private final HistoryJournal journal;
+    private final HistoryRecorder recorder;
     /** Written by the nemesis thread, read by this one for progress. */
     private final List<FaultRecord> faults = new CopyOnWriteArrayList<>();
     /** The exceptions that killed client or nemesis threads. This thread reads them after all have ended. */
@@ -68,15 +68,16 @@ public final class TestRun {
     private final List<String> livenessProblems = new CopyOnWriteArrayList<>();
 
     /** Written by the nemesis thread before it ends, read by this thread afterwards. */
-    private Promotions promotions = new Promotions(List.of());
+    private PromotionHistoryRewriter promotions = new PromotionHistoryRewriter(List.of());
 
     /** Written and read like {@link #promotions}. */
-    private List<Restore> restores = List.of();
+    private List<SiteRestore> restores = List.of();
 
     /** The state in which two sites that share prefixes have ended; empty in other workloads. */
-    private Optional<Ending> ending = Optional.empty();
+    private Optional<FinalSiteState> ending = Optional.empty();
 
-    private TestRun(TestOptions options, Consumer<Cluster> alongside, Consumer<String> progress, Journal journal) {
+    private TestRun(
+            TestOptions options, Consumer<Cluster> alongside, Consumer<String> progress, HistoryJournal journal) {
         this.options = options;
         this.alongside = alongside;
         this.progress = line -> {
@@ -85,9 +86,9 @@ public final class TestRun {
         };
         this.journal = journal;
         this.recorder = journal.recorder();
-        this.workload = Workloads.create(
+        this.workload = WorkloadCatalog.create(
                 options.workload(),
-                Clients.THREADS,
+                ClientWorkerPool.THREADS,
                 options.server().provesStaleness() && options.driver().supportsExtensions());
     }
 
@@ -97,7 +98,7 @@ public final class TestRun {
      * @param progress receives a line for each step
      * @throws IOException if the cluster could not be built or started, or files not be written
      */
-    public static Outcomes run(TestOptions options, Consumer<String> progress) throws IOException {
+    public static RunResult run(TestOptions options, Consumer<String> progress) throws IOException {
         return run(options, cluster -> {}, progress);
     }
 
@@ -107,32 +108,33 @@ public final class TestRun {
      * @param alongside runs on the nemesis thread after the faults, while the clients continue. It must leave all nodes
      *     running
      */
-    static Outcomes run(TestOptions options, Consumer<Cluster> alongside, Consumer<String> progress)
+    static RunResult run(TestOptions options, Consumer<Cluster> alongside, Consumer<String> progress)
             throws IOException {
-        Cluster.requireTools(options.gear());
-        Path folder = KeptFiles.folder(options.results()
+        Cluster.requireTools(options.features());
+        Path folder = ResultFileOwnership.folder(options.results()
                 .resolve(options.title() + "-" + LocalDateTime.now().format(FOLDER_TIME)));
-        try (Journal journal = new Journal(folder.resolve("history.jsonl"), options.workload(), options.faults())) {
+        try (HistoryJournal journal =
+                new HistoryJournal(folder.resolve("history.jsonl"), options.workload(), options.faults())) {
             return new TestRun(options, alongside, progress, journal).runIn(folder);
         }
     }
 
-    private Outcomes runIn(Path folder) throws IOException {
-        Plan plan = options.plan();
+    private RunResult runIn(Path folder) throws IOException {
+        FaultSchedule plan = options.plan();
         announce(plan);
         progress.accept("history: " + journal.file());
         Observed observed = observe(plan, folder);
         journal.haltIfInterrupted();
         judge(observed, plan);
-        if (options.gear().contains(Gear.RELAYS)) {
+        if (options.features().contains(ClusterFeature.RELAYS)) {
             results.add(new CheckResult(
                     "hosts",
                     Verdict.VALID,
                     "REDUCED: members shared the loopback, so partitions delayed bytes and dropped none",
                     List.of()));
         }
-        results.add(Effects.check(recorder.history(), faults, observed.counters()));
-        Outcomes outcomes = new Outcomes(
+        results.add(ScenarioCoverageChecker.check(recorder.history(), faults, observed.counters()));
+        RunResult outcomes = new RunResult(
                 options, observed.originNanos(), recorder.history(), faults, observed.states(), results, folder);
         keep(outcomes, observed);
         return outcomes;
@@ -148,25 +150,25 @@ public final class TestRun {
     private record Observed(
             long originNanos,
             Optional<EventLog> log,
-            List<NodeStates.Sample> states,
-            Effects.Counters counters,
-            Map<Integer, List<Life>> lives,
-            Promotions promotions) {}
+            List<NodeStatePoller.Sample> states,
+            ScenarioCoverageChecker.Counters counters,
+            Map<Integer, List<ProcessLifetime>> lives,
+            PromotionHistoryRewriter promotions) {}
 
     /** Runs clients and faults on a cluster, and reads what the members hold in the end. */
-    private Observed observe(Plan plan, Path folder) throws IOException {
-        Cluster.Spec spec = new Cluster.Spec(options.serverWithFlags(), options.nodes(), folder, options.gear());
+    private Observed observe(FaultSchedule plan, Path folder) throws IOException {
+        Cluster.Spec spec = new Cluster.Spec(options.serverWithFlags(), options.nodes(), folder, options.features());
         try (Cluster cluster = Cluster.start(spec)) {
             String missing = cluster.awaitStart(START);
             if (!missing.isEmpty()) {
                 throw new IOException("the cluster did not start, " + missing + "; logs are in " + folder);
             }
             long originNanos = System.nanoTime();
-            NodeStates states = new NodeStates(cluster);
+            NodeStatePoller states = new NodeStatePoller(cluster);
             Optional<EventLog> log = Optional.empty();
             try (states;
-                    Participants participants = Participants.of(options, cluster);
-                    Chronicle chronicle = chronicle(cluster)) {
+                    ParticipantGroup participants = ParticipantGroup.of(options, cluster);
+                    EventLogRecorder logRecorder = chronicle(cluster)) {
                 work(cluster, plan, originNanos);
                 recover(cluster);
                 new FinalReads(cluster, workload, recorder, options.seed())
@@ -175,23 +177,30 @@ public final class TestRun {
                 if (cluster.shares()) {
                     readSites(cluster);
                 } else {
-                    log = readMembers(cluster, participants, chronicle, folder);
+                    log = readMembers(cluster, participants, logRecorder, folder);
                 }
             }
-            results.add(ServerLogs.check(cluster.logs(), cluster.surprises()));
+            results.add(ServerLogChecker.check(cluster.logs(), cluster.unexpectedEvents()));
             return new Observed(
-                    originNanos, log, states.samples(), Effects.Counters.of(cluster), cluster.lives(), promotions);
+                    originNanos,
+                    log,
+                    states.samples(),
+                    ScenarioCoverageChecker.Counters.of(cluster),
+                    cluster.lifetimes(),
+                    promotions);
         }
     }
 
     /** Checks the members and the participants of one store. Returns the log of all changes, if it could be read. */
-    private Optional<EventLog> readMembers(Cluster cluster, Participants participants, Chronicle chronicle, Path folder)
+    private Optional<EventLog> readMembers(
+            Cluster cluster, ParticipantGroup participants, EventLogRecorder logRecorder, Path folder)
             throws IOException {
         participants.settle();
-        FinalStates members = new FinalStates(cluster, chronicle.isEmpty() ? Optional.empty() : Optional.of(chronicle));
+        FinalMemberStateReader members = new FinalMemberStateReader(
+                cluster, logRecorder.isEmpty() ? Optional.empty() : Optional.of(logRecorder));
         // End the watches before reading the log: a write that timed out can still take effect, and they would see it.
-        List<Seen> seen =
-                participants.seen(livenessProblems.isEmpty() ? members.awaitSameRevision() : members.newestRevision());
+        List<ParticipantHistory> seen = participants.histories(
+                livenessProblems.isEmpty() ? members.awaitSameRevision() : members.newestRevision());
         Optional<EventLog> log = read(members);
         if (log.isPresent()) {
             judge(seen, log.get(), leeway(cluster), folder);
@@ -202,21 +211,21 @@ public final class TestRun {
     private void readSites(Cluster cluster) {
         boolean clocksMoved = faults.stream().anyMatch(fault -> fault.kind().movesClocks());
         try {
-            ending = Optional.of(new FinalSites(cluster).read(restores, clocksMoved));
+            ending = Optional.of(new FinalSiteStateReader(cluster).read(restores, clocksMoved));
         } catch (CallException | StatusRuntimeException e) {
             livenessProblems.add("the sites could not be read in the end: " + e.getMessage());
         }
     }
 
-    private Leeway leeway(Cluster cluster) {
-        return new Leeway(
+    private CheckerTolerances leeway(Cluster cluster) {
+        return new CheckerTolerances(
                 cluster.compactions(),
                 cluster.kind().sendsPrevKvFromStart(),
                 options.clockDrift(),
                 faults.stream().map(TestRun::troubleBy).toList());
     }
 
-    private void announce(Plan plan) {
+    private void announce(FaultSchedule plan) {
         progress.accept(String.format(
                 "%s, workload %s, %d nodes, seed %d, %d faults planned",
                 options.server().name(),
@@ -238,7 +247,7 @@ public final class TestRun {
         }
     }
 
-    private void keep(Outcomes outcomes, Observed observed) throws IOException {
+    private void keep(RunResult outcomes, Observed observed) throws IOException {
         Path folder = outcomes.folder();
         for (Map.Entry<String, String> file : workload.edn(outcomes.history()).entrySet()) {
             Files.writeString(folder.resolve(file.getKey()), file.getValue());
@@ -253,61 +262,62 @@ public final class TestRun {
             HistoryFile.writeEnding(folder.resolve(HistoryFile.ENDING), ending.get());
         }
         HistoryFile.write(journal.file(), workload.name(), outcomes.history(), faults, observed.lives());
-        Files.writeString(folder.resolve("report.txt"), Report.of(outcomes));
-        Files.writeString(folder.resolve("report.html"), RunPage.of(outcomes));
+        Files.writeString(folder.resolve("report.txt"), TextReport.of(outcomes));
+        Files.writeString(folder.resolve("report.html"), HtmlReport.of(outcomes));
     }
 
     /**
      * Starts recording all changes if the members will compact their history or copy another site. Otherwise returns a
      * recorder without watches.
      */
-    private Chronicle chronicle(Cluster cluster) {
+    private EventLogRecorder chronicle(Cluster cluster) {
         if (cluster.shares()) {
-            return new Chronicle(List.of(), Cluster.CLIENT_PORT);
+            return new EventLogRecorder(List.of(), Cluster.CLIENT_PORT);
         }
         if (cluster.hasStandby()) {
             List<String> hosts =
                     cluster.nodesOfAllSites().stream().map(cluster::host).toList();
-            return new Chronicle(hosts, cluster.size(), Cluster.CLIENT_PORT, () -> promotions);
+            return new EventLogRecorder(hosts, cluster.size(), Cluster.CLIENT_PORT, () -> promotions);
         }
-        boolean forgets = options.faults().contains(FaultKind.COMPACTION) || workload.needsChronicle();
+        boolean forgets = options.faults().contains(FaultKind.COMPACTION) || workload.needsEventLogRecorder();
         List<Integer> nodes = forgets ? cluster.nodes() : List.of();
-        return new Chronicle(nodes.stream().map(cluster::host).toList(), Cluster.CLIENT_PORT);
+        return new EventLogRecorder(nodes.stream().map(cluster::host).toList(), Cluster.CLIENT_PORT);
     }
 
     /** Saves the participants' records, so that {@code kv jepsen check} can use them, and checks them. */
-    private void judge(List<Seen> seen, EventLog log, Leeway leeway, Path folder) throws IOException {
+    private void judge(List<ParticipantHistory> seen, EventLog log, CheckerTolerances leeway, Path folder)
+            throws IOException {
         if (!seen.isEmpty()) {
-            Seen.write(folder.resolve(HistoryFile.PARTICIPANTS), seen, leeway);
+            ParticipantHistory.write(folder.resolve(HistoryFile.PARTICIPANTS), seen, leeway);
             seen.forEach(each -> results.addAll(each.check(log, leeway)));
         }
     }
 
-    private static Leeway.Trouble troubleBy(FaultRecord fault) {
+    private static CheckerTolerances.FaultInterval troubleBy(FaultRecord fault) {
         long recoveryNanos = TimeUnit.MILLISECONDS.toNanos(Math.max(0, fault.recoveryMillis()));
-        return new Leeway.Trouble(fault.beganNanos(), fault.endedNanos() + recoveryNanos);
+        return new CheckerTolerances.FaultInterval(fault.beganNanos(), fault.endedNanos() + recoveryNanos);
     }
 
-    private void work(Cluster cluster, Plan plan, long originNanos) {
-        WorkingTime time = new WorkingTime(
+    private void work(Cluster cluster, FaultSchedule plan, long originNanos) {
+        ClientStopCondition time = new ClientStopCondition(
                 recorder, workload::needsMoreTime, originNanos + options.time().toNanos());
         BooleanSupplier keepGoing = () -> time.continuesAt(System.nanoTime());
         Nemesis nemesis = new Nemesis(
                 cluster,
                 plan,
                 this::faultDone,
-                since -> Statistics.writesBetween(recorder.history(), since, System.nanoTime()));
+                since -> OperationStatsChecker.writesBetween(recorder.history(), since, System.nanoTime()));
         Runnable faulting = () -> {
             try {
                 nemesis.run(originNanos);
                 alongside.accept(cluster);
             } finally {
-                promotions = new Promotions(nemesis.promotions());
+                promotions = new PromotionHistoryRewriter(nemesis.promotions());
                 restores = nemesis.restores();
                 time.faultsEnded(System.nanoTime());
             }
         };
-        try (Clients clients = new Clients(options, cluster, workload, recorder, keepGoing)) {
+        try (ClientWorkerPool clients = new ClientWorkerPool(options, cluster, workload, recorder, keepGoing)) {
             List<Thread> threads = new ArrayList<>(clients.threads());
             threads.add(new Thread(faulting, "nemesis"));
             threads.forEach(thread ->
@@ -371,21 +381,21 @@ public final class TestRun {
     }
 
     /** Reads and compares the members' final states. Returns the log of all changes, if it could be read. */
-    private Optional<EventLog> read(FinalStates states) {
+    private Optional<EventLog> read(FinalMemberStateReader states) {
         states.read();
         livenessProblems.addAll(states.problems());
-        results.add(Convergence.check(states.byNode()));
+        results.add(ConvergenceChecker.check(states.byNode()));
         return states.byNode().values().stream()
-                .map(Convergence.MemberState::log)
+                .map(ConvergenceChecker.MemberState::log)
                 .findFirst();
     }
 
-    private void judge(Observed observed, Plan plan) {
+    private void judge(Observed observed, FaultSchedule plan) {
         List<Operation> history = recorder.history();
-        Evidence evidence = new Evidence(history, observed.originNanos(), observed.lives());
-        results.addAll(Judgement.of(workload, evidence, observed.log(), observed.promotions()));
-        ending.ifPresent(sites -> results.addAll(SharedChecks.of(evidence, sites)));
-        if (!options.staleAsLinearizable() && !Workloads.shares(workload.name())) {
+        CheckerInput input = new CheckerInput(history, observed.originNanos(), observed.lives());
+        results.addAll(CheckerRunner.of(workload, input, observed.log(), observed.promotions()));
+        ending.ifPresent(sites -> results.addAll(SharedPrefixCheckers.of(input, sites)));
+        if (!options.staleAsLinearizable() && !WorkloadCatalog.shares(workload.name())) {
             results.add(StalenessChecker.check(
                     observed.promotions().surviving(history),
                     observed.originNanos(),
@@ -396,8 +406,8 @@ public final class TestRun {
                 livenessProblems.isEmpty() ? Verdict.VALID : Verdict.INVALID,
                 "writes through every node within " + Nemesis.RECOVERY.toSeconds() + " s",
                 livenessProblems));
-        results.add(ServiceChecker.check(faults));
-        results.add(Statistics.check(history, faults, plan.steps().size()));
+        results.add(AvailabilityChecker.check(faults));
+        results.add(OperationStatsChecker.check(history, faults, plan.steps().size()));
         if (!crashes.isEmpty()) {
             results.add(new CheckResult("harness", Verdict.UNKNOWN, "the test's own threads", crashes));
         }

@@ -2,7 +2,7 @@ package io.lockstep.jepsen.workload;
 
 import io.lockstep.jepsen.check.AckChecker;
 import io.lockstep.jepsen.check.CheckResult;
-import io.lockstep.jepsen.check.Evidence;
+import io.lockstep.jepsen.check.CheckerInput;
 import io.lockstep.jepsen.history.Ack;
 import io.lockstep.jepsen.history.Action;
 import io.lockstep.jepsen.history.Consistency;
@@ -85,7 +85,7 @@ public final class AckWorkload implements Workload {
     }
 
     @Override
-    public List<CheckResult> check(Evidence evidence) {
-        return List.of(AckChecker.check(evidence));
+    public List<CheckResult> check(CheckerInput input) {
+        return List.of(AckChecker.check(input));
     }
 }

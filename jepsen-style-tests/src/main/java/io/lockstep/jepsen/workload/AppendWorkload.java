@@ -1,7 +1,7 @@
 package io.lockstep.jepsen.workload;
 
 import io.lockstep.jepsen.check.CheckResult;
-import io.lockstep.jepsen.check.Evidence;
+import io.lockstep.jepsen.check.CheckerInput;
 import io.lockstep.jepsen.check.append.AppendChecker;
 import io.lockstep.jepsen.check.append.Transaction;
 import io.lockstep.jepsen.history.Action;
@@ -24,7 +24,7 @@ import java.util.stream.IntStream;
  * elements. A client scans all lists, and then appends on the condition that the lists are unchanged. When a list gets
  * long, the clients move on to new lists.
  */
-public final class AppendWorkload extends ScanFirst {
+public final class AppendWorkload extends ReadModifyWriteWorkload {
     static final String NAME = "append";
     private static final int LISTS = 3;
     private static final int ELEMENTS_PER_LIST = 60;
@@ -92,16 +92,16 @@ public final class AppendWorkload extends ScanFirst {
     }
 
     @Override
-    public List<CheckResult> check(Evidence evidence) {
+    public List<CheckResult> check(CheckerInput input) {
         List<Transaction> transactions = new ArrayList<>();
-        for (Operation operation : evidence.history()) {
+        for (Operation operation : input.history()) {
             if (operation.outcome() == Outcome.OK || operation.action().mutates()) {
                 transactions.add(new Transaction(
                         operation.invokedNanos(),
                         operation.returnedNanos(),
                         operation.outcome(),
                         steps(operation),
-                        operation.describe(evidence.originNanos())));
+                        operation.describe(input.originNanos())));
             }
         }
         return List.of(AppendChecker.check(transactions));
@@ -141,7 +141,7 @@ public final class AppendWorkload extends ScanFirst {
     /** Returns the history in the format of Elle's list-append checker. */
     @Override
     public Map<String, String> edn(List<Operation> history) {
-        Edn file = new Edn();
+        EdnHistoryWriter file = new EdnHistoryWriter();
         for (Operation operation : history) {
             if (operation.outcome() == Outcome.OK || operation.action().mutates()) {
                 List<Transaction.Step> steps = steps(operation);
@@ -154,7 +154,7 @@ public final class AppendWorkload extends ScanFirst {
     private static String edn(List<Transaction.Step> steps, boolean answered) {
         return steps.stream()
                 .map(step -> {
-                    String list = Edn.value(step.list());
+                    String list = EdnHistoryWriter.value(step.list());
                     if (step instanceof Transaction.Append append) {
                         return "[:append " + list + " " + append.element() + "]";
                     }

@@ -19,7 +19,8 @@ public final class BackgroundWorkload implements Workload {
     public static final String OTHERS_PREFIX = "l/";
 
     /** The prefix of the keys in which the Java client records that an update or a transaction has happened. */
-    private static final String MARKS_PREFIX = Character.toString(Character.MAX_CODE_POINT) + "lockstep-once/";
+    private static final String IDEMPOTENCY_KEY_PREFIX =
+            Character.toString(Character.MAX_CODE_POINT) + "lockstep-once/";
 
     private static final String KEY = "k";
     private static final int SHARE_OF_WRITES = 30;
@@ -49,12 +50,12 @@ public final class BackgroundWorkload implements Workload {
     }
 
     @Override
-    public boolean needsChronicle() {
+    public boolean needsEventLogRecorder() {
         return name.equals(RECIPES) || name.equals(MANAGED);
     }
 
     @Override
-    public boolean leavesToOthers(String key) {
-        return key.startsWith(OTHERS_PREFIX) || (name.equals(MANAGED) && key.startsWith(MARKS_PREFIX));
+    public boolean isParticipantKey(String key) {
+        return key.startsWith(OTHERS_PREFIX) || (name.equals(MANAGED) && key.startsWith(IDEMPOTENCY_KEY_PREFIX));
     }
 }

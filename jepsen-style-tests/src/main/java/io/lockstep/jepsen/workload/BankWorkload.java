@@ -2,7 +2,7 @@ package io.lockstep.jepsen.workload;
 
 import io.lockstep.jepsen.check.BankChecker;
 import io.lockstep.jepsen.check.CheckResult;
-import io.lockstep.jepsen.check.Evidence;
+import io.lockstep.jepsen.check.CheckerInput;
 import io.lockstep.jepsen.history.Action;
 import io.lockstep.jepsen.history.Consistency;
 import io.lockstep.jepsen.history.Operation;
@@ -19,7 +19,7 @@ import java.util.TreeMap;
  * Transfers between accounts, and audits that read all accounts. Every audit must find the same total, however stale
  * its state is. A value consists of the balance and a number that makes the value unique.
  */
-public final class BankWorkload extends ScanFirst {
+public final class BankWorkload extends ReadModifyWriteWorkload {
     static final String NAME = "bank";
     private static final String PREFIX = "bank/";
     private static final int ACCOUNTS = 6;
@@ -84,16 +84,16 @@ public final class BankWorkload extends ScanFirst {
     }
 
     @Override
-    public List<CheckResult> check(Evidence evidence) {
+    public List<CheckResult> check(CheckerInput input) {
         List<BankChecker.Audit> audits = new ArrayList<>();
-        for (Operation operation : evidence.history()) {
+        for (Operation operation : input.history()) {
             // Skip scans that found no accounts: they ran before the accounts were created.
             if (operation.outcome() == Outcome.OK
                     && operation.action() instanceof Action.Scan
                     && !operation.known().versions().isEmpty()) {
                 Map<String, Long> balances = new TreeMap<>();
                 valuesOf(operation).forEach((key, value) -> balances.put(key, balance(value)));
-                audits.add(new BankChecker.Audit(balances, operation.describe(evidence.originNanos())));
+                audits.add(new BankChecker.Audit(balances, operation.describe(input.originNanos())));
             }
         }
         return List.of(BankChecker.check(audits, ACCOUNTS * FIRST_BALANCE, false));

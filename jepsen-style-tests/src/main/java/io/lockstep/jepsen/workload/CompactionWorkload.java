@@ -1,8 +1,8 @@
 package io.lockstep.jepsen.workload;
 
 import io.lockstep.jepsen.check.CheckResult;
+import io.lockstep.jepsen.check.CheckerInput;
 import io.lockstep.jepsen.check.CompactionChecker;
-import io.lockstep.jepsen.check.Evidence;
 import io.lockstep.jepsen.history.Action;
 import io.lockstep.jepsen.history.Consistency;
 import io.lockstep.jepsen.history.Operation;
@@ -19,7 +19,7 @@ public final class CompactionWorkload implements Workload {
     private static final int READ_BACK = 300;
 
     private long newestRevision = 1; // shared by the client threads, guarded by this
-    private final Values values = new Values();
+    private final UniqueValueGenerator values = new UniqueValueGenerator();
 
     @Override
     public String name() {
@@ -57,12 +57,12 @@ public final class CompactionWorkload implements Workload {
     }
 
     @Override
-    public List<CheckResult> check(Evidence evidence) {
-        return List.of(CompactionChecker.check(evidence.history(), evidence.originNanos()));
+    public List<CheckResult> check(CheckerInput input) {
+        return List.of(CompactionChecker.check(input.history(), input.originNanos()));
     }
 
     @Override
-    public boolean needsChronicle() {
+    public boolean needsEventLogRecorder() {
         return true;
     }
 }

@@ -1,9 +1,9 @@
 package io.lockstep.jepsen.workload;
 
-import io.lockstep.jepsen.check.Call;
 import io.lockstep.jepsen.check.CheckResult;
+import io.lockstep.jepsen.check.CheckerInput;
 import io.lockstep.jepsen.check.CounterChecker;
-import io.lockstep.jepsen.check.Evidence;
+import io.lockstep.jepsen.check.TimedCall;
 import io.lockstep.jepsen.history.Action;
 import io.lockstep.jepsen.history.Consistency;
 import io.lockstep.jepsen.history.Operation;
@@ -14,7 +14,7 @@ import java.util.Optional;
 import java.util.SplittableRandom;
 
 /** Clients read a number, and write back a higher one if it is unchanged. No increment may be lost. */
-public final class CounterWorkload extends ScanFirst {
+public final class CounterWorkload extends ReadModifyWriteWorkload {
     static final String NAME = "counter";
     private static final String PREFIX = "counter/";
     private static final String KEY = PREFIX + "n";
@@ -53,9 +53,9 @@ public final class CounterWorkload extends ScanFirst {
     }
 
     @Override
-    public List<CheckResult> check(Evidence evidence) {
-        List<Call<CounterChecker.Use>> calls = new ArrayList<>();
-        for (Operation operation : evidence.history()) {
+    public List<CheckResult> check(CheckerInput input) {
+        List<TimedCall<CounterChecker.Use>> calls = new ArrayList<>();
+        for (Operation operation : input.history()) {
             boolean refused =
                     operation.outcome() == Outcome.OK && !operation.known().succeeded();
             if (operation.outcome() == Outcome.FAIL) {
@@ -63,20 +63,17 @@ public final class CounterWorkload extends ScanFirst {
             }
             if (operation.action() instanceof Action.CompareAndSet swap && !refused) {
                 long before = swap.expected() == null ? 0 : total(swap.expected());
-                calls.add(call(operation, new CounterChecker.Add(total(swap.value()) - before), evidence));
+                calls.add(call(operation, new CounterChecker.Add(total(swap.value()) - before), input));
             } else if (operation.outcome() == Outcome.OK) {
                 String found = valuesOf(operation).get(KEY);
-                calls.add(call(operation, new CounterChecker.Read(found == null ? 0 : total(found)), evidence));
+                calls.add(call(operation, new CounterChecker.Read(found == null ? 0 : total(found)), input));
             }
         }
         return List.of(CounterChecker.check(calls));
     }
 
-    private static Call<CounterChecker.Use> call(Operation operation, CounterChecker.Use use, Evidence evidence) {
-        return new Call<>(
-                use,
-                operation.invokedNanos(),
-                operation.latestEffectNanos(),
-                operation.describe(evidence.originNanos()));
+    private static TimedCall<CounterChecker.Use> call(Operation operation, CounterChecker.Use use, CheckerInput input) {
+        return new TimedCall<>(
+                use, operation.invokedNanos(), operation.latestEffectNanos(), operation.describe(input.originNanos()));
     }
 }

@@ -1,7 +1,7 @@
 package io.lockstep.jepsen.workload;
 
 import io.lockstep.jepsen.check.CheckResult;
-import io.lockstep.jepsen.check.Evidence;
+import io.lockstep.jepsen.check.CheckerInput;
 import io.lockstep.jepsen.check.RegisterChecker;
 import io.lockstep.jepsen.history.Action;
 import io.lockstep.jepsen.history.Consistency;
@@ -155,12 +155,12 @@ public final class MixWorkload implements Workload {
     }
 
     @Override
-    public List<CheckResult> check(Evidence evidence) {
-        return List.of(new RegisterChecker(BUDGET_PER_KEY).check(evidence.history(), evidence.originNanos()));
+    public List<CheckResult> check(CheckerInput input) {
+        return List.of(new RegisterChecker(BUDGET_PER_KEY).check(input.history(), input.originNanos()));
     }
 
     @Override
-    public boolean leavesToOthers(String key) {
+    public boolean isParticipantKey(String key) {
         return key.startsWith(BackgroundWorkload.OTHERS_PREFIX);
     }
 }

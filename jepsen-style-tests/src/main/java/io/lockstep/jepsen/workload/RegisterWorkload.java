@@ -1,13 +1,13 @@
 package io.lockstep.jepsen.workload;
 
 import io.lockstep.jepsen.check.CheckResult;
-import io.lockstep.jepsen.check.Evidence;
+import io.lockstep.jepsen.check.CheckerInput;
 import io.lockstep.jepsen.check.RegisterChecker;
 import io.lockstep.jepsen.history.Action;
 import io.lockstep.jepsen.history.Consistency;
+import io.lockstep.jepsen.history.KeyVersion;
 import io.lockstep.jepsen.history.Operation;
 import io.lockstep.jepsen.history.Outcome;
-import io.lockstep.jepsen.history.Version;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -151,30 +151,37 @@ public final class RegisterWorkload implements Workload {
     }
 
     @Override
-    public List<CheckResult> check(Evidence evidence) {
-        return List.of(new RegisterChecker(BUDGET_PER_KEY).check(evidence.history(), evidence.originNanos()));
+    public List<CheckResult> check(CheckerInput input) {
+        return List.of(new RegisterChecker(BUDGET_PER_KEY).check(input.history(), input.originNanos()));
     }
 
     /** Returns the history for Knossos, with one file for each key. A delete becomes a write of {@code :absent}. */
     @Override
     public Map<String, String> edn(List<Operation> history) {
-        Map<String, Edn> files = new TreeMap<>();
+        Map<String, EdnHistoryWriter> files = new TreeMap<>();
         for (Operation operation : history) {
-            Edn file = files.computeIfAbsent(
-                    "register" + operation.action().key().substring(1).replace('/', '-') + ".edn", name -> new Edn());
+            EdnHistoryWriter file = files.computeIfAbsent(
+                    "register" + operation.action().key().substring(1).replace('/', '-') + ".edn",
+                    name -> new EdnHistoryWriter());
             Outcome outcome = operation.outcome();
             if (operation.action() instanceof Action.Write write) {
-                file.add(operation, "write", Edn.value(write.value()), Edn.value(write.value()), outcome);
+                file.add(
+                        operation,
+                        "write",
+                        EdnHistoryWriter.value(write.value()),
+                        EdnHistoryWriter.value(write.value()),
+                        outcome);
             } else if (operation.action() instanceof Action.Delete) {
-                file.add(operation, "write", Edn.value(null), Edn.value(null), outcome);
+                file.add(operation, "write", EdnHistoryWriter.value(null), EdnHistoryWriter.value(null), outcome);
             } else if (operation.action() instanceof Action.CompareAndSet swap) {
-                String pair = "[" + Edn.value(swap.expected()) + " " + Edn.value(swap.value()) + "]";
+                String pair = "[" + EdnHistoryWriter.value(swap.expected()) + " " + EdnHistoryWriter.value(swap.value())
+                        + "]";
                 boolean refused = outcome == Outcome.OK && !operation.known().succeeded();
                 file.add(operation, "cas", pair, pair, refused ? Outcome.FAIL : outcome);
             } else if (operation.action().consistency() == Consistency.LINEARIZABLE) {
                 String found = outcome == Outcome.OK
-                        ? Edn.value(operation.known().versions().stream()
-                                .map(Version::value)
+                        ? EdnHistoryWriter.value(operation.known().versions().stream()
+                                .map(KeyVersion::value)
                                 .findFirst()
                                 .orElse(null))
                         : "nil";

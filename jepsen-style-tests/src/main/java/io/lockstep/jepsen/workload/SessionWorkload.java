@@ -1,7 +1,7 @@
 package io.lockstep.jepsen.workload;
 
 import io.lockstep.jepsen.check.CheckResult;
-import io.lockstep.jepsen.check.Evidence;
+import io.lockstep.jepsen.check.CheckerInput;
 import io.lockstep.jepsen.check.SessionChecker;
 import io.lockstep.jepsen.history.Action;
 import io.lockstep.jepsen.history.Consistency;
@@ -68,7 +68,7 @@ public final class SessionWorkload implements Workload {
     }
 
     @Override
-    public List<CheckResult> check(Evidence evidence) {
-        return List.of(SessionChecker.check(evidence.history(), evidence.originNanos()));
+    public List<CheckResult> check(CheckerInput input) {
+        return List.of(SessionChecker.check(input.history(), input.originNanos()));
     }
 }

@@ -1,7 +1,7 @@
 package io.lockstep.jepsen.workload;
 
 import io.lockstep.jepsen.check.CheckResult;
-import io.lockstep.jepsen.check.Evidence;
+import io.lockstep.jepsen.check.CheckerInput;
 import io.lockstep.jepsen.check.SetChecker;
 import io.lockstep.jepsen.history.Action;
 import io.lockstep.jepsen.history.Consistency;
@@ -53,14 +53,14 @@ public final class SetWorkload implements Workload {
     }
 
     @Override
-    public List<CheckResult> check(Evidence evidence) {
+    public List<CheckResult> check(CheckerInput input) {
         TreeSet<String> prefixes = new TreeSet<>();
-        for (Operation operation : evidence.history()) {
+        for (Operation operation : input.history()) {
             String key = operation.action().key();
             prefixes.add(key.substring(0, key.indexOf('/') + 1));
         }
         return prefixes.stream()
-                .map(prefix -> SetChecker.check(evidence.history(), prefix, evidence.originNanos()))
+                .map(prefix -> SetChecker.check(input.history(), prefix, input.originNanos()))
                 .toList();
     }
 }

@@ -13,7 +13,7 @@ public final class WatchWorkload implements Workload {
     public static final String SOME_KEY = PREFIX + 3;
     private static final int KEYS = 16;
 
-    private final Values values = new Values();
+    private final UniqueValueGenerator values = new UniqueValueGenerator();
 
     @Override
     public String name() {

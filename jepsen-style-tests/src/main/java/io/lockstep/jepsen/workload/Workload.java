@@ -1,7 +1,7 @@
 package io.lockstep.jepsen.workload;
 
 import io.lockstep.jepsen.check.CheckResult;
-import io.lockstep.jepsen.check.Evidence;
+import io.lockstep.jepsen.check.CheckerInput;
 import io.lockstep.jepsen.history.Action;
 import io.lockstep.jepsen.history.Consistency;
 import io.lockstep.jepsen.history.Operation;
@@ -39,7 +39,7 @@ public interface Workload {
     /**
      * Runs this workload's own checkers. The general checkers, which judge all answers by their revisions, run anyway.
      */
-    default List<CheckResult> check(Evidence evidence) {
+    default List<CheckResult> check(CheckerInput input) {
         return List.of();
     }
 
@@ -58,7 +58,7 @@ public interface Workload {
     }
 
     /** Returns whether a key is changed by participants, such as lock holders, and not by the client threads. */
-    default boolean leavesToOthers(String key) {
+    default boolean isParticipantKey(String key) {
         return false;
     }
 
@@ -66,7 +66,7 @@ public interface Workload {
      * Whether the log of all changes must be recorded while they happen. It can't be read afterwards if history is
      * compacted, or if a revision both puts and deletes keys.
      */
-    default boolean needsChronicle() {
+    default boolean needsEventLogRecorder() {
         return false;
     }
 

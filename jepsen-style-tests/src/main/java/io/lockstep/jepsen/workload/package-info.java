@@ -5,8 +5,8 @@
  * <p>To add a workload, implement {@code Workload}, as {@code CounterWorkload} does; {@code finalReads} must read
  * everything that was written. The general checkers run for every workload. A rule of your own is a checker in
  * {@code jepsen.check}, tested with a valid and an invalid history, and called from {@code Workload.check}. In
- * {@code Workloads}, add the name to the end of {@code NAMES} and a case to {@code create}, and say whether it depends
- * on time or on Lockstep's extensions. Last, add a line to the help in {@code TestRequest}.
+ * {@code WorkloadCatalog}, add the name to the end of {@code NAMES} and a case to {@code create}, and say whether it depends
+ * on time or on Lockstep's extensions. Last, add a line to the help in {@code TestCommandOptions}.
  */
 @NullMarked
 package io.lockstep.jepsen.workload;

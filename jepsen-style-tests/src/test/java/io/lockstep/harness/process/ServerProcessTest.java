@@ -13,7 +13,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("cluster")
 @Timeout(30)
 final class ServerProcessTest {
-    private static final Duration PATIENCE = Duration.ofMinutes(5);
+    private static final Duration TIMEOUT = Duration.ofMinutes(5);
 
     @TempDir
     Path folder;
@@ -26,7 +26,7 @@ final class ServerProcessTest {
     void awaitReady_serverThatEndsBefore_isFalse_andItsLogSaysWhy() throws Exception {
         ServerProcess server = start("echo no disk >&2; exit 3");
 
-        assertThat(server.awaitReady(() -> false, PATIENCE)).isFalse();
+        assertThat(server.awaitReady(() -> false, TIMEOUT)).isFalse();
         assertThat(server.exitCode()).isEqualTo(3);
         assertThat(server.logTail()).isEqualTo("no disk");
     }
@@ -34,15 +34,15 @@ final class ServerProcessTest {
     @Test
     void restart_continuesTheLog() throws Exception {
         ServerProcess first = start("echo started; exec sleep 60");
-        assertThat(first.awaitReady(() -> first.logTail().equals("started"), PATIENCE))
+        assertThat(first.awaitReady(() -> first.logTail().equals("started"), TIMEOUT))
                 .isTrue();
         assertThat(first.kill()).isTrue();
         assertThat(first.exitCode()).isEqualTo(128 + 9);
 
         ServerProcess second = first.restart();
-        assertThat(second.awaitReady(() -> second.logTail().equals("started\nstarted"), PATIENCE))
+        assertThat(second.awaitReady(() -> second.logTail().equals("started\nstarted"), TIMEOUT))
                 .isTrue();
-        assertThat(second.stop(PATIENCE)).isTrue();
+        assertThat(second.stop(TIMEOUT)).isTrue();
         assertThat(second.exitCode()).isEqualTo(128 + 15);
     }
 }

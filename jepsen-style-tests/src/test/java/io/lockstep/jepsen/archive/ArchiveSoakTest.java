@@ -8,20 +8,20 @@ import io.lockstep.api.mvcc.KeyValue;
 import io.lockstep.client.ClientException;
 import io.lockstep.client.DefiniteFailure;
 import io.lockstep.client.KvClient;
-import io.lockstep.harness.cluster.Backup;
-import io.lockstep.harness.cluster.Capability;
 import io.lockstep.harness.cluster.Cluster;
-import io.lockstep.harness.process.Gear;
-import io.lockstep.harness.process.Pause;
+import io.lockstep.harness.cluster.MachineCapability;
+import io.lockstep.harness.cluster.NodeBackup;
+import io.lockstep.harness.process.ClusterFeature;
+import io.lockstep.harness.process.Wait;
 import io.lockstep.harness.server.LockstepServer;
-import io.lockstep.jepsen.run.Machine;
-import io.lockstep.node.archive.Stretch;
-import io.lockstep.node.archive.plan.Moment;
-import io.lockstep.node.archive.read.Archive;
-import io.lockstep.node.archive.read.Replay;
-import io.lockstep.node.archive.read.Verification;
-import io.lockstep.node.archive.store.Vault;
-import io.lockstep.node.datadir.backup.ReadListener;
+import io.lockstep.jepsen.run.MachineRequirements;
+import io.lockstep.node.archive.RestorableRange;
+import io.lockstep.node.archive.plan.RestoreTarget;
+import io.lockstep.node.archive.read.ArchiveReader;
+import io.lockstep.node.archive.read.ArchiveVerifier;
+import io.lockstep.node.archive.read.ReplayedState;
+import io.lockstep.node.archive.store.EncryptingStore;
+import io.lockstep.node.datadir.backup.ReadProgressListener;
 import io.lockstep.proto.backup.BackupManifest;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -49,7 +49,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("cluster")
 @Tag("soak")
 final class ArchiveSoakTest {
-    private static final Duration PATIENCE = Duration.ofMinutes(3);
+    private static final Duration TIMEOUT = Duration.ofMinutes(3);
     private static final ByteString ALL = ByteString.copyFrom(new byte[1]);
     private static final int WRITERS = 6;
     private static final int RESTORES = 20;
@@ -66,23 +66,24 @@ final class ArchiveSoakTest {
 
     @Test
     void allDisksLost_afterManyFaults_eachTimeHasExactlyItsWrites() throws Exception {
-        Machine.require(Capability.DISKS);
+        MachineRequirements.require(MachineCapability.DISKS);
         Path disk = Files.createDirectory(temp.resolve("s3"));
         run("mount", "-t", "tmpfs", "-o", "size=512m", "tmpfs", disk.toString());
         Path logs = Files.createDirectories(Path.of("target", "archive-soak"));
         try (S3Server store = new S3Server(disk, temp).trustedByThisJvm();
-                Cluster cluster = Cluster.start(new Cluster.Spec(server(store), 3, logs, Set.of(Gear.RELAYS)));
+                Cluster cluster =
+                        Cluster.start(new Cluster.Spec(server(store), 3, logs, Set.of(ClusterFeature.RELAYS)));
                 KvClient client = KvClient.builder()
                         .endpoints(cluster.urls().toArray(String[]::new))
                         .build()) {
-            assertThat(cluster.awaitStart(PATIENCE)).isEmpty();
+            assertThat(cluster.awaitStart(TIMEOUT)).isEmpty();
             List<Thread> writers = IntStream.range(0, WRITERS)
                     .mapToObj(i -> new Thread(() -> write(client, i)))
                     .toList();
             writers.forEach(Thread::start);
             try {
                 disturb(cluster, store, disk.resolve("ballast"));
-                Pause.millis(90_000 + random.nextInt(10_000));
+                Wait.millis(90_000 + random.nextInt(10_000));
                 assertThat(cluster.kill(cluster.nodes())).isEmpty();
             } finally {
                 writing = false;
@@ -91,14 +92,14 @@ final class ArchiveSoakTest {
                 writer.join();
             }
             for (int node : cluster.nodes()) {
-                cluster.empty(node);
+                cluster.wipe(node);
             }
-            try (Archive archive =
-                    Archive.in(Vault.open(store.url(S3Server.BUCKET), Optional.of(temp.resolve("key")), false))) {
+            try (ArchiveReader archive = ArchiveReader.in(
+                    EncryptingStore.open(store.url(S3Server.BUCKET), Optional.of(temp.resolve("key")), false))) {
                 checkRandomTimes(archive);
                 restoreTheCluster(archive, cluster);
             }
-            assertThat(cluster.surprises()).isEmpty();
+            assertThat(cluster.unexpectedEvents()).isEmpty();
         } finally {
             run("umount", "--lazy", disk.toString());
         }
@@ -130,7 +131,7 @@ final class ArchiveSoakTest {
             } catch (ClientException failed) {
                 writes.put(key, new Write(sent, System.currentTimeMillis(), 0, failed instanceof DefiniteFailure));
             }
-            Pause.millis(50);
+            Wait.millis(50);
         }
     }
 
@@ -138,8 +139,8 @@ final class ArchiveSoakTest {
     private void disturb(Cluster cluster, S3Server store, Path ballast) throws IOException {
         long endNanos = System.nanoTime() + TimeUnit.MINUTES.toNanos(Long.getLong("archive.minutes", 30));
         for (int round = 0; System.nanoTime() - endNanos < 0; round++) {
-            Pause.millis(10_000 + random.nextInt(20_000));
-            assertThat(cluster.health().awaitWrites(PATIENCE)).isEmpty();
+            Wait.millis(10_000 + random.nextInt(20_000));
+            assertThat(cluster.health().awaitWrites(TIMEOUT)).isEmpty();
             int leader = cluster.health().leader().orElse(1);
             int storeFault = round % 5;
             if (storeFault == S3Server.Condition.values().length) {
@@ -148,10 +149,10 @@ final class ArchiveSoakTest {
                 store.condition = S3Server.Condition.values()[storeFault];
             }
             long begunMillis = System.currentTimeMillis();
-            Pause.millis(random.nextInt(15_000));
+            Wait.millis(random.nextInt(15_000));
             String problem =
                     round % 3 == 0 ? cluster.kill(List.of(leader)) : round % 3 == 1 ? cluster.isolate(leader) : "";
-            Pause.millis(5_000 + random.nextInt(round % 4 == 3 ? 100_000 : 20_000));
+            Wait.millis(5_000 + random.nextInt(round % 4 == 3 ? 100_000 : 20_000));
             if (round % 3 == 2) {
                 assertThat(writes.values())
                         .as("A4: writes while only the store fails")
@@ -170,7 +171,7 @@ final class ArchiveSoakTest {
                     writes.values().stream()
                             .filter(write -> write.sentMillis() > begunMillis)
                             .count());
-            store.condition = S3Server.Condition.SOUND;
+            store.condition = S3Server.Condition.HEALTHY;
             Files.deleteIfExists(ballast);
             assertThat(problem + cluster.healNetwork() + cluster.start(cluster.nodes()))
                     .isEmpty();
@@ -187,10 +188,14 @@ final class ArchiveSoakTest {
         }
     }
 
-    private void checkRandomTimes(Archive archive) throws IOException {
-        List<Stretch> stretches = archive.planner().stretches();
+    private void checkRandomTimes(ArchiveReader archive) throws IOException {
+        List<RestorableRange> stretches = archive.planner().restorableRanges();
         long from = stretches.get(0).first().millis();
-        long span = archive.planner().plan(Moment.LATEST, "", note -> {}).way().endMillis() - from;
+        long span = archive.planner()
+                        .plan(RestoreTarget.LATEST, "", note -> {})
+                        .range()
+                        .endMillis()
+                - from;
         long covered = stretches.stream()
                 .mapToLong(each -> each.endMillis() - each.first().millis())
                 .sum();
@@ -198,16 +203,18 @@ final class ArchiveSoakTest {
                 "%d puts; %d stretches cover %d of %d s%n",
                 writes.size(), stretches.size(), covered / 1000, span / 1000);
         assertThat(covered).isGreaterThan(span / 2);
-        assertThat(archive.planner().coverage(Moment.time(0)).holes(Moment.LATEST))
+        assertThat(archive.planner().coverage(RestoreTarget.time(0)).holes(RestoreTarget.LATEST))
                 .isEmpty();
         for (int restored = 0; restored < RESTORES; ) {
             long millis = from + random.nextLong(span);
             if (stretches.stream().noneMatch(each -> each.first().millis() <= millis && millis <= each.endMillis())) {
-                assertThatThrownBy(() -> archive.restore(Moment.time(millis), "", temp, ReadListener.NONE))
+                assertThatThrownBy(
+                                () -> archive.restore(RestoreTarget.time(millis), "", temp, ReadProgressListener.NONE))
                         .hasMessageContaining("the last good time");
                 continue;
             }
-            try (Replay replay = archive.restore(Moment.time(millis), "", temp, ReadListener.NONE)) {
+            try (ReplayedState replay =
+                    archive.restore(RestoreTarget.time(millis), "", temp, ReadProgressListener.NONE)) {
                 Map<String, Long> revisions = new HashMap<>();
                 for (List<KeyValue> page = replay.page(ALL, ALL);
                         !page.isEmpty();
@@ -220,8 +227,8 @@ final class ArchiveSoakTest {
                         ++restored, (millis - from) / 1000, revisions.size());
             }
         }
-        for (Stretch stretch : stretches) {
-            Verification.of(archive, stretch, temp, ReadListener.NONE);
+        for (RestorableRange range : stretches) {
+            ArchiveVerifier.of(archive, range, temp, ReadProgressListener.NONE);
         }
     }
 
@@ -239,9 +246,11 @@ final class ArchiveSoakTest {
         assertThat(wrong.stream().limit(10)).as("A2 at " + millis).isEmpty();
     }
 
-    private void restoreTheCluster(Archive archive, Cluster cluster) throws IOException {
-        long latest =
-                archive.planner().plan(Moment.LATEST, "", note -> {}).way().endMillis();
+    private void restoreTheCluster(ArchiveReader archive, Cluster cluster) throws IOException {
+        long latest = archive.planner()
+                .plan(RestoreTarget.LATEST, "", note -> {})
+                .range()
+                .endMillis();
         long lastAcknowledged = writes.values().stream()
                 .filter(write -> write.revision() > 0)
                 .mapToLong(Write::endedMillis)
@@ -249,17 +258,17 @@ final class ArchiveSoakTest {
                 .orElseThrow();
         System.out.printf("the writes of the last %.1f s are lost%n", (lastAcknowledged - latest) / 1000.0);
         Path file = temp.resolve("latest.db");
-        try (Replay replay = archive.restore(Moment.LATEST, "", temp, ReadListener.NONE);
+        try (ReplayedState replay = archive.restore(RestoreTarget.LATEST, "", temp, ReadProgressListener.NONE);
                 OutputStream out = Files.newOutputStream(file)) {
             replay.writeTo(out);
         }
-        new Backup(1, file, BackupManifest.getDefaultInstance()).restore(cluster, List.of());
-        assertThat(cluster.start(cluster.nodes()) + cluster.health().awaitWrites(PATIENCE))
+        new NodeBackup(1, file, BackupManifest.getDefaultInstance()).restore(cluster, List.of());
+        assertThat(cluster.start(cluster.nodes()) + cluster.health().awaitWrites(TIMEOUT))
                 .isEmpty();
         Map<String, Long> revisions = new HashMap<>();
         try (KvClient client = KvClient.builder()
                 .endpoints(cluster.urls().toArray(String[]::new))
-                .timeout(PATIENCE)
+                .timeout(TIMEOUT)
                 .build()) {
             client.keys().scan("", key -> revisions.put(key.key(), key.modRevision()));
         }

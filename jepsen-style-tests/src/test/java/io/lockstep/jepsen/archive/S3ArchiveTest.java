@@ -4,14 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
 import io.lockstep.client.KvClient;
-import io.lockstep.harness.process.Pause;
-import io.lockstep.node.archive.plan.Moment;
-import io.lockstep.node.archive.read.Archive;
-import io.lockstep.node.archive.read.Replay;
-import io.lockstep.node.archive.store.Vault;
+import io.lockstep.harness.process.Wait;
+import io.lockstep.node.archive.plan.RestoreTarget;
+import io.lockstep.node.archive.read.ArchiveReader;
+import io.lockstep.node.archive.read.ReplayedState;
+import io.lockstep.node.archive.store.EncryptingStore;
 import io.lockstep.node.config.ArchiveSettings;
 import io.lockstep.node.config.Upkeep;
-import io.lockstep.node.datadir.backup.ReadListener;
+import io.lockstep.node.datadir.backup.ReadProgressListener;
 import io.lockstep.node.embedded.EmbeddedCluster;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -45,8 +45,8 @@ final class S3ArchiveTest {
         }
     }
 
-    private Vault open(String bucket) throws IOException {
-        return Vault.open(server.url(bucket), Optional.empty(), false);
+    private EncryptingStore open(String bucket) throws IOException {
+        return EncryptingStore.open(server.url(bucket), Optional.empty(), false);
     }
 
     @Test
@@ -64,13 +64,14 @@ final class S3ArchiveTest {
             server.condition = S3Server.Condition.REFUSES;
             client.keys().put("k", "v");
             long millis = System.currentTimeMillis() + 1;
-            Pause.millis(2000);
+            Wait.millis(2000);
             client.keys().delete("k");
-            server.condition = S3Server.Condition.SOUND;
+            server.condition = S3Server.Condition.HEALTHY;
             awaitArchived(millis);
 
-            try (Archive archive = Archive.in(open(S3Server.BUCKET));
-                    Replay replay = archive.restore(Moment.time(millis), "", temp, ReadListener.NONE)) {
+            try (ArchiveReader archive = ArchiveReader.in(open(S3Server.BUCKET));
+                    ReplayedState replay =
+                            archive.restore(RestoreTarget.time(millis), "", temp, ReadProgressListener.NONE)) {
                 assertThat(replay.page(ByteString.copyFromUtf8("k"), ByteString.EMPTY))
                         .hasSize(1);
             }
@@ -78,14 +79,14 @@ final class S3ArchiveTest {
     }
 
     private void awaitArchived(long millis) {
-        assertThat(Pause.<Boolean>poll(
+        assertThat(Wait.<Boolean>poll(
                         Duration.ofMinutes(2),
                         200,
                         () -> {
-                            try (Archive archive = Archive.in(open(S3Server.BUCKET))) {
+                            try (ArchiveReader archive = ArchiveReader.in(open(S3Server.BUCKET))) {
                                 return archive.planner()
-                                                .plan(Moment.LATEST, "", note -> {})
-                                                .way()
+                                                .plan(RestoreTarget.LATEST, "", note -> {})
+                                                .range()
                                                 .endMillis()
                                         >= millis;
                             } catch (IOException notYet) {

@@ -2,10 +2,10 @@ package io.lockstep.jepsen.archive;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.lockstep.harness.network.Relay;
+import io.lockstep.harness.network.TcpRelay;
 import io.lockstep.harness.process.ServerProcess;
-import io.lockstep.jepsen.run.Machine;
-import io.lockstep.node.boot.ports.SparePorts;
+import io.lockstep.jepsen.run.MachineRequirements;
+import io.lockstep.node.boot.ports.TestPortAllocator;
 import java.net.InetSocketAddress;
 import java.net.URI;
 import java.nio.file.Path;
@@ -33,27 +33,27 @@ public final class S3Server implements AutoCloseable {
     public static final String DOMAIN = "s3.test";
 
     public enum Condition {
-        SOUND,
+        HEALTHY,
         SLOW,
         HANGS,
         REFUSES
     }
 
-    public volatile Condition condition = Condition.SOUND;
+    public volatile Condition condition = Condition.HEALTHY;
 
-    public final InetSocketAddress address = new InetSocketAddress("127.0.0.1", SparePorts.take());
+    public final InetSocketAddress address = new InetSocketAddress("127.0.0.1", TestPortAllocator.take());
     public final PrivateCa authority;
     public final S3Client owner;
 
     private final Path folder;
     private final ServerProcess process;
-    private final Relay relay;
+    private final TcpRelay relay;
     private final List<String> properties = new ArrayList<>();
 
     /** @param folder for the certificates and the log */
     public S3Server(Path data, Path folder) throws Exception {
         String program = System.getenv("MINIO_BIN");
-        Machine.require(program != null, "MINIO_BIN does not name MinIO's server");
+        MachineRequirements.require(program != null, "MINIO_BIN does not name MinIO's server");
         this.folder = folder;
         authority = new PrivateCa(folder);
         Path certificates = authority.issue(folder.resolve("certificates"), "127.0.0.1", DOMAIN, "*." + DOMAIN);
@@ -81,12 +81,12 @@ public final class S3Server implements AutoCloseable {
                         "off",
                         "MINIO_BROWSER",
                         "off"));
-        relay = new Relay(
+        relay = new TcpRelay(
                 new InetSocketAddress("127.0.0.1", 0),
                 address,
                 accepted -> condition == Condition.REFUSES
                         ? Optional.empty()
-                        : Optional.of(new Relay.Gates(this::pass, this::pass)));
+                        : Optional.of(new TcpRelay.Gates(this::pass, this::pass)));
         process = ServerProcess.start(minio, folder.resolve("s3.log"));
         if (!process.awaitReady(this::createBucket, Duration.ofMinutes(2))) {
             close();

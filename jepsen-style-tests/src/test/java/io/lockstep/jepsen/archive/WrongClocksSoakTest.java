@@ -4,15 +4,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lockstep.cli.Kv;
 import io.lockstep.cli.command.Console;
-import io.lockstep.harness.process.Pause;
 import io.lockstep.harness.process.Shell;
-import io.lockstep.jepsen.archive.ShiftedCluster.Write;
-import io.lockstep.node.archive.plan.Moment;
-import io.lockstep.node.archive.read.Archive;
-import io.lockstep.node.archive.store.Vault;
+import io.lockstep.harness.process.Wait;
+import io.lockstep.jepsen.archive.ClockSkewCluster.Write;
+import io.lockstep.node.archive.plan.RestoreTarget;
+import io.lockstep.node.archive.read.ArchiveReader;
+import io.lockstep.node.archive.store.EncryptingStore;
 import io.lockstep.node.datadir.backup.BackupReader;
 import io.lockstep.proto.backup.BackupManifest;
-import io.lockstep.proto.time.Times;
+import io.lockstep.proto.time.TimestampFormat;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -42,7 +42,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("cluster")
 @Tag("soak")
 final class WrongClocksSoakTest {
-    private static final Duration PATIENCE = Duration.ofMinutes(3);
+    private static final Duration TIMEOUT = Duration.ofMinutes(3);
     private static final int RESTORES = 20;
     private static final Pattern CHOICE = Pattern.compile("--at (\\d+)( --run \\w+)?");
     private static final Pattern OTHER_TIME = Pattern.compile("it is (\\S+) \\(revision (\\d+)\\)");
@@ -54,17 +54,16 @@ final class WrongClocksSoakTest {
     private final SoftAssertions softly = new SoftAssertions();
     private final Map<String, Optional<Long>> restored = new HashMap<>();
     private S3Server store;
-    private ShiftedCluster cluster;
+    private ClockSkewCluster cluster;
 
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
     void allDisksLost_afterClocksJumped_timesGiveTheirStateOrAdvice(boolean isLastClockCorrected) throws Exception {
         try (S3Server server = new S3Server(temp, temp).trustedByThisJvm();
-                ShiftedCluster members = new ShiftedCluster(server, temp, Duration.ofDays(-1))) {
+                ClockSkewCluster members = new ClockSkewCluster(server, temp, Duration.ofDays(-1))) {
             store = server;
             cluster = members;
-            assertThat(Pause.until(PATIENCE, 1000, () -> archivedRevision() > 0))
-                    .isTrue();
+            assertThat(Wait.until(TIMEOUT, 1000, () -> archivedRevision() > 0)).isTrue();
             Write yesterday = writeAndArchive("yesterday");
             cluster.shiftAll(Duration.ZERO);
             writeAndArchive("today");
@@ -73,7 +72,9 @@ final class WrongClocksSoakTest {
             cluster.wipe();
 
             long evening = yesterday.sentMillis() - 1;
-            softly.assertThat(restore(Times.of(evening))).as("yesterday").contains(yesterday.revision() - 1);
+            softly.assertThat(restore(TimestampFormat.of(evening)))
+                    .as("yesterday")
+                    .contains(yesterday.revision() - 1);
             for (int i = 0; i < RESTORES; i++) {
                 check(randomTime(i));
             }
@@ -107,7 +108,7 @@ final class WrongClocksSoakTest {
 
     private Write writeAndArchive(String phase) {
         Write last = cluster.write();
-        assertThat(Pause.until(PATIENCE, 1000, () -> archivedRevision() >= last.revision()))
+        assertThat(Wait.until(TIMEOUT, 1000, () -> archivedRevision() >= last.revision()))
                 .as(phase + " is archived")
                 .isTrue();
         System.out.printf("%s: archived up to revision %d%n", phase, last.revision());
@@ -115,10 +116,11 @@ final class WrongClocksSoakTest {
     }
 
     private long archivedRevision() {
-        try (Archive archive = Archive.in(Vault.open(store.url(S3Server.BUCKET), Optional.empty(), false))) {
+        try (ArchiveReader archive =
+                ArchiveReader.in(EncryptingStore.open(store.url(S3Server.BUCKET), Optional.empty(), false))) {
             return archive.planner()
-                    .plan(Moment.LATEST, "", note -> {})
-                    .way()
+                    .plan(RestoreTarget.LATEST, "", note -> {})
+                    .range()
                     .last()
                     .revision();
         } catch (IOException notYet) {
@@ -145,8 +147,9 @@ final class WrongClocksSoakTest {
                 + cluster.writes.stream()
                         .filter(write -> write.sentMillis() <= millis)
                         .count();
-        System.out.printf("%s has revision %d%s%n", Times.of(millis), least, most == least ? "" : " or " + most);
-        Shell.Result result = save(Times.of(millis));
+        System.out.printf(
+                "%s has revision %d%s%n", TimestampFormat.of(millis), least, most == least ? "" : " or " + most);
+        Shell.Result result = save(TimestampFormat.of(millis));
         if (result.ok()) {
             softly.assertThat(saved()).as(result.output()).isBetween(least, most);
         } else {

@@ -2,15 +2,15 @@ package io.lockstep.jepsen.check;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.lockstep.harness.cluster.Life;
+import io.lockstep.harness.cluster.ProcessLifetime;
 import io.lockstep.jepsen.history.Ack;
 import io.lockstep.jepsen.history.Action;
 import io.lockstep.jepsen.history.Answer;
 import io.lockstep.jepsen.history.Answer.Acknowledged;
 import io.lockstep.jepsen.history.Consistency;
+import io.lockstep.jepsen.history.KeyVersion;
 import io.lockstep.jepsen.history.Operation;
 import io.lockstep.jepsen.history.Outcome;
-import io.lockstep.jepsen.history.Version;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -22,7 +22,7 @@ class AckCheckerTest {
 
     private final List<Operation> history = new ArrayList<>();
     private long restartedNanos = 0;
-    private long removedNanos = Life.NEVER;
+    private long removedNanos = ProcessLifetime.NEVER;
 
     private void add(Action action, Answer answer, long invoked, long returned) {
         int index = history.size();
@@ -39,8 +39,8 @@ class AckCheckerTest {
     }
 
     private void finalScan(String... keys) {
-        List<Version> found = Stream.of(keys)
-                .map(key -> new Version(key, "v." + key, 2, 2, 1))
+        List<KeyVersion> found = Stream.of(keys)
+                .map(key -> new KeyVersion(key, "v." + key, 2, 2, 1))
                 .toList();
         add(new Action.Scan("", Consistency.LINEARIZABLE), new Answer(99, true, found), 1_000, 1_001);
     }
@@ -52,8 +52,10 @@ class AckCheckerTest {
     }
 
     private CheckResult check() {
-        return AckChecker.check(new Evidence(
-                history, 0, Map.of(NODE, List.of(Life.since(0), new Life(restartedNanos, removedNanos)))));
+        return AckChecker.check(new CheckerInput(
+                history,
+                0,
+                Map.of(NODE, List.of(ProcessLifetime.since(0), new ProcessLifetime(restartedNanos, removedNanos)))));
     }
 
     @Test

@@ -7,15 +7,20 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 final class CounterCheckerTest {
-    private static Call<Use> added(long amount, long invoked, long returned) {
-        return new Call<>(new CounterChecker.Add(amount), invoked, returned, "add " + amount);
+    private static TimedCall<Use> added(long amount, long invoked, long returned) {
+        return new TimedCall<>(new CounterChecker.Add(amount), invoked, returned, "add " + amount);
     }
 
     /** Begins as the answer to the 4 arrives, and has ended as the 16 is sent. */
     private static CheckResult checkRead(long value) {
-        Call<Use> read = new Call<>(new CounterChecker.Read(value), 40, 50, "read");
+        TimedCall<Use> read = new TimedCall<>(new CounterChecker.Read(value), 40, 50, "read");
         return CounterChecker.check(List.of(
-                added(1, 0, 10), added(2, 5, 30), added(4, 20, 40), added(8, 25, Call.OPEN), added(16, 50, 60), read));
+                added(1, 0, 10),
+                added(2, 5, 30),
+                added(4, 20, 40),
+                added(8, 25, TimedCall.OPEN),
+                added(16, 50, 60),
+                read));
     }
 
     @Test

@@ -3,9 +3,9 @@ package io.lockstep.jepsen.check;
 import io.lockstep.jepsen.history.Action;
 import io.lockstep.jepsen.history.Answer;
 import io.lockstep.jepsen.history.Consistency;
+import io.lockstep.jepsen.history.KeyVersion;
 import io.lockstep.jepsen.history.Operation;
 import io.lockstep.jepsen.history.Outcome;
-import io.lockstep.jepsen.history.Version;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -23,7 +23,7 @@ final class HistoryFixture {
     final List<Operation> history = new ArrayList<>();
     final List<EventLog.Change> changes = new ArrayList<>();
     long revision = 1;
-    private final TreeMap<String, Version> state = new TreeMap<>();
+    private final TreeMap<String, KeyVersion> state = new TreeMap<>();
 
     /** Operations on a few keys; each takes effect at its own tick, within an interval that overlaps its neighbours'. */
     static HistoryFixture random(long seed, int count) {
@@ -50,7 +50,7 @@ final class HistoryFixture {
     }
 
     String current(String key) {
-        Version version = state.get(key);
+        KeyVersion version = state.get(key);
         return version == null ? null : version.value();
     }
 
@@ -78,7 +78,7 @@ final class HistoryFixture {
     }
 
     private Answer apply(Action action) {
-        Version old = state.get(action.key());
+        KeyVersion old = state.get(action.key());
         if (!action.puts().isEmpty()) {
             boolean asExpected = action.conditions().entrySet().stream()
                     .allMatch(entry -> entry.getValue().equals(Optional.ofNullable(current(entry.getKey()))));
@@ -114,10 +114,10 @@ final class HistoryFixture {
     private void put(Map<String, String> puts) {
         revision++;
         new TreeMap<>(puts).forEach((key, value) -> {
-            Version old = state.get(key);
-            Version made = old == null
-                    ? new Version(key, value, revision, revision, 1)
-                    : new Version(key, value, old.createRevision(), revision, old.version() + 1);
+            KeyVersion old = state.get(key);
+            KeyVersion made = old == null
+                    ? new KeyVersion(key, value, revision, revision, 1)
+                    : new KeyVersion(key, value, old.createRevision(), revision, old.version() + 1);
             state.put(key, made);
             changes.add(new EventLog.Change(revision, key, made));
         });
@@ -128,7 +128,7 @@ final class HistoryFixture {
     }
 
     CheckResult certificate() {
-        return Certificate.check(history, log(), 0);
+        return RevisionOrderChecker.check(history, log(), 0);
     }
 
     /** Replaces the answer of an operation. */

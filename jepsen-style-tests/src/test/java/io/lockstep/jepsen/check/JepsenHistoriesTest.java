@@ -2,13 +2,13 @@ package io.lockstep.jepsen.check;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.lockstep.jepsen.check.Pairing.Line;
+import io.lockstep.jepsen.check.CallPairer.Line;
 import io.lockstep.jepsen.history.Action;
 import io.lockstep.jepsen.history.Answer;
 import io.lockstep.jepsen.history.Consistency;
+import io.lockstep.jepsen.history.KeyVersion;
 import io.lockstep.jepsen.history.Operation;
 import io.lockstep.jepsen.history.Outcome;
-import io.lockstep.jepsen.history.Version;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.time.Duration;
@@ -22,7 +22,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Banks, counters, sets and locks that Jepsen's own checkers have judged. */
-@Tag(Vectors.PUBLISHED)
+@Tag(PublishedHistoryFiles.PUBLISHED)
 final class JepsenHistoriesTest {
 
     @ParameterizedTest
@@ -43,7 +43,7 @@ final class JepsenHistoriesTest {
     /** It has no reads, so some are put behind it. */
     @Test
     void counter_historyOfJepsen_allowsTheSumAndNothingElse() throws IOException {
-        List<Call<CounterChecker.Use>> adds = new Pairing<CounterChecker.Use>((call, end) ->
+        List<TimedCall<CounterChecker.Use>> adds = new CallPairer<CounterChecker.Use>((call, end) ->
                         end != null && end.type().equals("fail") ? null : new CounterChecker.Add((Long) call.value()))
                 .calls(lines("elle-cli/jepsen/counter.edn"));
         long sum = adds.stream()
@@ -55,9 +55,9 @@ final class JepsenHistoriesTest {
         assertThat(withRead(adds, sum + 1).verdict()).isEqualTo(Verdict.INVALID);
     }
 
-    private static CheckResult withRead(List<Call<CounterChecker.Use>> adds, long value) {
-        List<Call<CounterChecker.Use>> calls = new ArrayList<>(adds);
-        calls.add(new Call<>(new CounterChecker.Read(value), Integer.MAX_VALUE, Integer.MAX_VALUE + 1L, "read"));
+    private static CheckResult withRead(List<TimedCall<CounterChecker.Use>> adds, long value) {
+        List<TimedCall<CounterChecker.Use>> calls = new ArrayList<>(adds);
+        calls.add(new TimedCall<>(new CounterChecker.Read(value), Integer.MAX_VALUE, Integer.MAX_VALUE + 1L, "read"));
         return CounterChecker.check(calls);
     }
 
@@ -77,10 +77,10 @@ final class JepsenHistoriesTest {
             Action action = line.f().equals("add")
                     ? new Action.Write("s/" + element(line.value()), element(line.value()))
                     : new Action.Scan("s/", Consistency.LINEARIZABLE);
-            List<Version> found = new ArrayList<>();
+            List<KeyVersion> found = new ArrayList<>();
             if (ok && line.f().equals("read")) {
                 for (Object each : elements(line.value())) {
-                    found.add(new Version("s/" + each, each.toString(), 1, 1, 1));
+                    found.add(new KeyVersion("s/" + each, each.toString(), 1, 1, 1));
                 }
             }
             history.add(new Operation(
@@ -110,9 +110,9 @@ final class JepsenHistoriesTest {
 
     @Test
     void mutex_historyOfKnossos_sameVerdict() throws IOException {
-        Pairing<String> pairing =
-                new Pairing<>((call, end) -> end != null && end.type().equals("fail") ? null : call.f());
-        Model<Boolean, String> mutex = new Model<>() {
+        CallPairer<String> callPairer =
+                new CallPairer<>((call, end) -> end != null && end.type().equals("fail") ? null : call.f());
+        SequentialModel<Boolean, String> mutex = new SequentialModel<>() {
             @Override
             public Boolean initial() {
                 return false;
@@ -123,21 +123,21 @@ final class JepsenHistoriesTest {
                 return held == what.equals("release") ? !held : null;
             }
         };
-        assertThat(new Linearizability<>(mutex, Duration.ofSeconds(20))
-                        .judge(pairing.calls(lines("knossos/mutex/bad/etcd.edn")))
+        assertThat(new LinearizabilitySearch<>(mutex, Duration.ofSeconds(20))
+                        .judge(callPairer.calls(lines("knossos/mutex/bad/etcd.edn")))
                         .verdict())
                 .isEqualTo(Verdict.INVALID);
     }
 
     @Test
     void multiRegister_historyOfKnossos_sameVerdict() throws IOException {
-        Pairing<List<?>> pairing = new Pairing<>((call, end) -> {
+        CallPairer<List<?>> callPairer = new CallPairer<>((call, end) -> {
             if (end != null && end.type().equals("fail")) {
                 return null;
             }
             return (List<?>) (end == null || end.type().equals("info") ? call : end).value();
         });
-        Model<Map<Object, Object>, List<?>> registers = new Model<>() {
+        SequentialModel<Map<Object, Object>, List<?>> registers = new SequentialModel<>() {
             @Override
             public Map<Object, Object> initial() {
                 return Map.of(":x", 0L, ":y", 0L);
@@ -157,15 +157,15 @@ final class JepsenHistoriesTest {
                 return after;
             }
         };
-        assertThat(new Linearizability<>(registers, Duration.ofSeconds(20))
-                        .judge(pairing.calls(lines("knossos/multi-register/good/multi-register.edn")))
+        assertThat(new LinearizabilitySearch<>(registers, Duration.ofSeconds(20))
+                        .judge(callPairer.calls(lines("knossos/multi-register/good/multi-register.edn")))
                         .verdict())
                 .isEqualTo(Verdict.VALID);
     }
 
     private static List<Line> lines(String file) throws IOException {
         List<Line> lines = new ArrayList<>();
-        for (Map<?, ?> map : EdnReader.maps(Files.readString(Vectors.published(file)))) {
+        for (Map<?, ?> map : EdnReader.maps(Files.readString(PublishedHistoryFiles.published(file)))) {
             lines.add(new Line(
                     String.valueOf(map.get(":process")),
                     ((String) map.get(":type")).substring(1),

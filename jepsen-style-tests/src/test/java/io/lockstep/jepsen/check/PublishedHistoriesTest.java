@@ -6,7 +6,7 @@ import com.google.gson.JsonArray;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
-import io.lockstep.jepsen.check.Pairing.Line;
+import io.lockstep.jepsen.check.CallPairer.Line;
 import java.io.IOException;
 import java.nio.file.FileSystem;
 import java.nio.file.Files;
@@ -23,13 +23,13 @@ import org.junit.jupiter.api.Test;
 /** Registers that Porcupine and Knossos have judged. */
 final class PublishedHistoriesTest {
     @Test
-    @Tag(Vectors.PUBLISHED)
+    @Tag(PublishedHistoryFiles.PUBLISHED)
     void checker_etcdLogsOfPorcupine_sameVerdicts() throws IOException {
-        Map<String, Boolean> expected = expected(Vectors.published("porcupine/expected.txt"));
+        Map<String, Boolean> expected = expected(PublishedHistoryFiles.published("porcupine/expected.txt"));
         expected.keySet().removeIf(name -> !name.startsWith("etcd_"));
         assertThat(expected).hasSize(102);
         for (Map.Entry<String, Boolean> entry : expected.entrySet()) {
-            Path file = Vectors.published("porcupine/jepsen").resolve(entry.getKey());
+            Path file = PublishedHistoryFiles.published("porcupine/jepsen").resolve(entry.getKey());
             List<Line> lines = new ArrayList<>();
             for (String text : Files.readAllLines(file)) {
                 String[] part = text.replaceFirst("^.* - ", "").split("\\s+:|\t", -1);
@@ -42,9 +42,9 @@ final class PublishedHistoriesTest {
     }
 
     @Test
-    @Tag(Vectors.PUBLISHED)
+    @Tag(PublishedHistoryFiles.PUBLISHED)
     void checker_keyValueLogsOfPorcupine_sameVerdicts() throws IOException {
-        try (Stream<Path> files = Files.list(Vectors.published("porcupine/kv"))) {
+        try (Stream<Path> files = Files.list(PublishedHistoryFiles.published("porcupine/kv"))) {
             for (Path file : files.sorted().toList()) {
                 assertKeyValue(file, file.getFileName().toString().contains("ok"));
             }
@@ -57,12 +57,14 @@ final class PublishedHistoriesTest {
             byKey.computeIfAbsent((String) map.get(":key"), key -> new ArrayList<>())
                     .add(line(map));
         }
-        Linearizability<String, Line> checker = new Linearizability<>(new AppendModel(), Duration.ofSeconds(3));
+        LinearizabilitySearch<String, Line> checker =
+                new LinearizabilitySearch<>(new AppendModel(), Duration.ofSeconds(3));
         Verdict all = Verdict.VALID;
         for (List<Line> lines : byKey.values()) {
             // A get shows its value when it ends, the others say theirs when they begin.
-            Pairing<Line> pairing = new Pairing<>((call, end) -> call.f().equals("get") ? end : call);
-            all = all.and(checker.judge(pairing.calls(lines)).verdict());
+            CallPairer<Line> callPairer =
+                    new CallPairer<>((call, end) -> call.f().equals("get") ? end : call);
+            all = all.and(checker.judge(callPairer.calls(lines)).verdict());
             if (all == Verdict.INVALID) {
                 break; // 50 clients on one key can take for ever, and one bad key is enough
             }
@@ -70,7 +72,7 @@ final class PublishedHistoriesTest {
         assertThat(all).as(file.toString()).isEqualTo(legal ? Verdict.VALID : Verdict.INVALID);
     }
 
-    private static final class AppendModel implements Model<String, Line> {
+    private static final class AppendModel implements SequentialModel<String, Line> {
         @Override
         public String initial() {
             return "";
@@ -87,10 +89,10 @@ final class PublishedHistoriesTest {
     }
 
     @Test
-    @Tag(Vectors.PUBLISHED)
+    @Tag(PublishedHistoryFiles.PUBLISHED)
     void checker_registersOfKnossos_sameVerdicts() throws IOException {
         for (String verdict : List.of("good", "bad")) {
-            try (Stream<Path> files = Files.list(Vectors.published("knossos/cas-register/" + verdict))) {
+            try (Stream<Path> files = Files.list(PublishedHistoryFiles.published("knossos/cas-register/" + verdict))) {
                 for (Path file : files.sorted().toList()) {
                     List<Line> lines = new ArrayList<>();
                     for (Map<?, ?> map : EdnReader.maps(Files.readString(file))) {
@@ -104,7 +106,7 @@ final class PublishedHistoriesTest {
 
     @Test
     void checker_generatedRegisters_sameVerdicts() throws IOException {
-        try (FileSystem own = Vectors.own()) {
+        try (FileSystem own = PublishedHistoryFiles.own()) {
             Map<String, Boolean> expected = expected(own.getPath("gen-register/expected.txt"));
             assertThat(expected).hasSize(200);
             for (Map.Entry<String, Boolean> entry : expected.entrySet()) {
@@ -142,54 +144,62 @@ final class PublishedHistoriesTest {
     }
 
     private static void assertVerdict(
-            Path file, List<Line> lines, java.util.function.BiFunction<Line, Line, Register.Use> toUse, boolean legal) {
-        List<Call<Register.Use>> calls = new Pairing<>(toUse).calls(lines);
-        Verdict verdict = new Linearizability<>(new Register(), Duration.ofSeconds(60))
+            Path file,
+            List<Line> lines,
+            java.util.function.BiFunction<Line, Line, RegisterModel.Use> toUse,
+            boolean legal) {
+        List<TimedCall<RegisterModel.Use>> calls = new CallPairer<>(toUse).calls(lines);
+        Verdict verdict = new LinearizabilitySearch<>(new RegisterModel(), Duration.ofSeconds(60))
                 .judge(calls)
                 .verdict();
         assertThat(verdict).as(file.toString()).isEqualTo(legal ? Verdict.VALID : Verdict.INVALID);
     }
 
     /** Here "nil" is an empty register, and a failed swap is one whose comparison did not hold. */
-    private static Register.Use textUse(Line call, Line end) {
+    private static RegisterModel.Use textUse(Line call, Line end) {
         boolean known = end != null && !end.type().equals("info");
         return switch (call.f()) {
-            case "read" -> known ? new Register.Seen(end.value().equals("nil") ? null : (String) end.value()) : null;
-            case "write" -> new Register.Put((String) call.value());
+            case "read" ->
+                known ? new RegisterModel.Seen(end.value().equals("nil") ? null : (String) end.value()) : null;
+            case "write" -> new RegisterModel.Put((String) call.value());
             default -> {
                 String[] pair =
                         ((String) call.value()).replaceAll("[\\[\\]]", "").split(" ", 2);
-                yield new Register.Swap(pair[0], pair[1], known ? end.type().equals("ok") : null);
+                yield new RegisterModel.Swap(
+                        pair[0], pair[1], known ? end.type().equals("ok") : null);
             }
         };
     }
 
     /** Here a failed operation did not happen, and a read of nil says nothing. */
-    private static Register.Use knossosUse(Line call, Line end) {
+    private static RegisterModel.Use knossosUse(Line call, Line end) {
         boolean known = end != null && !end.type().equals("info");
         if (end != null && end.type().equals("fail")) {
             return null;
         }
         return switch (call.f()) {
             case "read" ->
-                known && end.value() != null ? new Register.Seen(end.value().toString()) : null;
-            case "write" -> new Register.Put(call.value().toString());
+                known && end.value() != null
+                        ? new RegisterModel.Seen(end.value().toString())
+                        : null;
+            case "write" -> new RegisterModel.Put(call.value().toString());
             case "cas" -> {
                 List<?> pair = (List<?>) call.value();
-                yield new Register.Swap(pair.get(0).toString(), pair.get(1).toString(), known ? Boolean.TRUE : null);
+                yield new RegisterModel.Swap(
+                        pair.get(0).toString(), pair.get(1).toString(), known ? Boolean.TRUE : null);
             }
             default -> null;
         };
     }
 
-    private static Register.Use jsonUse(Line call, Line end) {
+    private static RegisterModel.Use jsonUse(Line call, Line end) {
         boolean known = end != null && !end.type().equals("info");
         return switch (call.f()) {
-            case "read" -> known ? new Register.Seen((String) end.value()) : null;
-            case "write" -> new Register.Put((String) call.value());
+            case "read" -> known ? new RegisterModel.Seen((String) end.value()) : null;
+            case "write" -> new RegisterModel.Put((String) call.value());
             default -> {
                 List<?> pair = (List<?>) call.value();
-                yield new Register.Swap(
+                yield new RegisterModel.Swap(
                         (String) pair.get(0),
                         (String) pair.get(1),
                         known ? end.type().equals("ok") : null);

@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.lockstep.jepsen.history.Action;
 import io.lockstep.jepsen.history.Answer;
 import io.lockstep.jepsen.history.Consistency;
+import io.lockstep.jepsen.history.KeyVersion;
 import io.lockstep.jepsen.history.Operation;
 import io.lockstep.jepsen.history.Outcome;
-import io.lockstep.jepsen.history.Version;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -31,7 +31,7 @@ class SessionCheckerTest {
     }
 
     private void read(int session, String value, long headerRevision) {
-        List<Version> found = value == null ? List.of() : List.of(new Version("k", value, 2, 2, 1));
+        List<KeyVersion> found = value == null ? List.of() : List.of(new KeyVersion("k", value, 2, 2, 1));
         add(session, new Action.Read("k", Consistency.SESSION), new Answer(headerRevision, true, found));
     }
 

@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.lockstep.jepsen.history.Action;
 import io.lockstep.jepsen.history.Answer;
 import io.lockstep.jepsen.history.Consistency;
+import io.lockstep.jepsen.history.KeyVersion;
 import io.lockstep.jepsen.history.Outcome;
-import io.lockstep.jepsen.history.Version;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -31,9 +31,9 @@ final class SetCheckerTest {
     }
 
     private void scanShows(int index, String... keys) {
-        List<Version> versions = new ArrayList<>();
+        List<KeyVersion> versions = new ArrayList<>();
         for (String key : keys) {
-            versions.add(new Version(key, "", 2, 2, 1));
+            versions.add(new KeyVersion(key, "", 2, 2, 1));
         }
         store.answer(index, new Answer(3, true, versions));
     }
@@ -91,24 +91,25 @@ final class SetCheckerTest {
 
     @Test
     void convergence_differentHashOrLog_isInvalid() {
-        Convergence.MemberState one = new Convergence.MemberState(store.log(), 7);
-        assertThat(Convergence.check(Map.of(1, one, 2, one)).verdict()).isEqualTo(Verdict.VALID);
-        Convergence.MemberState otherHash = new Convergence.MemberState(store.log(), 8);
-        assertThat(Convergence.check(Map.of(1, one, 2, otherHash)).verdict()).isEqualTo(Verdict.INVALID);
-        store.changes.set(1, new EventLog.Change(3, "s/1", new Version("s/1", "other", 3, 3, 1)));
-        Convergence.MemberState otherLog = new Convergence.MemberState(store.log(), 7);
-        assertThat(Convergence.check(Map.of(1, one, 2, otherLog)).problems())
+        ConvergenceChecker.MemberState one = new ConvergenceChecker.MemberState(store.log(), 7);
+        assertThat(ConvergenceChecker.check(Map.of(1, one, 2, one)).verdict()).isEqualTo(Verdict.VALID);
+        ConvergenceChecker.MemberState otherHash = new ConvergenceChecker.MemberState(store.log(), 8);
+        assertThat(ConvergenceChecker.check(Map.of(1, one, 2, otherHash)).verdict())
+                .isEqualTo(Verdict.INVALID);
+        store.changes.set(1, new EventLog.Change(3, "s/1", new KeyVersion("s/1", "other", 3, 3, 1)));
+        ConvergenceChecker.MemberState otherLog = new ConvergenceChecker.MemberState(store.log(), 7);
+        assertThat(ConvergenceChecker.check(Map.of(1, one, 2, otherLog)).problems())
                 .anyMatch(text -> text.contains("the logs of n1 and n2 differ: at revision 3"));
-        assertThat(Convergence.check(Map.of()).verdict()).isEqualTo(Verdict.UNKNOWN);
+        assertThat(ConvergenceChecker.check(Map.of()).verdict()).isEqualTo(Verdict.UNKNOWN);
     }
 
     @Test
     void convergence_memberThatIsBehind_isInvalid() {
-        Convergence.MemberState ahead = new Convergence.MemberState(store.log(), 7);
+        ConvergenceChecker.MemberState ahead = new ConvergenceChecker.MemberState(store.log(), 7);
         store.changes.remove(1);
         store.revision = 2;
-        Convergence.MemberState behind = new Convergence.MemberState(store.log(), 7);
-        assertThat(Convergence.check(Map.of(1, ahead, 2, behind)).problems())
+        ConvergenceChecker.MemberState behind = new ConvergenceChecker.MemberState(store.log(), 7);
+        assertThat(ConvergenceChecker.check(Map.of(1, ahead, 2, behind)).problems())
                 .singleElement()
                 .asString()
                 .contains("they end at revisions 3 and 2");

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 
 import io.lockstep.harness.server.LockstepServer;
-import io.lockstep.harness.server.PatchedClasses;
+import io.lockstep.harness.server.PatchCompiler;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -30,7 +30,7 @@ final class PatchedClassesTest {
         return mutants.stream()
                 .map(mutant -> DynamicTest.dynamicTest(
                         mutant.name(),
-                        () -> assertThatCode(() -> PatchedClasses.jar(
+                        () -> assertThatCode(() -> PatchCompiler.jar(
                                         mutant.patch(), folder.resolve(mutant.name()), LockstepServer.classPath()))
                                 .doesNotThrowAnyException()));
     }
@@ -42,7 +42,7 @@ final class PatchedClassesTest {
         Mutant any = Mutant.all(PROJECT.resolve("jepsen-style-tests/mutants")).get(0);
 
         assertThat(here).isRelative();
-        assertThat(PatchedClasses.jar(any.patch(), here, LockstepServer.classPath()))
+        assertThat(PatchCompiler.jar(any.patch(), here, LockstepServer.classPath()))
                 .exists();
     }
 }

@@ -4,11 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 
 import com.alipay.sofa.jraft.option.RaftOptions;
-import io.lockstep.harness.cluster.Capability;
-import io.lockstep.harness.disk.LoopDisk;
-import io.lockstep.harness.process.RunFolder;
+import io.lockstep.harness.cluster.MachineCapability;
+import io.lockstep.harness.disk.LoopDeviceDisk;
+import io.lockstep.harness.process.RunResources;
 import io.lockstep.harness.process.Shell;
-import io.lockstep.jepsen.run.Machine;
+import io.lockstep.jepsen.run.MachineRequirements;
 import io.lockstep.node.raft.RaftMetrics;
 import io.lockstep.node.raft.log.GuardedLogStorage;
 import java.nio.file.Files;
@@ -21,15 +21,15 @@ import org.junit.jupiter.api.Test;
 final class ReadOnlyDiskTest {
     @Test
     void raftLog_diskTurnsReadOnly_stillCloses() throws Exception {
-        Machine.require(Capability.DISKS);
-        RunFolder run = RunFolder.claim();
+        MachineRequirements.require(MachineCapability.DISKS);
+        RunResources run = RunResources.claim();
         try {
-            LoopDisk disk = new LoopDisk(run.path(), "n1");
+            LoopDeviceDisk disk = new LoopDeviceDisk(run.path(), "n1");
             disk.create();
             Path folder = Files.createDirectories(disk.dataFolder().resolve("log"));
             GuardedLogStorage log =
                     GuardedLogStorage.open(folder, "g", new RaftOptions(), () -> 0, 0, RaftMetrics.NONE, what -> {});
-            assertThat(disk.breakDown()).isEmpty();
+            assertThat(disk.makeReadOnly()).isEmpty();
 
             assertThatCode(log::shutdown).doesNotThrowAnyException();
         } finally {

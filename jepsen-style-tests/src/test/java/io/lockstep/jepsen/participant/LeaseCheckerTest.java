@@ -6,7 +6,7 @@ import io.lockstep.jepsen.check.CheckResult;
 import io.lockstep.jepsen.check.EventLog;
 import io.lockstep.jepsen.check.EventLog.Change;
 import io.lockstep.jepsen.check.Verdict;
-import io.lockstep.jepsen.history.Version;
+import io.lockstep.jepsen.history.KeyVersion;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -16,17 +16,17 @@ class LeaseCheckerTest {
     private static final String A = "l/7/a";
     private static final String B = "l/7/b";
 
-    private final List<LeaseLife.Renewal> renewals = new ArrayList<>();
+    private final List<LeaseLifetime.Renewal> renewals = new ArrayList<>();
     private final List<Change> log = new ArrayList<>();
     private boolean attached = true;
     private Long revokeSentNanos;
     private long toldNanos;
-    private Leeway leeway = new Leeway(List.of(), true, 0, List.of());
+    private CheckerTolerances leeway = new CheckerTolerances(List.of(), true, 0, List.of());
 
     private LeaseCheckerTest() {
-        renewals.add(new LeaseLife.Renewal(0, SECOND / 10, 3));
-        log.add(new Change(2, A, new Version(A, "", 2, 2, 1)));
-        log.add(new Change(2, B, new Version(B, "", 2, 2, 1)));
+        renewals.add(new LeaseLifetime.Renewal(0, SECOND / 10, 3));
+        log.add(new Change(2, A, new KeyVersion(A, "", 2, 2, 1)));
+        log.add(new Change(2, B, new KeyVersion(B, "", 2, 2, 1)));
         gone(5, 5);
         toldNanos = 4 * SECOND;
     }
@@ -38,12 +38,12 @@ class LeaseCheckerTest {
     }
 
     private CheckResult check() {
-        List<Told.Seen> seen = log.stream()
+        List<WatchMessage.ReceivedEvent> seen = log.stream()
                 .filter(change -> change.after() == null)
-                .map(change -> new Told.Seen(change, null))
+                .map(change -> new WatchMessage.ReceivedEvent(change, null))
                 .toList();
-        List<Told> told = seen.isEmpty() ? List.of() : List.of(new Told.Events(9, toldNanos, seen));
-        LeaseLife life = new LeaseLife(7, List.of(A, B), attached, renewals, revokeSentNanos);
+        List<WatchMessage> told = seen.isEmpty() ? List.of() : List.of(new WatchMessage.Events(9, toldNanos, seen));
+        LeaseLifetime life = new LeaseLifetime(7, List.of(A, B), attached, renewals, revokeSentNanos);
         WatchRecord watch = new WatchRecord("w", WatchSpec.allBelow("l/"), 100, told);
         return LeaseChecker.check(List.of(life), List.of(watch), new EventLog(log, 9), leeway);
     }
@@ -65,7 +65,7 @@ class LeaseCheckerTest {
     void check_goneAsEarlyAsItsClockMayBeFast_isValid() {
         toldNanos = 5 * SECOND / 2;
         assertThat(check().problems()).singleElement().asString().startsWith("ended 0.500 s early");
-        leeway = new Leeway(List.of(), true, 0.25, List.of());
+        leeway = new CheckerTolerances(List.of(), true, 0.25, List.of());
         assertThat(check().verdict()).isEqualTo(Verdict.VALID);
         toldNanos = 2 * SECOND;
         assertThat(check().problems()).singleElement().asString().startsWith("ended 0.400 s early");
@@ -75,13 +75,14 @@ class LeaseCheckerTest {
     void check_goneLongAfterItsTime_isInvalid_butForTroubles() {
         toldNanos = 17 * SECOND;
         assertThat(check().problems()).singleElement().asString().startsWith("ended 13.900 s late");
-        leeway = new Leeway(List.of(), true, 0, List.of(new Leeway.Trouble(2 * SECOND, 5 * SECOND)));
+        leeway = new CheckerTolerances(
+                List.of(), true, 0, List.of(new CheckerTolerances.FaultInterval(2 * SECOND, 5 * SECOND)));
         assertThat(check().verdict()).isEqualTo(Verdict.VALID);
     }
 
     @Test
     void check_goneBeforeTheTimeOfARenewal_isInvalid() {
-        renewals.add(new LeaseLife.Renewal(2 * SECOND, 2 * SECOND + 1, 3));
+        renewals.add(new LeaseLifetime.Renewal(2 * SECOND, 2 * SECOND + 1, 3));
         assertThat(check().problems()).singleElement().asString().startsWith("ended 1.000 s early");
     }
 
@@ -103,9 +104,9 @@ class LeaseCheckerTest {
 
     @Test
     void check_renewedWhenGone_isInvalid() {
-        renewals.add(new LeaseLife.Renewal(5 * SECOND, 6 * SECOND, 0));
+        renewals.add(new LeaseLifetime.Renewal(5 * SECOND, 6 * SECOND, 0));
         assertThat(check().verdict()).isEqualTo(Verdict.VALID);
-        renewals.add(new LeaseLife.Renewal(5 * SECOND, 6 * SECOND, 3));
+        renewals.add(new LeaseLifetime.Renewal(5 * SECOND, 6 * SECOND, 3));
         assertThat(check().problems()).singleElement().asString().startsWith("renewed 1.000 s after");
     }
 
@@ -140,15 +141,16 @@ class LeaseCheckerTest {
 
     @Test
     void check_twoWatches_theFirstToldOfAnyEndTellsTheTime() {
-        Told.Seen putA = new Told.Seen(log.get(0), null);
-        Told.Seen endOfA = new Told.Seen(log.get(2), null);
-        Told.Seen endOfB = new Told.Seen(log.get(3), null);
-        List<Told> one =
-                List.of(new Told.Events(2, SECOND, List.of(putA)), new Told.Events(5, 4 * SECOND, List.of(endOfA)));
-        List<Told> other = List.of(new Told.Events(5, 5 * SECOND / 2, List.of(endOfB)));
+        WatchMessage.ReceivedEvent putA = new WatchMessage.ReceivedEvent(log.get(0), null);
+        WatchMessage.ReceivedEvent endOfA = new WatchMessage.ReceivedEvent(log.get(2), null);
+        WatchMessage.ReceivedEvent endOfB = new WatchMessage.ReceivedEvent(log.get(3), null);
+        List<WatchMessage> one = List.of(
+                new WatchMessage.Events(2, SECOND, List.of(putA)),
+                new WatchMessage.Events(5, 4 * SECOND, List.of(endOfA)));
+        List<WatchMessage> other = List.of(new WatchMessage.Events(5, 5 * SECOND / 2, List.of(endOfB)));
         WatchSpec all = WatchSpec.allBelow("l/");
         CheckResult result = LeaseChecker.check(
-                List.of(new LeaseLife(7, List.of(A, B), true, renewals, null)),
+                List.of(new LeaseLifetime(7, List.of(A, B), true, renewals, null)),
                 List.of(new WatchRecord("one", all, 100, one), new WatchRecord("other", all, 100, other)),
                 new EventLog(log, 9),
                 leeway);
@@ -157,7 +159,7 @@ class LeaseCheckerTest {
 
     @Test
     void check_renewedOrRevokedAtTheMomentOfTheEnd_countsAsBefore() {
-        renewals.add(new LeaseLife.Renewal(4 * SECOND, 4 * SECOND + 1, 3));
+        renewals.add(new LeaseLifetime.Renewal(4 * SECOND, 4 * SECOND + 1, 3));
         assertThat(check().problems()).singleElement().asString().startsWith("ended 3.000 s early");
         revokeSentNanos = 4 * SECOND;
         assertThat(check().summary()).contains("0 expired, 1 revoked");

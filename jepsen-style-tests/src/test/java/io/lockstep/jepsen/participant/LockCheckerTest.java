@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.lockstep.jepsen.check.CheckResult;
 import io.lockstep.jepsen.check.EventLog;
 import io.lockstep.jepsen.check.Verdict;
-import io.lockstep.jepsen.history.Version;
+import io.lockstep.jepsen.history.KeyVersion;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -36,8 +36,8 @@ final class LockCheckerTest {
 
     private void logged(String value) {
         long revision = log.size() + 2L;
-        String key = LockHolders.protectedBy(LOCK);
-        log.add(new EventLog.Change(revision, key, new Version(key, value, 2, revision, revision - 1)));
+        String key = LockParticipant.protectedBy(LOCK);
+        log.add(new EventLog.Change(revision, key, new KeyVersion(key, value, 2, revision, revision - 1)));
     }
 
     private CheckResult check() {
@@ -45,7 +45,7 @@ final class LockCheckerTest {
     }
 
     private CheckResult check(double clockDrift) {
-        Leeway leeway = new Leeway(List.of(), true, clockDrift, List.of());
+        CheckerTolerances leeway = new CheckerTolerances(List.of(), true, clockDrift, List.of());
         return LockChecker.check(holds, new EventLog(log, log.size() + 1L), leeway);
     }
 

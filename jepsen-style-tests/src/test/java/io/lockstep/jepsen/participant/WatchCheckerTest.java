@@ -2,12 +2,12 @@ package io.lockstep.jepsen.participant;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.lockstep.harness.cluster.Compaction;
+import io.lockstep.harness.cluster.RequestedCompaction;
 import io.lockstep.jepsen.check.CheckResult;
 import io.lockstep.jepsen.check.EventLog;
 import io.lockstep.jepsen.check.EventLog.Change;
 import io.lockstep.jepsen.check.Verdict;
-import io.lockstep.jepsen.history.Version;
+import io.lockstep.jepsen.history.KeyVersion;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
@@ -18,39 +18,39 @@ import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
 class WatchCheckerTest {
-    private static final Version A2 = new Version("w/a", "one", 2, 2, 1);
-    private static final Version A3 = new Version("w/a", "two", 2, 3, 2);
-    private static final Version B3 = new Version("w/b", "two", 3, 3, 1);
+    private static final KeyVersion A2 = new KeyVersion("w/a", "one", 2, 2, 1);
+    private static final KeyVersion A3 = new KeyVersion("w/a", "two", 2, 3, 2);
+    private static final KeyVersion B3 = new KeyVersion("w/b", "two", 3, 3, 1);
     private static final Change PUT_A = new Change(2, "w/a", A2);
     private static final Change BOTH_A = new Change(3, "w/a", A3);
     private static final Change BOTH_B = new Change(3, "w/b", B3);
-    private static final Change ELSEWHERE = new Change(4, "x", new Version("x", "x", 4, 4, 1));
+    private static final Change ELSEWHERE = new Change(4, "x", new KeyVersion("x", "x", 4, 4, 1));
     private static final Change DELETE_A = new Change(5, "w/a", null);
     private static final EventLog LOG = new EventLog(List.of(PUT_A, BOTH_A, BOTH_B, ELSEWHERE, DELETE_A), 5);
     private static final WatchSpec ALL = WatchSpec.allBelow("w/");
 
-    private static Told.Seen seen(Change change, Version before) {
-        return new Told.Seen(change, before);
+    private static WatchMessage.ReceivedEvent seen(Change change, KeyVersion before) {
+        return new WatchMessage.ReceivedEvent(change, before);
     }
 
-    private static Told.Events events(long revision, Told.Seen... events) {
-        return new Told.Events(revision, 0, List.of(events));
+    private static WatchMessage.Events events(long revision, WatchMessage.ReceivedEvent... events) {
+        return new WatchMessage.Events(revision, 0, List.of(events));
     }
 
-    private static Told.Created created(long from, long revision) {
-        return new Told.Created(1, from, revision);
+    private static WatchMessage.Created created(long from, long revision) {
+        return new WatchMessage.Created(1, from, revision);
     }
 
-    private static final Told.Events FIRST = events(2, seen(PUT_A, null));
-    private static final Told.Events SECOND = events(3, seen(BOTH_A, A2), seen(BOTH_B, null));
-    private static final Told.Events LAST = events(5, seen(DELETE_A, A3));
+    private static final WatchMessage.Events FIRST = events(2, seen(PUT_A, null));
+    private static final WatchMessage.Events SECOND = events(3, seen(BOTH_A, A2), seen(BOTH_B, null));
+    private static final WatchMessage.Events LAST = events(5, seen(DELETE_A, A3));
 
-    private static CheckResult check(WatchSpec spec, Told... told) {
+    private static CheckResult check(WatchSpec spec, WatchMessage... told) {
         return check(List.of(new WatchRecord("w", spec, 5, List.of(told))));
     }
 
     private static CheckResult check(List<WatchRecord> records) {
-        return WatchChecker.check(records, LOG, new Leeway(List.of(), true, 0, List.of()));
+        return WatchChecker.check(records, LOG, new CheckerTolerances(List.of(), true, 0, List.of()));
     }
 
     @Test
@@ -59,14 +59,14 @@ class WatchCheckerTest {
                 ALL,
                 created(1, 2),
                 FIRST,
-                new Told.Progress(2),
-                new Told.Broken("gone"),
+                new WatchMessage.Progress(2),
+                new WatchMessage.Broken("gone"),
                 created(3, 4),
                 events(4, seen(BOTH_B, null), seen(BOTH_A, A2)),
-                new Told.Progress(4),
+                new WatchMessage.Progress(4),
                 LAST,
-                new Told.Progress(5),
-                new Told.Progress(5));
+                new WatchMessage.Progress(5),
+                new WatchMessage.Progress(5));
         assertThat(result.verdict()).as(result.toString()).isEqualTo(Verdict.VALID);
         assertThat(result.summary()).isEqualTo("1 watches, 4 events, resumed 1 times, 4 progress notifications");
     }
@@ -99,7 +99,7 @@ class WatchCheckerTest {
     /** A write took effect after its client had stopped waiting. */
     @Test
     void check_changeBehindWhatItWasGivenTimeFor_mayBeLeftOut() {
-        List<Told> told = List.of(created(1, 2), FIRST, SECOND);
+        List<WatchMessage> told = List.of(created(1, 2), FIRST, SECOND);
         assertThat(check(List.of(new WatchRecord("w", ALL, 4, told))).verdict()).isEqualTo(Verdict.VALID);
         assertThat(check(List.of(new WatchRecord("w", ALL, 5, told))).verdict()).isEqualTo(Verdict.INVALID);
     }
@@ -120,14 +120,14 @@ class WatchCheckerTest {
 
     @Test
     void check_serverThatForgetsTheFirstValueBefore_isExcusedForTheFirstAnswerAlone() {
-        Leeway forgetful = new Leeway(List.of(), false, 0, List.of());
-        Told.Events first = events(3, seen(BOTH_A, null), seen(BOTH_B, null));
-        Told.Events last = events(5, seen(DELETE_A, null));
-        List<Told> told = List.of(created(3, 3), first, LAST);
+        CheckerTolerances forgetful = new CheckerTolerances(List.of(), false, 0, List.of());
+        WatchMessage.Events first = events(3, seen(BOTH_A, null), seen(BOTH_B, null));
+        WatchMessage.Events last = events(5, seen(DELETE_A, null));
+        List<WatchMessage> told = List.of(created(3, 3), first, LAST);
         assertThat(WatchChecker.check(List.of(new WatchRecord("w", ALL, 5, told)), LOG, forgetful)
                         .verdict())
                 .isEqualTo(Verdict.VALID);
-        List<Told> later = List.of(created(3, 3), first, last);
+        List<WatchMessage> later = List.of(created(3, 3), first, last);
         assertThat(WatchChecker.check(List.of(new WatchRecord("w", ALL, 5, later)), LOG, forgetful)
                         .verdict())
                 .isEqualTo(Verdict.INVALID);
@@ -135,12 +135,13 @@ class WatchCheckerTest {
 
     /** The watch receives a change of revision 3 at time 10, without the previous value. */
     private static Verdict checkWithoutBefore(long compacted, long sentNanos) {
-        Told.Events without = new Told.Events(3, 10, List.of(seen(BOTH_A, null), seen(BOTH_B, null)));
+        WatchMessage.Events without = new WatchMessage.Events(3, 10, List.of(seen(BOTH_A, null), seen(BOTH_B, null)));
         WatchRecord record = new WatchRecord("w", ALL, 0, List.of(created(3, 3), without));
         return WatchChecker.check(
                         List.of(record),
                         LOG,
-                        new Leeway(List.of(new Compaction(compacted, sentNanos)), true, 0, List.of()))
+                        new CheckerTolerances(
+                                List.of(new RequestedCompaction(compacted, sentNanos)), true, 0, List.of()))
                 .verdict();
     }
 
@@ -164,16 +165,16 @@ class WatchCheckerTest {
                 fault("what was not asked for", told -> told.add(3, events(4, seen(ELSEWHERE, null)))),
                 fault("what never happened", told -> told.add(events(6, seen(new Change(6, "w/c", B3), null)))),
                 fault("by a member that is behind", told -> told.set(3, events(4, seen(DELETE_A, A3)))),
-                fault("progress that overtakes an event", told -> told.add(2, new Told.Progress(3))),
-                fault("progress that goes back", told -> told.add(new Told.Progress(4))),
-                fault("progress that never was", told -> told.add(new Told.Progress(6))),
+                fault("progress that overtakes an event", told -> told.add(2, new WatchMessage.Progress(3))),
+                fault("progress that goes back", told -> told.add(new WatchMessage.Progress(4))),
+                fault("progress that never was", told -> told.add(new WatchMessage.Progress(6))),
                 fault("again after a broken stream", told -> {
-                    told.add(new Told.Broken("gone"));
+                    told.add(new WatchMessage.Broken("gone"));
                     told.add(created(5, 5));
                     told.add(LAST);
                 }),
-                fault("cancelled", told -> told.add(new Told.Canceled(1, ""))),
-                fault("cancelled behind what it was told", told -> told.add(new Told.Canceled(3, ""))),
+                fault("cancelled", told -> told.add(new WatchMessage.Canceled(1, ""))),
+                fault("cancelled behind what it was told", told -> told.add(new WatchMessage.Canceled(3, ""))),
                 fault(
                         "another value beside the right one",
                         told -> told.set(1, events(2, seen(new Change(2, "w/a", A3), null), seen(PUT_A, null)))),
@@ -181,15 +182,15 @@ class WatchCheckerTest {
                 fault("never created", List::clear));
     }
 
-    private static Arguments fault(String name, Consumer<List<Told>> change) {
+    private static Arguments fault(String name, Consumer<List<WatchMessage>> change) {
         return Arguments.of(name, change);
     }
 
     @ParameterizedTest(name = "{0}")
     @MethodSource("faults")
-    void check_oneFault_isInvalid(String name, Consumer<List<Told>> change) {
-        List<Told> told = new ArrayList<>(List.of(created(1, 2), FIRST, SECOND, LAST));
-        assertThat(check(ALL, told.toArray(Told[]::new)).verdict()).isEqualTo(Verdict.VALID);
+    void check_oneFault_isInvalid(String name, Consumer<List<WatchMessage>> change) {
+        List<WatchMessage> told = new ArrayList<>(List.of(created(1, 2), FIRST, SECOND, LAST));
+        assertThat(check(ALL, told.toArray(WatchMessage[]::new)).verdict()).isEqualTo(Verdict.VALID);
         change.accept(told);
         WatchRecord good = new WatchRecord("good", ALL, 5, List.of(created(1, 2), FIRST, SECOND, LAST));
         CheckResult result = check(List.of(good, new WatchRecord(name, ALL, 5, told)));
@@ -197,7 +198,7 @@ class WatchCheckerTest {
         assertThat(result.problems()).hasSize(1);
     }
 
-    private static Verdict checkShort(Told... told) {
+    private static Verdict checkShort(WatchMessage... told) {
         return check(List.of(new WatchRecord("s", ALL, 0, List.of(told)))).verdict();
     }
 
@@ -207,22 +208,24 @@ class WatchCheckerTest {
         assertThat(checkShort(created(1, 5), FIRST)).isEqualTo(Verdict.VALID);
         assertThat(checkShort(created(1, 6))).isEqualTo(Verdict.INVALID);
         assertThat(checkShort(FIRST)).as("never created").isEqualTo(Verdict.INVALID);
-        assertThat(checkShort(created(1, 2), FIRST, new Told.Progress(3))).isEqualTo(Verdict.INVALID);
+        assertThat(checkShort(created(1, 2), FIRST, new WatchMessage.Progress(3)))
+                .isEqualTo(Verdict.INVALID);
     }
 
-    private static CheckResult checkAfterCompactionTo(long revision, WatchSpec spec, Told... told) {
-        Leeway leeway = new Leeway(List.of(new Compaction(revision, 0)), true, 0, List.of());
+    private static CheckResult checkAfterCompactionTo(long revision, WatchSpec spec, WatchMessage... told) {
+        CheckerTolerances leeway =
+                new CheckerTolerances(List.of(new RequestedCompaction(revision, 0)), true, 0, List.of());
         return WatchChecker.check(List.of(new WatchRecord("w", spec, 5, List.of(told))), LOG, leeway);
     }
 
     @Test
-    void check_whatItAskedForIsForgotten_goesOnWithTheRest() {
-        Told.Canceled at3 = new Told.Canceled(3, "compacted");
+    void check_whatItAskedForIsForgotten_continuesWithTheRest() {
+        WatchMessage.Canceled at3 = new WatchMessage.Canceled(3, "compacted");
         assertThat(checkAfterCompactionTo(3, ALL, created(1, 5), at3, created(3, 5), SECOND, LAST)
                         .verdict())
                 .isEqualTo(Verdict.VALID);
         WatchSpec key = new WatchSpec("w/b", false, true, true, false);
-        Told.Canceled at4 = new Told.Canceled(4, "compacted");
+        WatchMessage.Canceled at4 = new WatchMessage.Canceled(4, "compacted");
         assertThat(checkAfterCompactionTo(4, key, created(1, 5), at4, created(4, 5))
                         .verdict())
                 .as("nothing is left to be told")
@@ -231,7 +234,7 @@ class WatchCheckerTest {
 
     @Test
     void check_cancelledForACompactionThatNobodyAskedFor_isInvalid() {
-        Told.Canceled at3 = new Told.Canceled(3, "compacted");
+        WatchMessage.Canceled at3 = new WatchMessage.Canceled(3, "compacted");
         assertThat(checkAfterCompactionTo(2, ALL, created(1, 5), at3, created(3, 5), SECOND, LAST)
                         .problems())
                 .anyMatch(problem -> problem.contains("that nobody asked for"));
@@ -243,7 +246,7 @@ class WatchCheckerTest {
                 .singleElement()
                 .asString()
                 .endsWith(" and 2 more");
-        assertThat(check(ALL, created(1, 2), FIRST, SECOND, LAST, new Told.Progress(5), LAST)
+        assertThat(check(ALL, created(1, 2), FIRST, SECOND, LAST, new WatchMessage.Progress(5), LAST)
                         .problems())
                 .singleElement()
                 .asString()

@@ -9,12 +9,12 @@ import org.junit.jupiter.api.Test;
 
 /** A barrier for two. */
 final class BarrierCheckerTest {
-    private static final long NEVER = Visit.NEVER;
+    private static final long NEVER = BarrierVisit.NEVER;
 
-    private final List<Visit> visits = new ArrayList<>();
+    private final List<BarrierVisit> visits = new ArrayList<>();
 
     private void through(int party, long enter, long entered, long leave, long left) {
-        visits.add(new Visit(party, enter, entered, leave - 1, leave, left, left + 1));
+        visits.add(new BarrierVisit(party, enter, entered, leave - 1, leave, left, left + 1));
     }
 
     private List<String> problems() {
@@ -56,9 +56,9 @@ final class BarrierCheckerTest {
     @Test
     void check_outAfterTheOtherLostItsLease_isValid() {
         through(0, 0, 12, 20, 25);
-        visits.add(new Visit(1, 10, 11, 24, NEVER, NEVER, 27));
+        visits.add(new BarrierVisit(1, 10, 11, 24, NEVER, NEVER, 27));
         assertThat(problems()).isEmpty();
-        visits.set(1, new Visit(1, 10, 11, 26, NEVER, NEVER, 27));
+        visits.set(1, new BarrierVisit(1, 10, 11, 26, NEVER, NEVER, 27));
         assertThat(problems()).hasSize(1);
         assertThat(BarrierChecker.check(visits, 2, 1).problems()).isEmpty();
     }
@@ -66,16 +66,16 @@ final class BarrierCheckerTest {
     /** A party that gave up still counts until its lease has ended. */
     @Test
     void check_inWithOneWhoGaveUp_isValidWhileItsLeaseMayLast() {
-        visits.add(new Visit(0, 0, NEVER, 0, NEVER, NEVER, 15));
+        visits.add(new BarrierVisit(0, 0, NEVER, 0, NEVER, NEVER, 15));
         through(1, 10, 16, 20, 21);
         assertThat(problems()).isEmpty();
-        visits.set(0, new Visit(0, 0, NEVER, 0, NEVER, NEVER, 9));
+        visits.set(0, new BarrierVisit(0, 0, NEVER, 0, NEVER, NEVER, 9));
         assertThat(problems()).hasSize(1);
     }
 
     @Test
     void check_nobodyEverIn_isUnknown() {
-        visits.add(new Visit(0, 0, NEVER, 0, NEVER, NEVER, 15));
+        visits.add(new BarrierVisit(0, 0, NEVER, 0, NEVER, NEVER, 15));
         assertThat(BarrierChecker.check(visits, 2, 0).verdict()).isEqualTo(Verdict.UNKNOWN);
     }
 }

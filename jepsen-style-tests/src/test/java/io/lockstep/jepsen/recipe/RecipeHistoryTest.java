@@ -6,27 +6,35 @@ import com.google.gson.Gson;
 import io.lockstep.jepsen.check.CheckResult;
 import io.lockstep.jepsen.check.EventLog;
 import io.lockstep.jepsen.check.Verdict;
+import io.lockstep.jepsen.history.KeyVersion;
 import io.lockstep.jepsen.history.Outcome;
-import io.lockstep.jepsen.history.Version;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
 final class RecipeHistoryTest {
     private static final EventLog LOG = new EventLog(
             List.of(
-                    new EventLog.Change(2, "rw.marks", new Version("rw.marks", "h.0", 2, 2, 1)),
-                    new EventLog.Change(3, "done/a", new Version("done/a", "w", 3, 3, 1))),
+                    new EventLog.Change(2, "rw.marks", new KeyVersion("rw.marks", "h.0", 2, 2, 1)),
+                    new EventLog.Change(3, "done/a", new KeyVersion("done/a", "w", 3, 3, 1))),
             3);
 
     private static RecipeHistory history(String... surprises) {
         return new RecipeHistory(
-                List.of(new Hold("rw", "h", 1, 2, 2, 5, 9, List.of(new Hold.Mark("h.0", Fenced.DONE, 7)))),
+                List.of(new LockOrPermitHold(
+                        "rw",
+                        "h",
+                        1,
+                        2,
+                        2,
+                        5,
+                        9,
+                        List.of(new LockOrPermitHold.FencedWrite("h.0", FencedWriteOutcome.DONE, 7)))),
                 1,
-                List.of(new Visit(0, 1, 2, 3, 4, 5, 6)),
-                List.of(new Addition(3, 1, 2, Outcome.OK, 3)),
+                List.of(new BarrierVisit(0, 1, 2, 3, 4, 5, 6)),
+                List.of(new CounterCall(3, 1, 2, Outcome.OK, 3)),
                 "done/",
-                List.of(new Added("a", 1, 2, Outcome.OK)),
-                List.of(new Taken("a", "w", 3, 4, 5, 6, false, Fenced.DONE)),
+                List.of(new EnqueueAttempt("a", 1, 2, Outcome.OK)),
+                List.of(new DequeueAttempt("a", "w", 3, 4, 5, 6, false, FencedWriteOutcome.DONE)),
                 true,
                 List.of(surprises));
     }

@@ -3,16 +3,16 @@ package io.lockstep.jepsen.run;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.lockstep.harness.cluster.Life;
+import io.lockstep.harness.cluster.ProcessLifetime;
 import io.lockstep.jepsen.check.EventLog;
 import io.lockstep.jepsen.history.Ack;
 import io.lockstep.jepsen.history.Action;
 import io.lockstep.jepsen.history.Answer;
+import io.lockstep.jepsen.history.ConflictingVersion;
 import io.lockstep.jepsen.history.Consistency;
+import io.lockstep.jepsen.history.KeyVersion;
 import io.lockstep.jepsen.history.Operation;
 import io.lockstep.jepsen.history.Outcome;
-import io.lockstep.jepsen.history.Rival;
-import io.lockstep.jepsen.history.Version;
 import io.lockstep.jepsen.nemesis.FaultKind;
 import io.lockstep.jepsen.nemesis.FaultRecord;
 import java.io.IOException;
@@ -26,12 +26,13 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 final class HistoryFileTest {
-    private static final Version VERSION = new Version("k \"\u00e9", "v\n", 2, 3, 2);
+    private static final KeyVersion VERSION = new KeyVersion("k \"\u00e9", "v\n", 2, 3, 2);
 
-    private static final List<Rival> RIVALS = List.of(new Rival("k", -1, 2, "a", "v"), new Rival("k", 3, 4, "b", null));
+    private static final List<ConflictingVersion> RIVALS =
+            List.of(new ConflictingVersion("k", -1, 2, "a", "v"), new ConflictingVersion("k", 3, 4, "b", null));
 
-    private static final Map<Integer, List<Life>> LIVES =
-            Map.of(1, List.of(new Life(5, 300), Life.since(400)), 2, List.of(Life.since(6)));
+    private static final Map<Integer, List<ProcessLifetime>> LIVES = Map.of(
+            1, List.of(new ProcessLifetime(5, 300), ProcessLifetime.since(400)), 2, List.of(ProcessLifetime.since(6)));
 
     @TempDir
     Path folder;

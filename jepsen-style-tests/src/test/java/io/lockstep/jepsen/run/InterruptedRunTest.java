@@ -2,10 +2,10 @@ package io.lockstep.jepsen.run;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.lockstep.harness.process.ChildJava;
-import io.lockstep.harness.process.Pause;
+import io.lockstep.harness.process.ChildJvmCommand;
 import io.lockstep.harness.process.ServerProcess;
 import io.lockstep.harness.process.Shell;
+import io.lockstep.harness.process.Wait;
 import io.lockstep.jepsen.JepsenCommand;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -42,7 +42,7 @@ final class InterruptedRunTest {
             test.stop(TIMEOUT);
         }
 
-        assertThat(Pause.until(TIMEOUT, 50, () -> processes.stream().noneMatch(InterruptedRunTest::runs)))
+        assertThat(Wait.until(TIMEOUT, 50, () -> processes.stream().noneMatch(InterruptedRunTest::runs)))
                 .as("all processes have ended")
                 .isTrue();
         Matcher named = Pattern.compile(killed ? "history: (.*)" : "interrupted.* is in (.*)")
@@ -54,14 +54,14 @@ final class InterruptedRunTest {
 
     private ServerProcess start() throws IOException {
         Files.createFile(folder.resolve("started"));
-        Shell.must("mkfifo", folder.resolve("silent").toString());
+        Shell.run("mkfifo", folder.resolve("silent").toString());
         Path server = Files.writeString(folder.resolve("server"), """
                 #!/bin/sh
                 echo "${LOCKSTEP_JVM_OPTIONS-unset}" >> "${0%/*}/started"
                 read -r _ < "${0%/*}/silent"
                 """);
         assertThat(server.toFile().setExecutable(true)).isTrue();
-        ProcessBuilder command = new ProcessBuilder(ChildJava.command(
+        ProcessBuilder command = new ProcessBuilder(ChildJvmCommand.command(
                 "-XX:TieredStopAtLevel=1",
                 "-cp",
                 System.getProperty("java.class.path"),

@@ -6,22 +6,22 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 
 import com.google.protobuf.ByteString;
 import io.lockstep.client.KvClient;
+import io.lockstep.harness.cluster.AdminClient;
 import io.lockstep.harness.cluster.NodeProbe;
 import io.lockstep.harness.cluster.NodeStatus;
-import io.lockstep.harness.cluster.Operator;
-import io.lockstep.harness.process.Pause;
-import io.lockstep.jepsen.check.Certificate;
+import io.lockstep.harness.process.Wait;
 import io.lockstep.jepsen.check.CheckResult;
-import io.lockstep.jepsen.check.Evidence;
+import io.lockstep.jepsen.check.CheckerInput;
+import io.lockstep.jepsen.check.RevisionOrderChecker;
 import io.lockstep.jepsen.check.Verdict;
-import io.lockstep.jepsen.client.LogReader;
+import io.lockstep.jepsen.client.EventLogReconstructor;
 import io.lockstep.jepsen.client.NodeClient;
+import io.lockstep.jepsen.history.HistoryRecorder;
 import io.lockstep.jepsen.history.Operation;
-import io.lockstep.jepsen.history.Recorder;
 import io.lockstep.jepsen.workload.Workload;
-import io.lockstep.jepsen.workload.Workloads;
+import io.lockstep.jepsen.workload.WorkloadCatalog;
 import io.lockstep.node.KvNode;
-import io.lockstep.node.boot.ports.SparePorts;
+import io.lockstep.node.boot.ports.TestPortAllocator;
 import io.lockstep.node.config.NodeConfig;
 import io.lockstep.proto.share.ChangeShareRequest;
 import io.lockstep.proto.share.Join;
@@ -58,7 +58,7 @@ final class MixedVersionsTest {
     private static final String TODAY = "today";
     private static final String NOT_YET = "needs newer software on every member";
     private static final int MEMBERS = 3;
-    private static final Duration PATIENCE = Duration.ofSeconds(90);
+    private static final Duration TIMEOUT = Duration.ofSeconds(90);
     private static final long PAUSE_MICROS = 30_000;
     private static final Duration ELECTION = Duration.ofSeconds(2);
     /** To add a member at such an address needs the second feature level. */
@@ -71,8 +71,8 @@ final class MixedVersionsTest {
     private final List<Integer> clientPorts = new ArrayList<>();
     private final AutoCloseable[] nodes = new AutoCloseable[MEMBERS];
     private final String[] versions = new String[MEMBERS];
-    private final Workload workload = Workloads.create("append", MEMBERS, false);
-    private final Recorder recorder = new Recorder();
+    private final Workload workload = WorkloadCatalog.create("append", MEMBERS, false);
+    private final HistoryRecorder recorder = new HistoryRecorder();
     /** Which version each member ran, from a moment on. */
     private final Map<Long, String> stages = new LinkedHashMap<>();
 
@@ -111,8 +111,8 @@ final class MixedVersionsTest {
     void members_upgradedAndBackAndAgain_holdTheSameAtEachStep(Release release) throws Exception {
         released = release.classes();
         for (int member = 0; member < MEMBERS; member++) {
-            peers.put("m" + member, "http://" + HOST + ":" + SparePorts.take());
-            clientPorts.add(SparePorts.take());
+            peers.put("m" + member, "http://" + HOST + ":" + TestPortAllocator.take());
+            clientPorts.add(TestPortAllocator.take());
         }
         for (int member = 0; member < MEMBERS; member++) {
             start(member, release.version);
@@ -152,11 +152,11 @@ final class MixedVersionsTest {
         List<Thread> threads = new ArrayList<>();
         for (int member = 0; member < MEMBERS; member++) {
             int node = member + 1;
-            Client.Settings settings = new Client.Settings(member, MEMBERS, 1, PAUSE_MICROS, false, false);
+            ClientWorker.Settings settings = new ClientWorker.Settings(member, MEMBERS, 1, PAUSE_MICROS, false, false);
             Thread thread = new Thread(() -> {
                 try (NodeClient caller = new NodeClient(HOST, clientPorts.get(node - 1))) {
-                    Client.Target target = new Client.Target(node, caller);
-                    new Client(settings, List.of(target), workload, recorder, () -> !over).run();
+                    ClientWorker.Target target = new ClientWorker.Target(node, caller);
+                    new ClientWorker(settings, List.of(target), workload, recorder, () -> !over).run();
                 }
             });
             thread.setDaemon(true);
@@ -168,11 +168,11 @@ final class MixedVersionsTest {
 
     private void judge(long originNanos) {
         List<Operation> history = recorder.history();
-        List<CheckResult> results = new ArrayList<>(workload.check(new Evidence(history, originNanos, Map.of())));
+        List<CheckResult> results = new ArrayList<>(workload.check(new CheckerInput(history, originNanos, Map.of())));
         try (NodeClient client = new NodeClient(HOST, clientPorts.get(1))) {
-            results.add(Certificate.check(history, LogReader.read(client), originNanos));
+            results.add(RevisionOrderChecker.check(history, EventLogReconstructor.read(client), originNanos));
         }
-        String report = UpgradeTest.table(stages, history) + Report.verdicts(results);
+        String report = UpgradeTest.table(stages, history) + TextReport.verdicts(results);
         System.out.println(report);
         assertThat(results).as(report).allMatch(result -> result.verdict() == Verdict.VALID);
         assertThat(history).as(report).anyMatch(Operation::changedStore);
@@ -193,7 +193,7 @@ final class MixedVersionsTest {
     }
 
     static void until(Callable<Boolean> done) {
-        long deadline = System.nanoTime() + PATIENCE.toNanos();
+        long deadline = System.nanoTime() + TIMEOUT.toNanos();
         Exception last = null;
         while (System.nanoTime() - deadline < 0) {
             try {
@@ -203,9 +203,9 @@ final class MixedVersionsTest {
             } catch (Exception notYet) {
                 last = notYet;
             }
-            Pause.millis(50);
+            Wait.millis(50);
         }
-        throw new AssertionError("not within " + PATIENCE, last);
+        throw new AssertionError("not within " + TIMEOUT, last);
     }
 
     /** Returns true, or fails. */
@@ -242,7 +242,7 @@ final class MixedVersionsTest {
     /** A member refuses any addition as "unhealthy" until it has connected again to the one that was restarted. */
     private Throwable refusalOfAnIpv6Member() {
         AtomicReference<Throwable> refusal = new AtomicReference<>();
-        Operator operator = new Operator(HOST + ":" + clientPorts.get(0), Operator.TIMEOUT);
+        AdminClient operator = new AdminClient(HOST + ":" + clientPorts.get(0), AdminClient.TIMEOUT);
         until(() -> {
             refusal.set(catchThrowable(
                     () -> operator.ask(client -> client.cluster().add(List.of(IPV6), false))));

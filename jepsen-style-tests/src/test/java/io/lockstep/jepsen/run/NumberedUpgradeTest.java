@@ -12,7 +12,7 @@ import io.lockstep.client.Endpoint;
 import io.lockstep.client.GetOptions;
 import io.lockstep.client.KvClient;
 import io.lockstep.node.KvNode;
-import io.lockstep.node.boot.ports.SparePorts;
+import io.lockstep.node.boot.ports.TestPortAllocator;
 import io.lockstep.node.config.NodeConfig;
 import java.net.URLClassLoader;
 import java.nio.file.Path;
@@ -91,8 +91,8 @@ final class NumberedUpgradeTest {
     @Test
     void addWithATtl_atTheThirdReleaseAndBeforeTheFinish_expiresAndRaisesNoLevel() throws Exception {
         released = Release.V0_3_0.classes();
-        peers.put("m0", "http://127.0.0.1:" + SparePorts.take());
-        endpoints.add("http://127.0.0.1:" + SparePorts.take());
+        peers.put("m0", "http://127.0.0.1:" + TestPortAllocator.take());
+        endpoints.add("http://127.0.0.1:" + TestPortAllocator.take());
         for (boolean today : List.of(false, true, false)) {
             start(0, today);
             try (KvClient client = connect()) {
@@ -112,8 +112,8 @@ final class NumberedUpgradeTest {
     private void startAll(Release release) throws Exception {
         released = release.classes();
         for (int member = 0; member < MEMBERS; member++) {
-            peers.put("m" + member, "http://127.0.0.1:" + SparePorts.take());
-            endpoints.add("http://127.0.0.1:" + SparePorts.take());
+            peers.put("m" + member, "http://127.0.0.1:" + TestPortAllocator.take());
+            endpoints.add("http://127.0.0.1:" + TestPortAllocator.take());
         }
         for (int member = 0; member < MEMBERS; member++) {
             start(member, false);

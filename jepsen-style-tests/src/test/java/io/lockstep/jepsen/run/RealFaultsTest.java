@@ -2,13 +2,13 @@ package io.lockstep.jepsen.run;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.lockstep.harness.cluster.Capability;
+import io.lockstep.harness.cluster.MachineCapability;
 import io.lockstep.harness.server.EtcdServer;
 import io.lockstep.harness.server.LockstepServer;
 import io.lockstep.harness.server.ServerKind;
-import io.lockstep.jepsen.client.Driver;
-import io.lockstep.jepsen.matrix.Cell;
-import io.lockstep.jepsen.matrix.Matrix;
+import io.lockstep.jepsen.client.ClientLibrary;
+import io.lockstep.jepsen.matrix.FaultMatrix;
+import io.lockstep.jepsen.matrix.MatrixCell;
 import io.lockstep.jepsen.nemesis.FaultKind;
 import io.lockstep.jepsen.nemesis.FaultRecord;
 import java.io.IOException;
@@ -36,20 +36,20 @@ import org.junit.jupiter.params.provider.MethodSource;
 final class RealFaultsTest {
     private static final Path RESULTS = Path.of("target", "jepsen");
 
-    static List<Cell> smoke() {
-        return Matrix.SMOKE;
+    static List<MatrixCell> smoke() {
+        return FaultMatrix.SMOKE;
     }
 
     @ParameterizedTest
     @MethodSource("smoke")
-    void lockstep_smokeMatrix_keepsItsPromises(Cell cell) throws IOException {
+    void lockstep_smokeMatrix_keepsItsPromises(MatrixCell cell) throws IOException {
         check(cell, lockstep());
     }
 
     /** Nobody else has what it acknowledged. */
     @Test
     void lockstep_aloneUnderPowerCuts_losesNothing() throws IOException {
-        check(new Cell("set", "power-all", 10, 111, 1, Driver.STUBS, false, ""), lockstep());
+        check(new MatrixCell("set", "power-all", 10, 111, 1, ClientLibrary.STUBS, false, ""), lockstep());
     }
 
     /** The clients write so little that the fault must fill the log itself. */
@@ -62,50 +62,51 @@ final class RealFaultsTest {
                 119,
                 3,
                 4,
-                Driver.STUBS,
+                ClientLibrary.STUBS,
                 lockstep(),
                 false,
                 RESULTS);
-        Outcomes outcomes = TestRun.run(options, line -> {});
-        assertThat(outcomes.faults()).as(Report.of(outcomes)).isNotEmpty().allMatch(FaultRecord::effective);
+        RunResult outcomes = TestRun.run(options, line -> {});
+        assertThat(outcomes.faults()).as(TextReport.of(outcomes)).isNotEmpty().allMatch(FaultRecord::effective);
     }
 
     @Test
     void clusterRestored_siteSharesPrefixes_convergesWithItsPeer() throws IOException {
-        check(new Cell("shared", "cluster-restored", 15, 120, 1, Driver.STUBS, false, ""), lockstep());
+        check(new MatrixCell("shared", "cluster-restored", 15, 120, 1, ClientLibrary.STUBS, false, ""), lockstep());
     }
 
-    static List<Cell> controls() {
-        return Matrix.CONTROLS;
+    static List<MatrixCell> controls() {
+        return FaultMatrix.CONTROLS;
     }
 
     @ParameterizedTest
     @MethodSource("controls")
-    void etcd_controls_areJudgedFairly(Cell cell) throws IOException {
+    void etcd_controls_areJudgedFairly(MatrixCell cell) throws IOException {
         Optional<Path> binary = EtcdServer.find();
-        Machine.require(binary.isPresent(), "no etcd: set ETCD_BIN or put it on the PATH");
-        Machine.require(Capability.HOSTS, Capability.DISKS);
+        MachineRequirements.require(binary.isPresent(), "no etcd: set ETCD_BIN or put it on the PATH");
+        MachineRequirements.require(MachineCapability.HOSTS, MachineCapability.DISKS);
         check(cell, new EtcdServer(binary.orElseThrow(), List.of()));
     }
 
     private static ServerKind lockstep() {
         if (!LockstepServer.isPresent()) {
-            Machine.require(false, "no server: " + LockstepServer.MAIN_CLASS + " is not on the class path");
+            MachineRequirements.require(false, "no server: " + LockstepServer.MAIN_CLASS + " is not on the class path");
         }
-        Machine.require(Capability.HOSTS, Capability.DISKS, Capability.CLOCKS, Capability.LINKS);
+        MachineRequirements.require(
+                MachineCapability.HOSTS, MachineCapability.DISKS, MachineCapability.CLOCKS, MachineCapability.LINKS);
         return Archived.SERVER;
     }
 
     /** Created by the first test that needs it. */
     private static final class Archived {
-        static final LockstepServer SERVER = ArchivedServer.in(RESULTS);
+        static final LockstepServer SERVER = CdsArchivedServer.in(RESULTS);
     }
 
-    private static void check(Cell cell, ServerKind server) throws IOException {
-        Outcomes outcomes =
+    private static void check(MatrixCell cell, ServerKind server) throws IOException {
+        RunResult outcomes =
                 TestRun.run(cell.options(server, RESULTS), line -> System.out.println(cell + ": " + line.strip()));
-        System.out.println(Report.of(outcomes));
-        assertThat(cell.isMetBy(outcomes.results())).as(Report.of(outcomes)).isTrue();
+        System.out.println(TextReport.of(outcomes));
+        assertThat(cell.isMetBy(outcomes.results())).as(TextReport.of(outcomes)).isTrue();
         assertThat(outcomes.faults()).isNotEmpty().allMatch(FaultRecord::effective);
     }
 }

@@ -43,7 +43,7 @@ enum Release {
     /** The profile "full" upgrades running members from this release. Upgrades from the others have the tag "soak". */
     static final Release LATEST = V0_5_0;
 
-    /** See {@link NewestLevelKey}. Release 0.2.0 has the same switch built in, and the others ignore it. */
+    /** See {@link NewestFeatureLevelDecorator}. Release 0.2.0 has the same switch built in, and the others ignore it. */
     static final String NEWEST_KEY_PROPERTY = "lockstep.test.newest-level-key";
     /** It never exists, so that no checker wonders. */
     static final String NEWEST_KEY = "newest";
@@ -92,12 +92,13 @@ enum Release {
     /** Of its node. */
     String classPath() throws IOException {
         Path script = Path.of("..", ".ci", "released").toAbsolutePath().normalize();
-        Machine.require(Files.isExecutable(script), "no " + script);
+        MachineRequirements.require(Files.isExecutable(script), "no " + script);
         Process build = new ProcessBuilder(script.toString(), commit)
                 .redirectError(ProcessBuilder.Redirect.INHERIT)
                 .start();
         String classPath = new String(build.getInputStream().readAllBytes(), StandardCharsets.UTF_8).strip();
-        Machine.require(build.onExit().join().exitValue() == 0, "release " + version + " can't be built here");
+        MachineRequirements.require(
+                build.onExit().join().exitValue() == 0, "release " + version + " can't be built here");
         return classPath;
     }
 

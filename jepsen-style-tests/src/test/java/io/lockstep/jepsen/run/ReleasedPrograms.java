@@ -115,7 +115,7 @@ final class ReleasedPrograms implements AutoCloseable {
         List<Process> steps = ProcessBuilder.startPipeline(List.of(
                 new ProcessBuilder("git", "-C", "..", "archive", release.commit, CLIENT_SOURCES, EXAMPLE_SOURCES),
                 new ProcessBuilder("tar", "-x", "-C", folder.toString())));
-        Machine.require(
+        MachineRequirements.require(
                 steps.stream().allMatch(step -> step.onExit().join().exitValue() == 0),
                 "the sources of release " + release + " are not in the git history");
     }

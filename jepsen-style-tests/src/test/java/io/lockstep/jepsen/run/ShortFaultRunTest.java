@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lockstep.harness.server.LockstepServer;
 import io.lockstep.jepsen.check.Verdict;
-import io.lockstep.jepsen.client.Driver;
+import io.lockstep.jepsen.client.ClientLibrary;
 import io.lockstep.jepsen.nemesis.FaultKind;
 import io.lockstep.jepsen.nemesis.FaultRecord;
 import java.io.IOException;
@@ -34,15 +34,15 @@ final class ShortFaultRunTest {
                 116,
                 3,
                 100,
-                Driver.STUBS,
+                ClientLibrary.STUBS,
                 LockstepServer.onClassPath(List.of()),
                 false,
                 Path.of("target", "jepsen"),
                 true);
 
-        Outcomes outcomes = TestRun.run(options, System.out::println);
+        RunResult outcomes = TestRun.run(options, System.out::println);
 
-        String report = Report.of(outcomes);
+        String report = TextReport.of(outcomes);
         System.out.println(report);
         assertThat(outcomes.verdict()).as(report).isEqualTo(Verdict.VALID);
         assertThat(outcomes.faults())

@@ -15,7 +15,7 @@ import io.lockstep.jepsen.client.CallException;
 import io.lockstep.jepsen.client.NodeClient;
 import io.lockstep.jepsen.history.Action;
 import io.lockstep.jepsen.history.Consistency;
-import io.lockstep.jepsen.history.Version;
+import io.lockstep.jepsen.history.KeyVersion;
 import io.lockstep.node.state.apply.FeatureLevel;
 import java.io.IOException;
 import java.net.URLClassLoader;
@@ -44,7 +44,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 @Timeout(400)
 final class SitesUpgradeTest {
     private static final String PREFIX = UpgradedSite.PREFIX;
-    private static final Duration PATIENCE = Duration.ofSeconds(90);
+    private static final Duration TIMEOUT = Duration.ofSeconds(90);
     private static final int MEMBERS = 3;
     private static final int WRITES_A_STEP = 10;
     /** A leading site asks the others once a second, so these writes outlast two such rounds. */
@@ -280,7 +280,7 @@ final class SitesUpgradeTest {
     }
 
     private void switchTo(UpgradedSite next, UpgradedSite former) throws CallException {
-        next.sites().takeOver(former.client, PATIENCE).join();
+        next.sites().takeOver(former.client, TIMEOUT).join();
         assertFollows(former, next);
     }
 
@@ -329,8 +329,8 @@ final class SitesUpgradeTest {
         acknowledged.putAll(b.acknowledged);
         standby.awaitReads();
         NodeClient copy = standby.direct.get(0);
-        var scan = copy.perform(new Action.Scan(PREFIX, Consistency.LINEARIZABLE), PATIENCE.toMillis());
-        assertThat(scan.versions().stream().collect(Collectors.toMap(Version::key, Version::modRevision)))
+        var scan = copy.perform(new Action.Scan(PREFIX, Consistency.LINEARIZABLE), TIMEOUT.toMillis());
+        assertThat(scan.versions().stream().collect(Collectors.toMap(KeyVersion::key, KeyVersion::modRevision)))
                 .containsAllEntriesOf(acknowledged);
         source.awaitReads();
         for (NodeClient member : source.direct) {

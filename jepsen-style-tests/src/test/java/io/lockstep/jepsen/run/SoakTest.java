@@ -2,11 +2,11 @@ package io.lockstep.jepsen.run;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.lockstep.harness.cluster.Capability;
+import io.lockstep.harness.cluster.MachineCapability;
 import io.lockstep.harness.server.LockstepServer;
-import io.lockstep.jepsen.matrix.Cell;
-import io.lockstep.jepsen.matrix.Matrix;
-import io.lockstep.jepsen.matrix.MatrixRun;
+import io.lockstep.jepsen.matrix.FaultMatrix;
+import io.lockstep.jepsen.matrix.MatrixCell;
+import io.lockstep.jepsen.matrix.MatrixRunner;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -18,17 +18,18 @@ import org.junit.jupiter.params.provider.MethodSource;
 @Tag("cluster")
 @Tag("soak")
 final class SoakTest {
-    static List<Cell> everything() {
-        return Matrix.everything(0);
+    static List<MatrixCell> everything() {
+        return FaultMatrix.everything(0);
     }
 
     @ParameterizedTest
     @MethodSource("everything")
-    void lockstep_everyWorkloadUnderEveryFault_keepsItsPromises(Cell cell) throws IOException {
-        Machine.require(Capability.HOSTS, Capability.DISKS, Capability.CLOCKS, Capability.LINKS);
+    void lockstep_everyWorkloadUnderEveryFault_keepsItsPromises(MatrixCell cell) throws IOException {
+        MachineRequirements.require(
+                MachineCapability.HOSTS, MachineCapability.DISKS, MachineCapability.CLOCKS, MachineCapability.LINKS);
         Path results = Path.of("target", "soak");
-        MatrixRun run = new MatrixRun(LockstepServer.onClassPath(List.of()), results, System.out::println);
-        MatrixRun.Ran ran = run.run(cell);
+        MatrixRunner run = new MatrixRunner(LockstepServer.onClassPath(List.of()), results, System.out::println);
+        MatrixRunner.Ran ran = run.run(cell);
         assertThat(ran.asExpected()).as(ran.result().toString()).isTrue();
     }
 }

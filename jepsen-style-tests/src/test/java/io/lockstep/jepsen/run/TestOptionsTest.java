@@ -3,7 +3,7 @@ package io.lockstep.jepsen.run;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lockstep.harness.server.LockstepServer;
-import io.lockstep.jepsen.client.Driver;
+import io.lockstep.jepsen.client.ClientLibrary;
 import io.lockstep.jepsen.nemesis.FaultKind;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -22,7 +22,7 @@ final class TestOptionsTest {
                 7,
                 5,
                 100,
-                Driver.JETCD,
+                ClientLibrary.JETCD,
                 server,
                 false,
                 Path.of("results"));
@@ -37,7 +37,7 @@ final class TestOptionsTest {
 
     @Test
     void command_ofAServerWithAMistake_plantsItAgain() {
-        assertThat(on(SERVER.withMistake("04-no-sync")).command())
+        assertThat(on(SERVER.withPlantedBug("04-no-sync")).command())
                 .isEqualTo("kv jepsen mutants 04-no-sync --first-seed 7");
     }
 }

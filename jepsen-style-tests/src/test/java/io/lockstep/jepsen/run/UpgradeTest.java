@@ -5,14 +5,14 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
 import io.lockstep.client.KvClient;
-import io.lockstep.harness.cluster.Capability;
 import io.lockstep.harness.cluster.Cluster;
+import io.lockstep.harness.cluster.MachineCapability;
 import io.lockstep.harness.cluster.NodeStatus;
-import io.lockstep.harness.process.Pause;
+import io.lockstep.harness.process.Wait;
 import io.lockstep.harness.server.LockstepServer;
 import io.lockstep.harness.server.ServerKind;
 import io.lockstep.jepsen.check.Verdict;
-import io.lockstep.jepsen.client.Driver;
+import io.lockstep.jepsen.client.ClientLibrary;
 import io.lockstep.jepsen.client.NodeClient;
 import io.lockstep.jepsen.history.Operation;
 import io.lockstep.jepsen.history.Outcome;
@@ -41,7 +41,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 @Tag("soak")
 @Timeout(900)
 final class UpgradeTest {
-    private static final Duration PATIENCE = Duration.ofMinutes(2);
+    private static final Duration TIMEOUT = Duration.ofMinutes(2);
     private static final List<String> JVM_FLAGS =
             List.of("-D" + Release.NEWEST_KEY_PROPERTY + "=" + Release.NEWEST_KEY);
     private static final String NOT_YET = "needs newer software on every member";
@@ -57,7 +57,7 @@ final class UpgradeTest {
     void cluster_upgradedUnderLoadAndBackAndAgain_keepsItsPromises(Release release) throws IOException {
         Arrays.fill(versions, release.version);
         ServerKind released = release.server(JVM_FLAGS);
-        Machine.require(Capability.HOSTS);
+        MachineRequirements.require(MachineCapability.HOSTS);
         ServerKind today = LockstepServer.onClassPath(LockstepServer.classPath(), JVM_FLAGS, List.of());
         TestOptions options = new TestOptions(
                 System.getProperty("upgrade.workload", "append"),
@@ -66,11 +66,11 @@ final class UpgradeTest {
                 1,
                 versions.length,
                 100,
-                Driver.STUBS,
+                ClientLibrary.STUBS,
                 released,
                 false,
                 Path.of("target", "jepsen"));
-        Outcomes outcomes = TestRun.run(
+        RunResult outcomes = TestRun.run(
                 options,
                 cluster -> {
                     useNewest(cluster, 1);
@@ -89,8 +89,8 @@ final class UpgradeTest {
                     }
                 },
                 System.out::println);
-        System.out.println(table(stages, outcomes.history()) + Report.of(outcomes));
-        assertThat(outcomes.verdict()).as(Report.of(outcomes)).isEqualTo(Verdict.VALID);
+        System.out.println(table(stages, outcomes.history()) + TextReport.of(outcomes));
+        assertThat(outcomes.verdict()).as(TextReport.of(outcomes)).isEqualTo(Verdict.VALID);
     }
 
     private static void useNewest(Cluster cluster, int node) {
@@ -104,7 +104,7 @@ final class UpgradeTest {
 
     private void change(Cluster cluster, int node, String version, ServerKind server) {
         assertThat(cluster.stop(List.of(node))).isEmpty();
-        cluster.runBy(node, server);
+        cluster.setServer(node, server);
         start(cluster, node);
         versions[node - 1] = version;
         note(cluster);
@@ -116,12 +116,12 @@ final class UpgradeTest {
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
-        assertThat(cluster.health().awaitWrites(PATIENCE)).isEmpty();
+        assertThat(cluster.health().awaitWrites(TIMEOUT)).isEmpty();
     }
 
     /** All members must hold the same at the newest revision that each of them has. */
     private void note(Cluster cluster) {
-        Pause.millis(QUIET_MILLIS);
+        Wait.millis(QUIET_MILLIS);
         long revision = cluster.nodes().stream()
                 .mapToLong(node -> revision(cluster, node))
                 .min()
@@ -135,7 +135,7 @@ final class UpgradeTest {
 
     /** On a busy machine a node may not answer at once. */
     private static long revision(Cluster cluster, int node) {
-        long deadline = System.nanoTime() + PATIENCE.toNanos();
+        long deadline = System.nanoTime() + TIMEOUT.toNanos();
         Optional<NodeStatus> status = cluster.health().status(node);
         while (status.isEmpty() && System.nanoTime() - deadline < 0) {
             status = cluster.health().status(node);
@@ -152,13 +152,13 @@ final class UpgradeTest {
     private void refusesToGoBack(Cluster cluster, ServerKind released, String refusal, ServerKind today) {
         int node = 1;
         assertThat(cluster.stop(List.of(node))).isEmpty();
-        cluster.runBy(node, released);
+        cluster.setServer(node, released);
         try {
             var unused = cluster.start(List.of(node));
-            cluster.excuse(List.of(node));
-            long deadline = System.nanoTime() + PATIENCE.toNanos();
+            cluster.allowExit(List.of(node));
+            long deadline = System.nanoTime() + TIMEOUT.toNanos();
             while (cluster.isAlive(node) && System.nanoTime() - deadline < 0) {
-                Pause.millis(50);
+                Wait.millis(50);
             }
             assertThat(cluster.isAlive(node)).isFalse();
             List<String> lines = Files.readAllLines(cluster.log(node), StandardCharsets.ISO_8859_1);
@@ -166,7 +166,7 @@ final class UpgradeTest {
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
-        cluster.runBy(node, today);
+        cluster.setServer(node, today);
         start(cluster, node);
         note(cluster);
     }

@@ -5,13 +5,13 @@ import io.lockstep.client.Endpoint;
 import io.lockstep.client.KvClient;
 import io.lockstep.client.SiteStatus;
 import io.lockstep.client.Sites;
-import io.lockstep.harness.process.Pause;
+import io.lockstep.harness.process.Wait;
 import io.lockstep.jepsen.client.CallException;
 import io.lockstep.jepsen.client.NodeClient;
 import io.lockstep.jepsen.history.Action;
 import io.lockstep.jepsen.history.Consistency;
 import io.lockstep.node.KvNode;
-import io.lockstep.node.boot.ports.SparePorts;
+import io.lockstep.node.boot.ports.TestPortAllocator;
 import io.lockstep.node.config.NodeConfig;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -53,8 +53,8 @@ final class UpgradedSite implements AutoCloseable {
         this.nodes = new AutoCloseable[members];
         Arrays.fill(nodes, STOPPED);
         for (int member = 0; member < members; member++) {
-            int port = SparePorts.take();
-            peers.put(name + member, "http://" + HOST + ":" + SparePorts.take());
+            int port = TestPortAllocator.take();
+            peers.put(name + member, "http://" + HOST + ":" + TestPortAllocator.take());
             urls.add("http://" + HOST + ":" + port);
             direct.add(new NodeClient(HOST, port));
         }
@@ -161,7 +161,7 @@ final class UpgradedSite implements AutoCloseable {
             } catch (CallException notAcknowledged) {
                 // The member is down, or the site does not lead.
             }
-            Pause.millis(PAUSE_MILLIS);
+            Wait.millis(PAUSE_MILLIS);
         }
     }
 

@@ -35,7 +35,7 @@ public final class Bank {
     private final KvClient client;
     private final List<Endpoint> endpoints;
     private final Options options;
-    private final Names names = Names.fresh("bank");
+    private final ExampleKeyPrefix names = ExampleKeyPrefix.fresh("bank");
     private final List<Auditor> auditors;
     private final LongAdder transfers = new LongAdder();
     private final LongAdder conflicts = new LongAdder();
@@ -95,12 +95,12 @@ public final class Bank {
     private record Auditor(
             String name,
             GetOptions how,
-            StalenessTally staleness,
+            StalenessHistogram staleness,
             LongAdder wrong,
             AtomicReference<@Nullable String> firstWrong) {
         static Auditor of(String name, Consistency consistency) {
             GetOptions how = GetOptions.DEFAULT.withPrefix().consistency(consistency);
-            return new Auditor(name, how, new StalenessTally(), new LongAdder(), new AtomicReference<>());
+            return new Auditor(name, how, new StalenessHistogram(), new LongAdder(), new AtomicReference<>());
         }
 
         Audits audits() {
@@ -130,11 +130,11 @@ public final class Bank {
     private Result run() {
         TxnResult opened = client.keys()
                 .commit(Txn.of(IntStream.range(0, options.accounts())
-                        .mapToObj(account -> Op.put(account(account), Names.number(options.balance())))
+                        .mapToObj(account -> Op.put(account(account), ExampleKeyPrefix.number(options.balance())))
                         .toArray(Op[]::new)));
         founded = opened.acked().revision().orElseThrow();
         long start = System.nanoTime();
-        new Crowd()
+        new SimulatedUsers()
                 .add("customer", options.customers(), this::transferAll)
                 .add("auditor", auditors.size(), (number, open) -> auditAll(auditors.get(number), open))
                 .run(options.time());
@@ -187,8 +187,11 @@ public final class Bank {
                                 unchanged(payer.first().orElseThrow()),
                                 unchanged(payee.first().orElseThrow()))
                         .then(
-                                Op.put(from, Names.number(has - amount)),
-                                Op.put(to, Names.number(balance(payee.first().orElseThrow()) + amount))));
+                                Op.put(from, ExampleKeyPrefix.number(has - amount)),
+                                Op.put(
+                                        to,
+                                        ExampleKeyPrefix.number(
+                                                balance(payee.first().orElseThrow()) + amount))));
         (answer.succeeded() ? transfers : conflicts).increment();
     }
 
@@ -197,7 +200,7 @@ public final class Bank {
     }
 
     private static long balance(KeyValue account) {
-        return Names.number(account.valueBytes());
+        return ExampleKeyPrefix.number(account.valueBytes());
     }
 
     /** Audits the members in turn. */
@@ -206,7 +209,7 @@ public final class Bank {
         for (int turn = 0; open.getAsBoolean(); turn++) {
             Endpoint member = endpoints.get(turn % endpoints.size());
             try {
-                Found seen = Answers.at(client, member, all);
+                Found seen = BlockingCalls.at(client, member, all);
                 if (seen.served().revision() >= founded) {
                     audit(auditor, seen, member);
                 }

@@ -16,7 +16,7 @@ import picocli.CommandLine.Option;
             "  kv example bank --accounts 3 --customers 20       many conflicts",
             "  kv example bank --seconds 60                      time for \"kv kill leader\""
         })
-final class BankCommand extends Show {
+final class BankCommand extends AbstractExampleCommand {
     @Option(
             names = "--accounts",
             defaultValue = "20",

@@ -11,7 +11,7 @@ import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 
 /**
- * A customer changes her {@link Cart} at two sites while their link is cut. Once it is back, both sites see the same
+ * A customer changes her {@link MergeableCart} at two sites while their link is cut. Once it is back, both sites see the same
  * conflict, and both run the same merge function. They end with one cart, which has every addition and every removal.
  */
 public final class Carts {
@@ -31,53 +31,54 @@ public final class Carts {
     /**
      * Shares a fresh prefix between the sites, runs the scenario, and removes the prefix. Blocks.
      *
-     * @param news receives a line for each step
+     * @param progress receives a line for each step
      * @throws ClientException if a call fails
      */
     @SuppressWarnings("try") // The merges run until their handles are closed.
-    public static Result run(KvClient siteA, KvClient siteB, Consumer<String> news) {
-        try (SharedKeys shared = new SharedKeys(siteA, siteB, "carts")) {
+    public static Result run(KvClient siteA, KvClient siteB, Consumer<String> progress) {
+        try (TemporarySharedPrefix shared = new TemporarySharedPrefix(siteA, siteB, "carts")) {
             Keyspace a = shared.a();
             Keyspace b = shared.b();
-            news.accept("at a, Ada adds eggs and milk: "
+            progress.accept("at a, Ada adds eggs and milk: "
                     + change(a, cart -> cart.with("eggs").with("milk")));
             shared.awaitExchange();
 
             shared.cut();
-            news.accept("the link is cut");
-            news.accept("at a, she swaps the milk for tea: "
+            progress.accept("the link is cut");
+            progress.accept("at a, she swaps the milk for tea: "
                     + change(a, cart -> cart.without("milk").with("tea")));
-            news.accept("at b, she adds bread: " + change(b, cart -> cart.with("bread")));
+            progress.accept("at b, she adds bread: " + change(b, cart -> cart.with("bread")));
 
             shared.heal();
             shared.awaitExchange();
-            news.accept("the link is back, and the cart has a conflict:");
+            progress.accept("the link is back, and the cart has a conflict:");
             for (Conflict.Version version : a.conflict(ADA).orElseThrow().versions()) {
-                news.accept("  from " + version.site() + ": "
-                        + version.value(Cart.CODEC).items());
+                progress.accept("  from " + version.site() + ": "
+                        + version.value(MergeableCart.CODEC).items());
             }
 
-            try (Registration atA = a.mergeConflicts("", Cart.CODEC, Carts::merge);
-                    Registration atB = b.mergeConflicts("", Cart.CODEC, Carts::merge)) {
+            try (Registration atA = a.mergeConflicts("", MergeableCart.CODEC, Carts::merge);
+                    Registration atB = b.mergeConflicts("", MergeableCart.CODEC, Carts::merge)) {
                 shared.awaitMerges();
             }
             Result result = new Result(items(a), items(b));
-            news.accept("both sites have merged it: " + result.atA() + " at a, " + result.atB() + " at b");
+            progress.accept("both sites have merged it: " + result.atA() + " at a, " + result.atB() + " at b");
             return result;
         }
     }
 
-    private static Optional<Cart> merge(Conflict conflict) {
-        return conflict.values(Cart.CODEC).stream().reduce(Cart::merge);
+    private static Optional<MergeableCart> merge(Conflict conflict) {
+        return conflict.values(MergeableCart.CODEC).stream().reduce(MergeableCart::merge);
     }
 
-    private static List<String> change(Keyspace site, UnaryOperator<Cart> change) {
-        return site.update(ADA, Cart.CODEC, cart -> Optional.of(change.apply(cart.orElse(Cart.EMPTY))))
+    private static List<String> change(Keyspace site, UnaryOperator<MergeableCart> change) {
+        return site.update(
+                        ADA, MergeableCart.CODEC, cart -> Optional.of(change.apply(cart.orElse(MergeableCart.EMPTY))))
                 .orElseThrow()
                 .items();
     }
 
     private static List<String> items(Keyspace site) {
-        return site.get(ADA, Cart.CODEC).orElse(Cart.EMPTY).items();
+        return site.get(ADA, MergeableCart.CODEC).orElse(MergeableCart.EMPTY).items();
     }
 }

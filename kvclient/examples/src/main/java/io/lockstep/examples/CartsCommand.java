@@ -12,9 +12,9 @@ import picocli.CommandLine.Model.CommandSpec;
         description = "Change a shopping cart at two sites while their link is cut, and let the application merge it.",
         modelTransformer = CartsCommand.WithoutSeconds.class,
         footer = {"", "Examples:", "  kv up", "  kv up --site b --share carts/", "  kv example carts"})
-final class CartsCommand extends Show {
+final class CartsCommand extends AbstractExampleCommand {
     @Mixin
-    SecondSite second = new SecondSite();
+    SecondSiteOption second = new SecondSiteOption();
 
     /** Removes an option of the other examples, because this one has a fixed number of steps. */
     static final class WithoutSeconds implements IModelTransformer {
@@ -27,8 +27,9 @@ final class CartsCommand extends Show {
     @Override
     boolean run(KvClient client, PrintWriter out) {
         try (KvClient other = cluster.connect(cluster.members(second.endpoints))) {
-            boolean holds = Carts.run(client, other, Show.lines(out)).holds();
-            out.println(Show.verdict(
+            boolean holds =
+                    Carts.run(client, other, AbstractExampleCommand.lines(out)).holds();
+            out.println(AbstractExampleCommand.verdict(
                     holds,
                     holds
                             ? "no added item is lost, and the removed milk has not come back"

@@ -127,7 +127,7 @@ public final class Document {
      * @throws ClientException if creating the document or reading it at the end fails
      */
     public static Result run(List<KvClient> clients, Options options) {
-        Names names = Names.fresh("document");
+        ExampleKeyPrefix names = ExampleKeyPrefix.fresh("document");
         List<Keyspace> views = clients.stream()
                 .map(client -> client.keys().withPrefix(names.prefix()))
                 .toList();
@@ -158,7 +158,7 @@ public final class Document {
         for (int at = 0; at < options.editors(); at++) {
             people.add(Person.named(NAMES.get(at), views.get(at % views.size())));
         }
-        new Crowd()
+        new SimulatedUsers()
                 .add("editor", people.size(), (number, open) -> editAll(people.get(number), open))
                 .run(options.time());
     }

@@ -21,7 +21,7 @@ import picocli.CommandLine.Option;
             "  kv example document --editors 8 --paragraphs 1",
             "  kv example document --seconds 60             time for \"kv kill leader\""
         })
-final class DocumentCommand extends Show {
+final class DocumentCommand extends AbstractExampleCommand {
     private static final int SHOWN_WORDS = 12;
 
     enum Ways {
@@ -39,7 +39,7 @@ final class DocumentCommand extends Show {
     Ways way = Ways.COMPARE;
 
     @Mixin
-    SecondSite second = new SecondSite();
+    SecondSiteOption second = new SecondSiteOption();
 
     @Option(
             names = "--editors",
@@ -67,7 +67,7 @@ final class DocumentCommand extends Show {
 
     private Document.Result atTwoSites(KvClient client, Document.Options options, PrintWriter out) {
         try (KvClient other = cluster.connect(cluster.members(second.endpoints))) {
-            return SplitDocument.run(client, other, options, Show.lines(out));
+            return TwoSiteDocument.run(client, other, options, AbstractExampleCommand.lines(out));
         }
     }
 
@@ -106,7 +106,7 @@ final class DocumentCommand extends Show {
                             : "nothing was lost this time, by luck: try more --editors, or fewer --paragraphs");
             return;
         }
-        out.println(Show.verdict(
+        out.println(AbstractExampleCommand.verdict(
                 result.holds(),
                 result.lost() + " words are lost, " + (result.doubled() + result.strange())
                         + " are there that should not be, and " + result.different() + " of "

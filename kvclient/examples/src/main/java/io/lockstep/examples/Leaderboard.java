@@ -33,10 +33,10 @@ public final class Leaderboard {
     private final KvClient client;
     private final List<Endpoint> endpoints;
     private final Options options;
-    private final Names names = Names.fresh("leaderboard");
-    private final Acknowledged acknowledged = new Acknowledged();
+    private final ExampleKeyPrefix names = ExampleKeyPrefix.fresh("leaderboard");
+    private final AckedRevisionLog acknowledged = new AckedRevisionLog();
     private final AtomicLongArray scores;
-    private final List<StalenessTally> boards;
+    private final List<StalenessHistogram> boards;
     private final AtomicReferenceArray<Board> last;
     private final LongAdder written = new LongAdder();
     private final LongAdder tooOld = new LongAdder();
@@ -101,7 +101,8 @@ public final class Leaderboard {
         this.endpoints = client.endpoints();
         this.options = options;
         this.scores = new AtomicLongArray(options.players());
-        this.boards = endpoints.stream().map(endpoint -> new StalenessTally()).toList();
+        this.boards =
+                endpoints.stream().map(endpoint -> new StalenessHistogram()).toList();
         this.last = new AtomicReferenceArray<>(endpoints.size());
     }
 
@@ -115,7 +116,7 @@ public final class Leaderboard {
     }
 
     private Result run() {
-        new Crowd()
+        new SimulatedUsers()
                 .add("player", Math.min(16, options.players()), this::score)
                 .add("board", endpoints.size(), this::show)
                 .run(options.time());
@@ -126,7 +127,7 @@ public final class Leaderboard {
                         .mapToObj(at -> Optional.ofNullable(last.get(at)))
                         .flatMap(Optional::stream)
                         .toList(),
-                boards.stream().map(StalenessTally::summary).toList(),
+                boards.stream().map(StalenessHistogram::summary).toList(),
                 finalTop,
                 expectedTop(),
                 written.sum(),
@@ -161,7 +162,7 @@ public final class Leaderboard {
         while (open.getAsBoolean()) {
             long sent = acknowledged.now();
             try {
-                Found seen = Answers.at(client, endpoints.get(at), request);
+                Found seen = BlockingCalls.at(client, endpoints.get(at), request);
                 Served served = seen.served();
                 boards.get(at).add(served);
                 last.set(at, new Board(endpoints.get(at).toString(), top(seen), served));
@@ -189,7 +190,8 @@ public final class Leaderboard {
 
     private List<Place> top(Found board) {
         return board.keyValues().stream()
-                .map(line -> new Place(line.key().substring(names.prefix().length()), Names.number(line.valueBytes())))
+                .map(line -> new Place(
+                        line.key().substring(names.prefix().length()), ExampleKeyPrefix.number(line.valueBytes())))
                 .toList();
     }
 

@@ -12,7 +12,7 @@ import picocli.CommandLine.Option;
         description = "Write scores, read the top ten from each member with stale reads, and check the staleness"
                 + " that each member reports.",
         footer = {"", "Examples:", "  kv example leaderboard", "  kv example leaderboard --players 500 --seconds 20"})
-final class LeaderboardCommand extends Show {
+final class LeaderboardCommand extends AbstractExampleCommand {
     @Option(
             names = "--players",
             defaultValue = "50",

@@ -34,8 +34,8 @@ public final class Shop {
     private final KvClient client;
     private final List<Endpoint> endpoints;
     private final Options options;
-    private final Names names = Names.fresh("shop");
-    private final List<StalenessTally> regions;
+    private final ExampleKeyPrefix names = ExampleKeyPrefix.fresh("shop");
+    private final List<StalenessHistogram> regions;
     private final AtomicLong lastOrder = new AtomicLong();
     private final LongAdder conflicts = new LongAdder();
     private final LongAdder failed = new LongAdder();
@@ -113,7 +113,8 @@ public final class Shop {
         this.client = client;
         this.endpoints = client.endpoints();
         this.options = options;
-        this.regions = endpoints.stream().map(endpoint -> new StalenessTally()).toList();
+        this.regions =
+                endpoints.stream().map(endpoint -> new StalenessHistogram()).toList();
     }
 
     /**
@@ -128,10 +129,10 @@ public final class Shop {
 
     private Result run() {
         client.keys()
-                .commit(Txn.of(items().mapToObj(item -> Op.put(stock(item), Names.number(options.stock())))
+                .commit(Txn.of(items().mapToObj(item -> Op.put(stock(item), ExampleKeyPrefix.number(options.stock())))
                         .toArray(Op[]::new)));
         long start = System.nanoTime();
-        new Crowd().add("buyer", options.buyers(), this::buyAll).run(options.time());
+        new SimulatedUsers().add("buyer", options.buyers(), this::buyAll).run(options.time());
         Duration took = Duration.ofNanos(System.nanoTime() - start);
         List<Item> items = count();
         names.removeAll(client);
@@ -192,7 +193,7 @@ public final class Shop {
                 options.way() == Way.COMPARE ? Consistency.atMost(options.bound()) : Consistency.stale();
         GetOptions how = GetOptions.DEFAULT.consistency(consistency);
         try {
-            Found seen = Answers.at(client, endpoints.get(region), how.toRequest(stock(item)));
+            Found seen = BlockingCalls.at(client, endpoints.get(region), how.toRequest(stock(item)));
             regions.get(region).add(seen.served());
             return seen;
         } catch (DefiniteFailure memberAway) {
@@ -203,11 +204,13 @@ public final class Shop {
 
     private boolean buyComparing(int item, KeyValue seen) {
         KeyValue newest = seen;
-        while (Names.number(newest.valueBytes()) > 0) {
+        while (ExampleKeyPrefix.number(newest.valueBytes()) > 0) {
             TxnResult answer = client.keys()
                     .commit(Txn.when(Compare.modRevision(stock(item)).equalTo(newest.modRevision()))
                             .then(
-                                    Op.put(stock(item), Names.number(Names.number(newest.valueBytes()) - 1)),
+                                    Op.put(
+                                            stock(item),
+                                            ExampleKeyPrefix.number(ExampleKeyPrefix.number(newest.valueBytes()) - 1)),
                                     Op.put(nextOrder(item), ByteString.EMPTY))
                             .otherwise(Op.get(stock(item))));
             if (answer.succeeded()) {
@@ -220,12 +223,14 @@ public final class Shop {
     }
 
     private boolean buyBlindly(int item, KeyValue seen) {
-        long left = Names.number(seen.valueBytes());
+        long left = ExampleKeyPrefix.number(seen.valueBytes());
         if (left == 0) {
             return false;
         }
         client.keys()
-                .commit(Txn.of(Op.put(stock(item), Names.number(left - 1)), Op.put(nextOrder(item), ByteString.EMPTY)));
+                .commit(Txn.of(
+                        Op.put(stock(item), ExampleKeyPrefix.number(left - 1)),
+                        Op.put(nextOrder(item), ByteString.EMPTY)));
         return true;
     }
 
@@ -245,7 +250,7 @@ public final class Shop {
                         "item " + (item + 1),
                         options.stock(),
                         answer.reads().get(2 * item + 1).count(),
-                        Names.number(answer.reads()
+                        ExampleKeyPrefix.number(answer.reads()
                                 .get(2 * item)
                                 .first()
                                 .orElseThrow()

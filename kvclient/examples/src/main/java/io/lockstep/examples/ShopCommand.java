@@ -24,7 +24,7 @@ import picocli.CommandLine.Option;
             "  kv example shop --way sites --lose \"kv down --site b\"",
             "  kv example shop --buyers 50 --stock 1000 --seconds 20"
         })
-final class ShopCommand extends Show {
+final class ShopCommand extends AbstractExampleCommand {
     /** The values of {@code --way}. */
     enum Ways {
         COMPARE,
@@ -121,21 +121,21 @@ final class ShopCommand extends Show {
                 Stream.concat(first.endpoints().stream(), others.stream()).toList();
         try (KvClient both = cluster.connect(all);
                 KvClient second = cluster.connect(others)) {
-            TwoSites.Result result =
-                    TwoSites.run(new TwoSites.Clients(both, first, second), options(), Show.lines(out));
+            FailoverShop.Result result = FailoverShop.run(
+                    new FailoverShop.Clients(both, first, second), options(), AbstractExampleCommand.lines(out));
             print(result, out);
             return result.holds();
         }
     }
 
-    private TwoSites.Options options() {
-        return new TwoSites.Options(
+    private FailoverShop.Options options() {
+        return new FailoverShop.Options(
                 items,
                 stock == null ? 500 : stock,
                 buyers,
                 cluster.time(),
                 Duration.ofMillis(boundMillis),
-                Optional.ofNullable(lose).map(ShellLine::new));
+                Optional.ofNullable(lose).map(ShellCommand::new));
     }
 
     private Shop.Options options(Shop.Way which) {
@@ -164,9 +164,9 @@ final class ShopCommand extends Show {
                 result.orders(), result.took().toMillis() / 1e3, result.conflicts(), result.failed(), result.unknown());
     }
 
-    private static void print(TwoSites.Result result, PrintWriter out) {
+    private static void print(FailoverShop.Result result, PrintWriter out) {
         TextTable reads = new TextTable("stock seen at", "consistency", "reads", "staleness: median", "highest");
-        for (TwoSites.Reads each : result.reads()) {
+        for (FailoverShop.Reads each : result.reads()) {
             StalenessSummary staleness = each.staleness();
             reads.row(
                     each.site(),

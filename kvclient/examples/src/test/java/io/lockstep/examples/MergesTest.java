@@ -6,12 +6,12 @@ import org.junit.jupiter.api.Test;
 
 /** The merge functions of the examples, without a cluster. */
 final class MergesTest {
-    private static final Cart BEFORE = Cart.EMPTY.with("eggs").with("milk");
+    private static final MergeableCart BEFORE = MergeableCart.EMPTY.with("eggs").with("milk");
 
     @Test
     void carts_mergedInAnyOrderOrTwice_keepAdditionsAndRemovals() {
-        Cart a = BEFORE.without("milk").with("tea");
-        Cart b = BEFORE.with("bread");
+        MergeableCart a = BEFORE.without("milk").with("tea");
+        MergeableCart b = BEFORE.with("bread");
 
         assertThat(a.merge(b).items()).containsExactly("bread", "eggs", "tea");
         assertThat(a.merge(b))
@@ -21,26 +21,27 @@ final class MergesTest {
 
     @Test
     void item_addedAgainAfterItsRemoval_survivesAMergeWithOlderCarts() {
-        Cart removed = BEFORE.without("milk");
+        MergeableCart removed = BEFORE.without("milk");
 
         assertThat(removed.with("milk").merge(removed).merge(BEFORE).items()).contains("milk");
     }
 
     @Test
     void cart_throughItsCodec_isUnchanged() {
-        Cart cart = BEFORE.without("milk");
+        MergeableCart cart = BEFORE.without("milk");
 
-        assertThat(Cart.CODEC.encode(cart)).asString().isEqualTo("eggs=1 milk=2");
-        assertThat(Cart.CODEC.decode(Cart.CODEC.encode(cart))).isEqualTo(cart);
-        assertThat(Cart.CODEC.decode(Cart.CODEC.encode(Cart.EMPTY))).isEqualTo(Cart.EMPTY);
+        assertThat(MergeableCart.CODEC.encode(cart)).asString().isEqualTo("eggs=1 milk=2");
+        assertThat(MergeableCart.CODEC.decode(MergeableCart.CODEC.encode(cart))).isEqualTo(cart);
+        assertThat(MergeableCart.CODEC.decode(MergeableCart.CODEC.encode(MergeableCart.EMPTY)))
+                .isEqualTo(MergeableCart.EMPTY);
     }
 
     @Test
     void paragraphs_woven_haveEachWordOnceAndInItsPlace() {
-        String woven = SplitDocument.weave("the quick fox sleeps", "today the fox never ever sleeps");
+        String woven = TwoSiteDocument.weave("the quick fox sleeps", "today the fox never ever sleeps");
 
         assertThat(woven).isEqualTo("today the quick fox never ever sleeps");
-        assertThat(SplitDocument.weave(woven, "the quick fox sleeps")).isEqualTo(woven);
-        assertThat(SplitDocument.weave("", "word")).isEqualTo("word");
+        assertThat(TwoSiteDocument.weave(woven, "the quick fox sleeps")).isEqualTo(woven);
+        assertThat(TwoSiteDocument.weave("", "word")).isEqualTo("word");
     }
 }

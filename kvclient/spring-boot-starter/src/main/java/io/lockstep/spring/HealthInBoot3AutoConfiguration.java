@@ -18,6 +18,6 @@ public final class HealthInBoot3AutoConfiguration {
     @Bean
     @ConditionalOnMissingBean(name = "lockstepHealthIndicator")
     HealthIndicator lockstepHealthIndicator(KvClient client) {
-        return new HealthInBoot3(new Reachability(client));
+        return new Boot3HealthIndicator(new ReachabilityCheck(client));
     }
 }

@@ -18,6 +18,6 @@ public final class HealthInBoot4AutoConfiguration {
     @Bean
     @ConditionalOnMissingBean(name = "lockstepHealthIndicator")
     HealthIndicator lockstepHealthIndicator(KvClient client) {
-        return new HealthInBoot4(new Reachability(client));
+        return new Boot4HealthIndicator(new ReachabilityCheck(client));
     }
 }

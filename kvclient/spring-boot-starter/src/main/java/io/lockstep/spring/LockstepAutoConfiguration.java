@@ -31,12 +31,12 @@ public final class LockstepAutoConfiguration {
 
     @Bean
     @ConditionalOnMissingBean
-    @Conditional(EndpointsAreSet.class)
+    @Conditional(OnEndpointsCondition.class)
     KvClient kvClient(
             LockstepProperties settings,
             ObjectProvider<CallListener> listeners,
             ObjectProvider<KvClientCustomizer> customizers) {
-        KvClientBuilder builder = ConfiguredClient.builder(settings);
+        KvClientBuilder builder = ClientBuilderFactory.builder(settings);
         listeners.orderedStream().reduce(CallListener::and).ifPresent(builder::listener);
         customizers.orderedStream().forEach(each -> each.customize(builder));
         return builder.build();
@@ -50,8 +50,9 @@ public final class LockstepAutoConfiguration {
     }
 
     @Bean
-    LatchesAndWorkers lockstepLatchesAndWorkers(ListableBeanFactory beans, Environment environment) {
-        return new LatchesAndWorkers(beans, environment.getProperty("spring.main.keep-alive", Boolean.class, true));
+    LatchAndWorkerLifecycle lockstepLatchesAndWorkers(ListableBeanFactory beans, Environment environment) {
+        return new LatchAndWorkerLifecycle(
+                beans, environment.getProperty("spring.main.keep-alive", Boolean.class, true));
     }
 
     /** This bean is for applications that were written for release 0.2.0. */

@@ -124,7 +124,7 @@ final class RecipeBeansTest {
         System.setProperty(AbstractAotProcessor.AOT_PROCESSING, "true");
         try {
             new ApplicationContextRunner()
-                    .withInitializer(new ConfigInitializer())
+                    .withInitializer(new PropertySourceInitializer())
                     .withPropertyValues("lockstep.config.prefix=config/")
                     .run(context -> assertThat(context).hasNotFailed());
         } finally {

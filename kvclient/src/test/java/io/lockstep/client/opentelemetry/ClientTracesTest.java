@@ -12,7 +12,7 @@ import io.grpc.ForwardingClientCall.SimpleForwardingClientCall;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.lockstep.client.KvClient;
-import io.lockstep.node.boot.ports.SparePorts;
+import io.lockstep.node.boot.ports.TestPortAllocator;
 import io.lockstep.node.junit.Lockstep;
 import io.opentelemetry.api.common.AttributeKey;
 import io.opentelemetry.api.trace.Span;
@@ -97,7 +97,7 @@ final class ClientTracesTest {
 
     @Test
     void call_withinASpan_isItsChildAndTellsTheServerOnEachAttempt() throws IOException {
-        String gone = "127.0.0.1:" + SparePorts.take();
+        String gone = "127.0.0.1:" + TestPortAllocator.take();
         Span caller = telemetry.getTracer("test").spanBuilder("caller").startSpan();
         try (KvClient client = client(gone, endpoint)) {
             Context.current()

@@ -1,7 +1,7 @@
 package io.lockstep.s3;
 
 import com.google.common.base.CaseFormat;
-import io.lockstep.proto.text.ShellWord;
+import io.lockstep.proto.text.ShellQuoting;
 import java.net.URI;
 import java.util.Locale;
 import java.util.Map;
@@ -38,7 +38,7 @@ record AwsSettings(Map<String, String> variables, Supplier<ProfileFile> files) {
     Profile profile(String name) {
         return files.get()
                 .profile(name)
-                .orElseThrow(() -> new SetupException("this user has no AWS profile " + ShellWord.of(name)
+                .orElseThrow(() -> new SetupException("this user has no AWS profile " + ShellQuoting.of(name)
                         + ": correct the name, or name its files in AWS_CONFIG_FILE and AWS_SHARED_CREDENTIALS_FILE"));
     }
 
@@ -53,7 +53,7 @@ record AwsSettings(Map<String, String> variables, Supplier<ProfileFile> files) {
     Optional<String> addressingStyle() {
         Optional<String> style = ofProfile("s3.addressing_style");
         if (style.isPresent() && !style.get().matches(S3Url.STYLE)) {
-            throw new SetupException("the AWS profile's addressing_style " + ShellWord.of(style.get())
+            throw new SetupException("the AWS profile's addressing_style " + ShellQuoting.of(style.get())
                     + " is unknown: write path or virtual");
         }
         return style;

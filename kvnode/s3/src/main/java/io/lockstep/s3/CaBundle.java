@@ -1,6 +1,6 @@
 package io.lockstep.s3;
 
-import io.lockstep.proto.failure.Reason;
+import io.lockstep.proto.failure.ExceptionMessages;
 import io.lockstep.proto.pem.Certificates;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -35,7 +35,7 @@ record CaBundle(String file, String setting) {
             }
             return managers(store);
         } catch (IOException | GeneralSecurityException e) {
-            throw new SetupException(setting + " must name a PEM file with certificates: " + Reason.of(e));
+            throw new SetupException(setting + " must name a PEM file with certificates: " + ExceptionMessages.of(e));
         }
     }
 

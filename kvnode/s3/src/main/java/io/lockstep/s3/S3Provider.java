@@ -17,6 +17,6 @@ public final class S3Provider implements Store.Provider {
         return new S3Store(
                 S3Url.parse(url),
                 () -> new AwsSettings(System.getenv(), ProfileFileSupplier.defaultSupplier()),
-                WatchedHttp.SILENCE);
+                StallDetectingHttpClient.SILENCE);
     }
 }

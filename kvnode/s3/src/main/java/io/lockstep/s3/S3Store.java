@@ -1,7 +1,7 @@
 package io.lockstep.s3;
 
 import io.lockstep.node.archive.store.Store;
-import io.lockstep.proto.failure.Reason;
+import io.lockstep.proto.failure.ExceptionMessages;
 import java.io.IOException;
 import java.io.InputStream;
 import java.time.Duration;
@@ -33,7 +33,7 @@ final class S3Store implements Store {
     private final Duration silence;
 
     /** Made by the first call, since the search for credentials and a region may take seconds. Guarded by this. */
-    private @Nullable Connection connection;
+    private @Nullable S3Connection connection;
 
     /** Only one thread deletes. */
     private boolean hasWarnedOfVersions;
@@ -46,14 +46,14 @@ final class S3Store implements Store {
         this.silence = silence;
     }
 
-    private synchronized Connection connection() throws IOException {
+    private synchronized S3Connection connection() throws IOException {
         try {
             if (connection == null) {
-                connection = new Connection(url, settings.get(), silence);
+                connection = new S3Connection(url, settings.get(), silence);
             }
             return connection;
         } catch (RuntimeException failed) {
-            throw new IOException(Failures.ofSetup(failed));
+            throw new IOException(FailureMessages.ofSetup(failed));
         }
     }
 
@@ -88,13 +88,13 @@ final class S3Store implements Store {
             }
             return bytes;
         } catch (IOException e) {
-            throw RetryableException.create(Reason.of(e), e);
+            throw RetryableException.create(ExceptionMessages.of(e), e);
         }
     }
 
     @Override
     public SortedMap<String, Long> list(String folder, String after, int limit) throws IOException {
-        FolderPages pages = new FolderPages(bucket, prefix + folder, after, limit);
+        PagedListing pages = new PagedListing(bucket, prefix + folder, after, limit);
         while (pages.hasMore()) {
             pages.add(call("s3:ListBucket", pages::fetch));
         }
@@ -120,7 +120,7 @@ final class S3Store implements Store {
     /** Returns false if the bucket's owner protects them, by permissions or by a lock. */
     private boolean deleteVersions(S3Client s3, String name) {
         try {
-            new Versions(bucket, prefix + name).delete(s3);
+            new ObjectVersions(bucket, prefix + name).delete(s3);
             return true;
         } catch (S3Exception refused) {
             if (refused.statusCode() >= 500 && refused.statusCode() != NOT_IMPLEMENTED) {
@@ -131,7 +131,7 @@ final class S3Store implements Store {
     }
 
     private <T> T call(String permission, Function<S3Client, T> request) throws IOException {
-        Connection open = connection();
+        S3Connection open = connection();
         try {
             return open.call(request);
         } catch (RuntimeException failed) {

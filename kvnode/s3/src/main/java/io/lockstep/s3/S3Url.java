@@ -1,7 +1,7 @@
 package io.lockstep.s3;
 
 import com.google.common.base.Joiner;
-import io.lockstep.proto.text.ShellWord;
+import io.lockstep.proto.text.ShellQuoting;
 import java.io.IOException;
 import java.net.URI;
 import java.util.LinkedHashMap;
@@ -38,7 +38,7 @@ record S3Url(String bucket, String prefix, Map<String, String> options) {
             if (parts.length == 2 && parts[0].matches("endpoint|region|addressing_style") && !parts[1].isEmpty()) {
                 options.put(parts[0], parts[1]);
             } else if (!option.isEmpty()) {
-                throw new IOException("the archive's URL has the option " + ShellWord.of(parts[0])
+                throw new IOException("the archive's URL has the option " + ShellQuoting.of(parts[0])
                         + ": it takes only endpoint=URL, region=NAME and addressing_style=path or virtual");
             }
         }
@@ -48,7 +48,7 @@ record S3Url(String bucket, String prefix, Map<String, String> options) {
     private void require(String name, String pattern, String otherwise) throws IOException {
         String value = options.get(name);
         if (value != null && !value.matches(pattern)) {
-            throw new IOException("the archive's " + name + " " + ShellWord.of(value) + " " + otherwise);
+            throw new IOException("the archive's " + name + " " + ShellQuoting.of(value) + " " + otherwise);
         }
     }
 
@@ -60,7 +60,7 @@ record S3Url(String bucket, String prefix, Map<String, String> options) {
     String with(String name, String value) {
         Map<String, String> changed = new LinkedHashMap<>(options);
         changed.put(name, value);
-        return ShellWord.of("s3://" + bucket + "/" + prefix.replaceFirst("/$", "") + "?"
+        return ShellQuoting.of("s3://" + bucket + "/" + prefix.replaceFirst("/$", "") + "?"
                 + Joiner.on('&').withKeyValueSeparator('=').join(changed));
     }
 }

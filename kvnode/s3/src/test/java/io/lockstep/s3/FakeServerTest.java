@@ -66,7 +66,7 @@ final class FakeServerTest {
         return new S3Store(
                 S3Url.parse(URI.create("s3://bucket/p")),
                 () -> SettingsTest.settings(fake + variables, config),
-                WatchedHttp.SILENCE);
+                StallDetectingHttpClient.SILENCE);
     }
 
     private Set<String> list(String variables, int limit) throws IOException {

@@ -72,7 +72,7 @@ final class SettingsTest {
             HTTPS_PROXY=p:1 NO_PROXY=ample.test,example.test:1,,   | http://p:1
             """)
     void proxy_isChosenAsByTheAwsCommand(String variables, String expected) throws Exception {
-        Proxies proxies = new Proxies(settings(variables, ""));
+        ProxyRoutePlanner proxies = new ProxyRoutePlanner(settings(variables, ""));
 
         proxies.determineProxy(new HttpHost("https", "s3.example.test", 9000), HttpClientContext.create());
 

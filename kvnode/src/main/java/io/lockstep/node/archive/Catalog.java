@@ -28,32 +28,32 @@ public final class Catalog {
 
     private record Writer(String chain, int run) {}
 
-    private final Map<Writer, List<Series>> series = new LinkedHashMap<>();
-    private final Map<Name, Long> pieces = new LinkedHashMap<>();
+    private final Map<Writer, List<SegmentSeries>> series = new LinkedHashMap<>();
+    private final Map<ObjectName, Long> pieces = new LinkedHashMap<>();
 
-    public Catalog(Listing listing) throws IOException {
-        for (Run chain : listing.chains()) {
-            for (Run run : listing.runs(chain)) {
-                List<Listing.Listed> page = listing.from(run, 0, PAGE);
+    public Catalog(ObjectLister lister) throws IOException {
+        for (LeaderRun chain : lister.chains()) {
+            for (LeaderRun run : lister.runs(chain)) {
+                List<ObjectLister.Listed> page = lister.from(run, 0, PAGE);
                 page.forEach(this::add);
                 while (page.size() == PAGE) {
-                    page = listing.after(page.get(PAGE - 1).name(), PAGE);
+                    page = lister.after(page.get(PAGE - 1).name(), PAGE);
                     page.forEach(this::add);
                 }
             }
         }
     }
 
-    private void add(Listing.Listed object) {
-        Name name = object.name();
-        if (name.kind() != Name.Kind.SEGMENT) {
+    private void add(ObjectLister.Listed object) {
+        ObjectName name = object.name();
+        if (name.kind() != ObjectName.Kind.SEGMENT) {
             pieces.put(name, object.bytes());
             return;
         }
-        List<Series> own =
+        List<SegmentSeries> own =
                 series.computeIfAbsent(new Writer(name.run().chain(), name.run().id()), unused -> new ArrayList<>());
         if (own.isEmpty() || !name.continues(own.get(own.size() - 1).last())) {
-            own.add(new Series(name));
+            own.add(new SegmentSeries(name));
         }
         own.get(own.size() - 1).add(name, object.bytes());
     }
@@ -62,62 +62,62 @@ public final class Catalog {
         return series.isEmpty() && pieces.isEmpty();
     }
 
-    public long bytes(Stream<Name> names) {
+    public long bytes(Stream<ObjectName> names) {
         return names.mapToLong(this::bytes).sum();
     }
 
-    private long bytes(Name name) {
-        return name.kind() == Name.Kind.SEGMENT
+    private long bytes(ObjectName name) {
+        return name.kind() == ObjectName.Kind.SEGMENT
                 ? find(name.run().chain(), name.run().id(), name.number())
                         .map(found -> found.bytes(name.number()))
                         .orElse(0L)
                 : pieces.getOrDefault(name, 0L);
     }
 
-    private Optional<Series> find(String chain, int run, long number) {
+    private Optional<SegmentSeries> find(String chain, int run, long number) {
         return series.getOrDefault(new Writer(chain, run), List.of()).stream()
                 .filter(each -> each.has(number))
                 .findAny();
     }
 
-    private Optional<Series> before(Series later) {
+    private Optional<SegmentSeries> before(SegmentSeries later) {
         return find(later.first.run().chain(), later.first.link(), later.first.number() - 1);
     }
 
     /** Returns the bases that have all their pieces, by their numbers. */
-    List<Name> bases() {
+    List<ObjectName> bases() {
         return pieces.keySet().stream()
                 .filter(name -> name.isWholeBase(pieces.keySet()))
-                .sorted(Comparator.comparingLong(Name::number))
+                .sorted(Comparator.comparingLong(ObjectName::number))
                 .toList();
     }
 
     /** Returns the path to each segment that no other one continues, and each base that lies on none. */
-    public List<Branch> branches() {
-        List<Series> all = series.values().stream().flatMap(List::stream).toList();
-        Set<Series> tips = new LinkedHashSet<>(all);
+    public List<LogBranch> branches() {
+        List<SegmentSeries> all = series.values().stream().flatMap(List::stream).toList();
+        Set<SegmentSeries> tips = new LinkedHashSet<>(all);
         all.forEach(next -> before(next)
                 .filter(earlier -> next.first.continues(earlier.last()))
                 .ifPresent(tips::remove));
-        List<Name> bases = bases();
-        List<Branch> branches = new ArrayList<>();
-        tips.forEach(tip -> branches.add(Branch.along(pathTo(tip), bases)));
-        Set<Name> alone = new LinkedHashSet<>(bases);
+        List<ObjectName> bases = bases();
+        List<LogBranch> branches = new ArrayList<>();
+        tips.forEach(tip -> branches.add(LogBranch.along(pathTo(tip), bases)));
+        Set<ObjectName> alone = new LinkedHashSet<>(bases);
         branches.forEach(branch -> branch.bases().forEach(alone::remove));
-        alone.forEach(base -> branches.add(new Branch(List.of(), List.of(base))));
+        alone.forEach(base -> branches.add(new LogBranch(List.of(), List.of(base))));
         return branches;
     }
 
-    private List<Name> pathTo(Series tip) {
-        NavigableMap<Long, Series> parts = new TreeMap<>();
-        for (Series part = tip; part != null; part = before(part).orElse(null)) {
+    private List<ObjectName> pathTo(SegmentSeries tip) {
+        NavigableMap<Long, SegmentSeries> parts = new TreeMap<>();
+        for (SegmentSeries part = tip; part != null; part = before(part).orElse(null)) {
             parts.put(part.first.number(), part);
         }
         long first = parts.firstKey();
         int size = (int) (tip.last().number() - first + 1);
         return new AbstractList<>() {
             @Override
-            public Name get(int place) {
+            public ObjectName get(int place) {
                 long number = first + Objects.checkIndex(place, size);
                 return Objects.requireNonNull(parts.floorEntry(number))
                         .getValue()

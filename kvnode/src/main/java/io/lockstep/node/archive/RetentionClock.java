@@ -33,7 +33,7 @@ public record RetentionClock(RetentionTime time, Duration retention) {
     }
 
     /** Continues the clock of a segment. Release 0.4.0 wrote none, and went by the segment's own time. */
-    public static RetentionClock after(Name name, LogSegment segment, Duration retention) {
+    public static RetentionClock after(ObjectName name, LogSegment segment, Duration retention) {
         return segment.hasRetentionTime()
                 ? new RetentionClock(segment.getRetentionTime(), retention)
                 : at(name.millis(), retention);

@@ -33,7 +33,7 @@ public final class RetentionRound {
     /** A base may be stamped a little later than the segments after it. */
     private static final long MAX_FALL_MILLIS = TimeUnit.HOURS.toMillis(1);
 
-    private final Listing listing;
+    private final ObjectLister lister;
     private final Leader leader;
     private final long expiredMillis;
 
@@ -43,28 +43,28 @@ public final class RetentionRound {
     private final Deque<Step> steps = new ArrayDeque<>();
 
     /** The first object of each run, by chain. */
-    private final Map<String, List<Name>> chains = new LinkedHashMap<>();
+    private final Map<String, List<ObjectName>> chains = new LinkedHashMap<>();
 
     /** The same objects in the order of the log. */
-    private final List<Name> heads = new ArrayList<>();
+    private final List<ObjectName> heads = new ArrayList<>();
 
     /** The runs that lead to their chain's end, each with the last number that does. */
-    private final Map<Run, Long> trunk = new HashMap<>();
+    private final Map<LeaderRun, Long> trunk = new HashMap<>();
 
-    private final Set<Name> pieces = new HashSet<>();
-    private final List<Name> expired = new ArrayList<>();
+    private final Set<ObjectName> pieces = new HashSet<>();
+    private final List<ObjectName> expired = new ArrayList<>();
     private long highestMillis;
-    private @Nullable Name kept;
+    private @Nullable ObjectName kept;
 
     /** @param timelines the ids of the site's timelines */
-    public record Leader(Run run, Collection<Long> timelines, long wallMillis) {}
+    public record Leader(LeaderRun run, Collection<Long> timelines, long wallMillis) {}
 
     private interface Step {
         void run() throws IOException;
     }
 
-    public RetentionRound(Listing listing, Leader leader, RetentionClock clock) {
-        this.listing = listing;
+    public RetentionRound(ObjectLister lister, Leader leader, RetentionClock clock) {
+        this.lister = lister;
         this.leader = leader;
         this.expiredMillis = clock.expiredMillis(leader.wallMillis());
         this.horizonMillis = leader.wallMillis() + clock.retention().toMillis();
@@ -77,24 +77,24 @@ public final class RetentionRound {
     }
 
     /** Returns the objects to delete before the next step, often none. Bases come first, so that none lacks its segments. */
-    public List<Name> step() throws IOException {
+    public List<ObjectName> step() throws IOException {
         expired.clear();
         steps.remove().run();
         return expired.stream()
-                .sorted(Comparator.comparing(Name::kind).reversed())
+                .sorted(Comparator.comparing(ObjectName::kind).reversed())
                 .toList();
     }
 
     private void findChains() throws IOException {
-        listing.chains().stream()
+        lister.chains().stream()
                 .filter(chain -> chain.clusterId() == leader.run().clusterId())
                 .forEach(chain -> steps.push(() -> findRuns(chain)));
     }
 
-    private void findRuns(Run chain) throws IOException {
-        for (Run run : listing.runs(chain)) {
+    private void findRuns(LeaderRun chain) throws IOException {
+        for (LeaderRun run : lister.runs(chain)) {
             if (run.chain().equals(leader.run().chain()) || leader.timelines().contains(run.timeline())) {
-                steps.push(() -> Tips.head(listing, run)
+                steps.push(() -> ChainTipFinder.head(lister, run)
                         .ifPresent(head -> chains.computeIfAbsent(run.chain(), unused -> new ArrayList<>())
                                 .add(head)));
             }
@@ -102,24 +102,25 @@ public final class RetentionRound {
     }
 
     private void order() {
-        for (List<Name> chain : chains.values()) {
-            chain.sort(Comparator.comparingLong(Name::number));
+        for (List<ObjectName> chain : chains.values()) {
+            chain.sort(Comparator.comparingLong(ObjectName::number));
             findTrunk(chain);
         }
-        Comparator<Name> byStart = Comparator.comparingLong(Name::revision).thenComparingLong(Name::millis);
+        Comparator<ObjectName> byStart =
+                Comparator.comparingLong(ObjectName::revision).thenComparingLong(ObjectName::millis);
         chains.values().stream()
                 .sorted(Comparator.comparing(chain -> chain.get(0), byStart))
                 .forEach(heads::addAll);
-        heads.forEach(head -> steps.add(() -> scan(listing.from(head.run(), 0, Listing.PAGE))));
+        heads.forEach(head -> steps.add(() -> scan(lister.from(head.run(), 0, ObjectLister.PAGE))));
     }
 
     /** A deposed leader may have finished a base that no later segment continues. Across a hole, the next older run counts. */
-    private void findTrunk(List<Name> chain) {
+    private void findTrunk(List<ObjectName> chain) {
         Set<Integer> unseen =
                 chain.stream().map(head -> head.run().id()).collect(Collectors.toCollection(HashSet::new));
         int wanted = leader.run().id();
         long lastNumber = Long.MAX_VALUE;
-        for (Name head : Lists.reverse(chain)) {
+        for (ObjectName head : Lists.reverse(chain)) {
             if (head.run().id() == wanted || (!unseen.contains(wanted) && head.number() <= lastNumber)) {
                 trunk.put(head.run(), lastNumber);
                 wanted = head.link();
@@ -129,9 +130,9 @@ public final class RetentionRound {
         }
     }
 
-    private void scan(List<Listing.Listed> page) {
-        for (Listing.Listed object : page) {
-            Name name = object.name();
+    private void scan(List<ObjectLister.Listed> page) {
+        for (ObjectLister.Listed object : page) {
+            ObjectName name = object.name();
             if (name.millis() <= expiredMillis) {
                 seeExpired(name);
             } else if (name.millis() <= horizonMillis) {
@@ -142,15 +143,15 @@ public final class RetentionRound {
                 return;
             }
         }
-        if (page.size() == Listing.PAGE) {
-            Name last = page.get(page.size() - 1).name();
-            steps.push(() -> scan(listing.after(last, Listing.PAGE)));
+        if (page.size() == ObjectLister.PAGE) {
+            ObjectName last = page.get(page.size() - 1).name();
+            steps.push(() -> scan(lister.after(last, ObjectLister.PAGE)));
         }
     }
 
-    private void seeExpired(Name name) {
+    private void seeExpired(ObjectName name) {
         highestMillis = Math.max(highestMillis, name.millis());
-        if (name.kind() != Name.Kind.SEGMENT) {
+        if (name.kind() != ObjectName.Kind.SEGMENT) {
             pieces.removeIf(piece -> piece.number() != name.number());
             pieces.add(name);
             if (name.isWholeBase(pieces)
@@ -161,24 +162,24 @@ public final class RetentionRound {
         }
     }
 
-    private void dropBefore(Name base) {
-        for (Name head : heads) {
+    private void dropBefore(ObjectName base) {
+        for (ObjectName head : heads) {
             long end = head.run().chain().equals(base.run().chain()) ? base.number() : Long.MAX_VALUE;
-            steps.add(() -> drop(listing.from(head.run(), 0, Listing.PAGE), end));
+            steps.add(() -> drop(lister.from(head.run(), 0, ObjectLister.PAGE), end));
             if (head.run().equals(base.run())) {
                 return;
             }
         }
     }
 
-    private void drop(List<Listing.Listed> page, long endNumber) {
+    private void drop(List<ObjectLister.Listed> page, long endNumber) {
         page.stream()
-                .map(Listing.Listed::name)
+                .map(ObjectLister.Listed::name)
                 .filter(name -> name.number() < endNumber)
                 .forEach(expired::add);
-        if (expired.size() == Listing.PAGE) {
-            Name last = expired.get(expired.size() - 1);
-            steps.push(() -> drop(listing.after(last, Listing.PAGE), endNumber));
+        if (expired.size() == ObjectLister.PAGE) {
+            ObjectName last = expired.get(expired.size() - 1);
+            steps.push(() -> drop(lister.after(last, ObjectLister.PAGE), endNumber));
         }
     }
 }

@@ -1,9 +1,9 @@
 package io.lockstep.node.config;
 
-import io.lockstep.node.base.layout.DataEntry;
-import io.lockstep.proto.failure.Reason;
+import io.lockstep.node.base.layout.DataDirEntry;
+import io.lockstep.proto.failure.ExceptionMessages;
 import io.lockstep.proto.file.DurableFiles;
-import io.lockstep.proto.file.Posix;
+import io.lockstep.proto.file.PosixFiles;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -180,18 +180,19 @@ public final class EmbeddedConfig {
      * be reachable.
      */
     private HostPort madeUpAddress() {
-        EtcdData.refuse(dataDirectory);
-        Path file = DataEntry.EMBEDDED.in(dataDirectory);
+        EtcdDataDirGuard.refuse(dataDirectory);
+        Path file = DataDirEntry.EMBEDDED.in(dataDirectory);
         try {
             if (!Files.exists(file)) {
-                Posix.createPrivateDirectories(dataDirectory);
+                PosixFiles.createPrivateDirectories(dataDirectory);
                 String fresh = Long.toHexString(new SecureRandom().nextLong() | Long.MIN_VALUE);
                 DurableFiles.write(file, fresh.getBytes(StandardCharsets.UTF_8));
             }
             String label = Files.readString(file, StandardCharsets.UTF_8).strip();
             return new HostPort(label + ".invalid", 1, peerTls.isPresent());
         } catch (IOException e) {
-            throw new ConfigException("--data-dir: \"" + dataDirectory + "\" can't be used: " + Reason.of(e));
+            throw new ConfigException(
+                    "--data-dir: \"" + dataDirectory + "\" can't be used: " + ExceptionMessages.of(e));
         }
     }
 }

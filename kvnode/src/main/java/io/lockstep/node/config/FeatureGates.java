@@ -34,7 +34,7 @@ record FeatureGates(Map<String, Boolean> gates) {
             if (equals < 1) {
                 throw ConfigException.of(setting, part, "is not NAME=true or NAME=false");
             }
-            gates.put(part.substring(0, equals).strip(), ValueKind.truth(setting, part.substring(equals + 1)));
+            gates.put(part.substring(0, equals).strip(), ValueKind.parseBoolean(setting, part.substring(equals + 1)));
         }
         return new FeatureGates(gates);
     }

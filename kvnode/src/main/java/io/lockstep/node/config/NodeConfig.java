@@ -1,6 +1,6 @@
 package io.lockstep.node.config;
 
-import io.lockstep.node.base.layout.Holdings;
+import io.lockstep.node.base.layout.DataDirState;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -56,10 +56,10 @@ public record NodeConfig(
         if (name.isBlank()) {
             throw ConfigException.of("name", name, "must not be empty");
         }
-        EtcdData.refuse(dataDirectory);
+        EtcdDataDirGuard.refuse(dataDirectory);
         // Check the bootstrap settings only for an empty directory, since a node with data takes its identity from that
         // data. If the stored state turns out to be empty, the node checks these settings later.
-        if (!new Holdings(dataDirectory).hasState()) {
+        if (!new DataDirState(dataDirectory).hasState()) {
             Founding.check(name, advertisePeerUrl, initialCluster);
         }
         long heartbeatMillis = heartbeatInterval.toMillis();

@@ -1,7 +1,7 @@
 package io.lockstep.node.config;
 
-import io.lockstep.node.base.layout.Holdings;
-import io.lockstep.proto.text.ShellWord;
+import io.lockstep.node.base.layout.DataDirState;
+import io.lockstep.proto.text.ShellQuoting;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -32,7 +32,7 @@ public final class NodeFlags {
 
     /** @param inPlaceOfEtcd whether the program was started as {@code etcd}, and so has etcd's defaults */
     public NodeFlags(boolean inPlaceOfEtcd) {
-        this(inPlaceOfEtcd, DnsRecords.SYSTEM);
+        this(inPlaceOfEtcd, DnsSrvResolver.SYSTEM);
     }
 
     NodeFlags(boolean inPlaceOfEtcd, SrvDiscovery.Records dns) {
@@ -52,7 +52,7 @@ public final class NodeFlags {
         HostPort listenPeer = ports.peerUrl();
         Path directory = flags.given(Settings.DATA_DIR)
                 .orElseGet(() -> inPlaceOfEtcd ? directoryOfEtcd(name) : Settings.standardDataDirectory(name));
-        FirstMembers first = firstMembers(name, directory, advertisePeer(name, listenPeer));
+        InitialMembers first = firstMembers(name, directory, advertisePeer(name, listenPeer));
         List<HostPort> listenClients = flags.value(Settings.LISTEN_CLIENT_URLS);
         return new NodeConfig(
                 name,
@@ -100,11 +100,11 @@ public final class NodeFlags {
                                 : listenPeer);
     }
 
-    private FirstMembers firstMembers(String name, Path directory, HostPort advertised) {
+    private InitialMembers firstMembers(String name, Path directory, HostPort advertised) {
         Optional<Map<String, HostPort>> listed = flags.given(Settings.INITIAL_CLUSTER);
         Optional<String> domain = flags.given(Settings.DISCOVERY_SRV);
         if (domain.isEmpty()) {
-            return new FirstMembers(listed.orElseGet(() -> Map.of(name, advertised)), advertised);
+            return new InitialMembers(listed.orElseGet(() -> Map.of(name, advertised)), advertised);
         }
         if (listed.isPresent()) {
             throw new ConfigException("--initial-cluster and --discovery-srv both name the members: remove one");
@@ -113,12 +113,12 @@ public final class NodeFlags {
             return SrvDiscovery.find(
                     domain.get(), flags.given(Settings.DISCOVERY_SRV_NAME).orElse(""), advertised, dns);
         } catch (ConfigException e) {
-            if (!new Holdings(directory).hasState()) {
+            if (!new DataDirState(directory).hasState()) {
                 throw e;
             }
             // A member that has data does not need DNS. With an empty member list, it also can't bootstrap a cluster by
             // mistake.
-            return new FirstMembers(Map.of(), advertised);
+            return new InitialMembers(Map.of(), advertised);
         }
     }
 
@@ -213,10 +213,10 @@ public final class NodeFlags {
     private static Path directoryOfEtcd(String name) {
         Path directory = Path.of(name + ".etcd");
         Path own = Settings.standardDataDirectory(name);
-        if (!Files.exists(directory) && new Holdings(own).hasState()) {
+        if (!Files.exists(directory) && new DataDirState(own).hasState()) {
             throw new ConfigException("--data-dir: the default, \"" + directory + "\", does not exist, but \"" + own
-                    + "\" holds data: give --data-dir " + ShellWord.of(own) + ", or for an empty member --data-dir "
-                    + ShellWord.of(directory));
+                    + "\" holds data: give --data-dir " + ShellQuoting.of(own) + ", or for an empty member --data-dir "
+                    + ShellQuoting.of(directory));
         }
         return directory;
     }

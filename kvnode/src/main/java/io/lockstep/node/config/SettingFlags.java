@@ -66,7 +66,7 @@ public final class SettingFlags {
     /** Parses a boolean option that is not a setting. It accepts the same words as a boolean setting. */
     public static boolean truth(String word) {
         try {
-            return ValueKind.truth("", word);
+            return ValueKind.parseBoolean("", word);
         } catch (ConfigException e) {
             throw new TypeConversionException("\"" + word + "\" is neither \"true\" nor \"false\"");
         }

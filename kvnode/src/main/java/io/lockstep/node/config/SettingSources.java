@@ -1,12 +1,12 @@
 package io.lockstep.node.config;
 
-import io.lockstep.node.base.layout.Holdings;
+import io.lockstep.node.base.layout.DataDirState;
 import io.lockstep.node.config.etcd.BitnamiVariables;
-import io.lockstep.node.config.etcd.Fate;
-import io.lockstep.node.config.etcd.Given;
-import io.lockstep.node.config.etcd.PassedOver;
+import io.lockstep.node.config.etcd.RawSetting;
+import io.lockstep.node.config.etcd.SettingTreatment;
+import io.lockstep.node.config.etcd.UnsupportedSettings;
 import io.lockstep.node.config.file.SettingsFile;
-import io.lockstep.node.config.file.SettingsText;
+import io.lockstep.node.config.file.SettingsFileDecoder;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -53,11 +53,11 @@ public final class SettingSources implements IDefaultValueProvider {
     private final boolean inPlaceOfEtcd;
 
     /** The values of Lockstep's and etcd's settings, each from the source with the highest precedence. */
-    private final Map<String, Given> given = new LinkedHashMap<>();
+    private final Map<String, RawSetting> given = new LinkedHashMap<>();
 
     private final List<String> arguments = new ArrayList<>();
     private final Set<String> usedVariables = new LinkedHashSet<>();
-    private final PassedOver passedOver = new PassedOver();
+    private final UnsupportedSettings unsupported = new UnsupportedSettings();
     private final List<String> warnings = new ArrayList<>();
 
     private SettingSources(Set<String> known, boolean inPlaceOfEtcd) {
@@ -79,16 +79,17 @@ public final class SettingSources implements IDefaultValueProvider {
         Map<String, String> variables = new TreeMap<>(environment);
         variables.values().removeIf(String::isEmpty); // As in etcd, an empty variable is not set.
         GoFlags flags = GoFlags.of(arguments, sources::isSetting);
-        flags.values().forEach((setting, flag) -> sources.given.put(setting, new Given(flag.text(), flag.written())));
+        flags.values()
+                .forEach((setting, flag) -> sources.given.put(setting, new RawSetting(flag.text(), flag.written())));
         sources.takeOwn(variables);
         Optional.ofNullable(sources.given.get(FILE))
-                .map(Given::value)
+                .map(RawSetting::value)
                 .or(() -> Optional.ofNullable(variables.get(ETCD + "CONFIG_FILE")))
                 .filter(path -> !path.isEmpty())
                 .ifPresent(path -> sources.takeFile(Settings.CONFIG_FILE.parse(path)));
         sources.takeEtcds(variables);
         sources.warnOfValuesNextToFile();
-        sources.applyFates();
+        sources.applyTreatments();
         sources.adaptValues();
         sources.handOver(flags);
         return sources;
@@ -114,34 +115,34 @@ public final class SettingSources implements IDefaultValueProvider {
 
     /** Adapts values so that a configuration that starts etcd also starts a node. */
     private void adaptValues() {
-        Given mode = given.get(Settings.AUTO_COMPACTION_MODE.name());
+        RawSetting mode = given.get(Settings.AUTO_COMPACTION_MODE.name());
         boolean countsRevisions = mode != null && mode.value().equals("revision");
         given.replaceAll((name, value) -> {
             boolean isForEtcd = inPlaceOfEtcd || value.written().startsWith(ETCD);
             Optional<String> nearest = Settings.named(name)
                     .filter(setting -> isForEtcd)
                     .flatMap(setting -> setting.equals(Settings.AUTO_COMPACTION_RETENTION) && countsRevisions
-                            ? EtcdValues.revisions(value.value())
-                            : EtcdValues.nearest(setting, value.value()));
+                            ? EtcdValueAdapter.revisions(value.value())
+                            : EtcdValueAdapter.nearest(setting, value.value()));
             nearest.ifPresent(used -> warnings.add(value.place() + ": " + name + " is " + used + ", because Lockstep"
                     + " does not accept \"" + value.value() + "\""));
-            return nearest.map(used -> new Given(used, value.written(), value.place()))
+            return nearest.map(used -> new RawSetting(used, value.written(), value.place()))
                     .orElse(value);
         });
     }
 
     private boolean isSetting(String name) {
-        return known.contains(name) || Settings.ETCD.fate(name).isPresent();
+        return known.contains(name) || Settings.ETCD.treatment(name).isPresent();
     }
 
-    private void applyFates() {
+    private void applyTreatments() {
         given.forEach((setting, value) ->
-                Settings.ETCD.fate(setting).ifPresent(fate -> passedOver.add(setting, fate, value)));
-        Given gates = given.get(Settings.FEATURE_GATES.name());
+                Settings.ETCD.treatment(setting).ifPresent(treatment -> unsupported.add(setting, treatment, value)));
+        RawSetting gates = given.get(Settings.FEATURE_GATES.name());
         if (gates != null) {
             try {
                 FeatureGates parsed = Settings.FEATURE_GATES.parse(gates.value());
-                passedOver.addGates(parsed.ignored(), parsed.unknown(), gates.place());
+                unsupported.addGates(parsed.ignored(), parsed.unknown(), gates.place());
             } catch (ConfigException e) {
                 throw new ConfigException(e.getMessage() + " (" + gates.place() + ")");
             }
@@ -189,11 +190,11 @@ public final class SettingSources implements IDefaultValueProvider {
             }
             String rest = variable.substring(ETCD.length());
             String setting = Settings.ETCD.flag(settingOf(rest));
-            Optional<Fate> ofScript = BitnamiVariables.fate(setting, Settings.names());
+            Optional<SettingTreatment> ofScript = BitnamiVariables.treatment(setting, Settings.names());
             if (isSetting(setting)) {
                 take(setting, value, variable);
             } else if (ofScript.isPresent()) {
-                passedOver.add(setting, ofScript.get(), new Given(value, variable));
+                unsupported.add(setting, ofScript.get(), new RawSetting(value, variable));
             } else if (!OF_PLATFORM.matcher(rest).matches() && nearest(setting).isPresent()) {
                 warnings.add(variable + " is not a setting and has no effect" + suggestion(setting, ETCD));
             }
@@ -202,7 +203,7 @@ public final class SettingSources implements IDefaultValueProvider {
 
     /** Records the value, unless a source with higher precedence has given one. */
     private void take(String setting, String value, String variable) {
-        if (given.putIfAbsent(setting, new Given(value, variable)) == null && known.contains(setting)) {
+        if (given.putIfAbsent(setting, new RawSetting(value, variable)) == null && known.contains(setting)) {
             usedVariables.add(variable);
         }
     }
@@ -216,7 +217,7 @@ public final class SettingSources implements IDefaultValueProvider {
     }
 
     private void takeFile(Path path) {
-        Map<String, Given> lines = new LinkedHashMap<>();
+        Map<String, RawSetting> lines = new LinkedHashMap<>();
         try {
             for (SettingsFile.Line line : SettingsFile.lines(text(path), known)) {
                 takeLine(path, line, lines);
@@ -229,21 +230,21 @@ public final class SettingSources implements IDefaultValueProvider {
 
     private static String text(Path path) {
         try {
-            return SettingsText.read(path);
+            return SettingsFileDecoder.read(path);
         } catch (SettingsFile.UnreadableException e) {
             throw ConfigException.of(FILE, path, String.valueOf(e.getMessage()));
         }
     }
 
-    private void takeLine(Path path, SettingsFile.Line line, Map<String, Given> lines) {
+    private void takeLine(Path path, SettingsFile.Line line, Map<String, RawSetting> lines) {
         String place = (line.number() == 0 ? "" : "line " + line.number() + " of ") + path;
         String setting = Settings.ETCD.flag(line.name().toLowerCase(Locale.ROOT)); // etcd ignores the case too
-        String value = FileValues.asFlag(setting, line.value());
+        String value = YamlValueConverter.asFlag(setting, line.value());
         if (value.isEmpty()) {
             return; // etcd's sample file lists every setting, many without a value.
         }
         if (isSetting(setting) && !setting.equals(FILE)) {
-            Given before = lines.put(setting, new Given(value, line.name(), place));
+            RawSetting before = lines.put(setting, new RawSetting(value, line.name(), place));
             if (before != null && known.contains(setting)) {
                 warnings.add(setting + " is set in " + before.place() + " and in " + place + ": the last one counts");
             }
@@ -293,7 +294,7 @@ public final class SettingSources implements IDefaultValueProvider {
         if (!(arg instanceof OptionSpec option)) {
             return null;
         }
-        Given found = given.get(option.longestName().substring(2));
+        RawSetting found = given.get(option.longestName().substring(2));
         return found == null ? null : found.value();
     }
 
@@ -304,7 +305,7 @@ public final class SettingSources implements IDefaultValueProvider {
 
     /** Returns the warnings to log at startup. */
     public List<String> warnings() {
-        return Stream.concat(warnings.stream(), passedOver.warnings().stream()).toList();
+        return Stream.concat(warnings.stream(), unsupported.warnings().stream()).toList();
     }
 
     /** Returns the command line for picocli: each setting once, and without the ignored settings of etcd. */
@@ -320,7 +321,7 @@ public final class SettingSources implements IDefaultValueProvider {
      * @throws ConfigException naming each such setting, and what to do
      */
     public void checkFirstStart(Path dataDirectory) {
-        if (new Holdings(dataDirectory).hasState()) {
+        if (new DataDirState(dataDirectory).hasState()) {
             return;
         }
         if (dataDirectory.toString().contains("\r")) {
@@ -329,8 +330,8 @@ public final class SettingSources implements IDefaultValueProvider {
                     dataDirectory.toString().replace("\r", "\\r"),
                     "has a carriage return, probably from a file that was saved on Windows: give that file LF line ends");
         }
-        if (!passedOver.refusals().isEmpty()) {
-            throw new ConfigException(String.join(". ", passedOver.refusals()));
+        if (!unsupported.refusals().isEmpty()) {
+            throw new ConfigException(String.join(". ", unsupported.refusals()));
         }
     }
 

@@ -1,9 +1,9 @@
 package io.lockstep.node.config;
 
-import static io.lockstep.node.config.EtcdTrait.BOUNDED;
-import static io.lockstep.node.config.EtcdTrait.LITERAL;
-import static io.lockstep.node.config.EtcdTrait.NANOS;
-import static io.lockstep.node.config.EtcdTrait.OPTIONAL;
+import static io.lockstep.node.config.EtcdValueQuirk.BOUNDED;
+import static io.lockstep.node.config.EtcdValueQuirk.LITERAL;
+import static io.lockstep.node.config.EtcdValueQuirk.NANOS;
+import static io.lockstep.node.config.EtcdValueQuirk.OPTIONAL;
 
 import io.lockstep.node.config.etcd.EtcdSettings;
 import java.nio.file.Path;
@@ -30,7 +30,7 @@ public final class Settings {
     private static final List<Setting<?>> TABLE = new ArrayList<>();
 
     /** The quirks of each row, by its name. They are not part of {@link Setting}, which is public. */
-    private static final Map<String, Set<EtcdTrait>> TRAITS = new HashMap<>();
+    private static final Map<String, Set<EtcdValueQuirk>> QUIRKS = new HashMap<>();
 
     private static final long MAX_STATE_BYTES = 1L << 50;
     private static final long STANDARD_QUOTA_BYTES = 8L << 30;
@@ -522,8 +522,8 @@ public final class Settings {
     private Settings() {}
 
     private static <T> Setting<T> add(
-            String name, ValueKind<T> kind, String standard, String help, EtcdTrait... traits) {
-        return add(new Setting<>(name, kind, standard, null, help), traits);
+            String name, ValueKind<T> kind, String standard, String help, EtcdValueQuirk... quirks) {
+        return add(new Setting<>(name, kind, standard, null, help), quirks);
     }
 
     /**
@@ -532,8 +532,8 @@ public final class Settings {
      * @param standardWords describes in words what applies if the setting is not given; null if nothing does
      */
     private static <T> Setting<T> addWithout(
-            String name, ValueKind<T> kind, @Nullable String standardWords, String help, EtcdTrait... traits) {
-        return add(new Setting<>(name, kind, null, standardWords, help), traits);
+            String name, ValueKind<T> kind, @Nullable String standardWords, String help, EtcdValueQuirk... quirks) {
+        return add(new Setting<>(name, kind, null, standardWords, help), quirks);
     }
 
     private static Setting<Path> addFile(String name, String help) {
@@ -544,14 +544,14 @@ public final class Settings {
         return addWithout(name, ValueKind.list(label), null, help);
     }
 
-    private static <T> Setting<T> add(Setting<T> setting, EtcdTrait... traits) {
+    private static <T> Setting<T> add(Setting<T> setting, EtcdValueQuirk... quirks) {
         TABLE.add(setting);
-        TRAITS.put(setting.name(), Set.of(traits));
+        QUIRKS.put(setting.name(), Set.of(quirks));
         return setting;
     }
 
-    static boolean has(String name, EtcdTrait trait) {
-        return TRAITS.getOrDefault(name, Set.of()).contains(trait);
+    static boolean has(String name, EtcdValueQuirk quirk) {
+        return QUIRKS.getOrDefault(name, Set.of()).contains(quirk);
     }
 
     /**

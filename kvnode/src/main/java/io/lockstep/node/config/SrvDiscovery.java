@@ -31,7 +31,7 @@ final class SrvDiscovery {
      * @param suffix distinguishes the clusters of one domain; may be empty
      * @throws ConfigException if there are no records, or none for this node
      */
-    static FirstMembers find(String domain, String suffix, HostPort advertised, Records records) {
+    static InitialMembers find(String domain, String suffix, HostPort advertised, Records records) {
         String setting = Settings.DISCOVERY_SRV.name();
         String service = "_etcd-server" + (advertised.tls() ? "-ssl" : "");
         Map<String, HostPort> members = new TreeMap<>();
@@ -56,7 +56,7 @@ final class SrvDiscovery {
                             + ", and has " + (members.isEmpty() ? "no records" : members.values())
                             + ": correct the records or --initial-advertise-peer-urls");
         }
-        return new FirstMembers(members, own.get(0));
+        return new InitialMembers(members, own.get(0));
     }
 
     private static String recordName(String service, String suffix, String domain) {

@@ -192,10 +192,10 @@ record ValueKind<T>(
     }
 
     static ValueKind<Boolean> yesOrNo() {
-        return of(SWITCH, ValueKind::truth);
+        return of(SWITCH, ValueKind::parseBoolean);
     }
 
-    static boolean truth(String setting, String text) {
+    static boolean parseBoolean(String setting, String text) {
         String word = text.strip();
         if (!TRUE.contains(word) && !FALSE.contains(word)) {
             throw ConfigException.of(setting, text, "is neither \"true\" nor \"false\"");

@@ -8,11 +8,11 @@ import java.util.List;
  * it from {@link EmbeddedCluster#link}, and give its {@link #endpoints} to the client. Thread-safe.
  */
 public final class ClientLink {
-    private final List<Relay> relays = new ArrayList<>();
+    private final List<PausableTcpProxy> relays = new ArrayList<>();
 
-    ClientLink(List<NodeSlot> slots) {
+    ClientLink(List<RestartableNode> slots) {
         try {
-            slots.forEach(slot -> relays.add(Relay.to(slot.clientUrl())));
+            slots.forEach(slot -> relays.add(PausableTcpProxy.to(slot.clientUrl())));
         } catch (RuntimeException e) {
             close();
             throw e;
@@ -21,7 +21,7 @@ public final class ClientLink {
 
     /** Returns one endpoint for each node, in the order of the nodes, like {@code http://127.0.0.1:34567}. */
     public List<String> endpoints() {
-        return relays.stream().map(Relay::url).toList();
+        return relays.stream().map(PausableTcpProxy::url).toList();
     }
 
     /**
@@ -29,7 +29,7 @@ public final class ClientLink {
      * calls time out and leases expire. As with TCP, what is sent meanwhile may still arrive once the link has healed.
      */
     public void cut() {
-        relays.forEach(Relay::cut);
+        relays.forEach(PausableTcpProxy::cut);
     }
 
     /**
@@ -37,10 +37,10 @@ public final class ClientLink {
      * links.
      */
     public void heal() {
-        relays.forEach(Relay::heal);
+        relays.forEach(PausableTcpProxy::heal);
     }
 
     void close() {
-        relays.forEach(Relay::close);
+        relays.forEach(PausableTcpProxy::close);
     }
 }

@@ -3,7 +3,7 @@ package io.lockstep.node.embedded;
 import io.grpc.Channel;
 import io.lockstep.node.KvNode;
 import io.lockstep.node.NodeFaults;
-import io.lockstep.node.boot.ports.SparePorts;
+import io.lockstep.node.boot.ports.TestPortAllocator;
 import io.lockstep.proto.fault.LinkFaults;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -45,9 +45,9 @@ public final class EmbeddedCluster implements AutoCloseable {
 
     private final Path directory;
     private final boolean temporary;
-    private final ClusterPlan plan;
-    private final List<NodeSlot> slots;
-    private final Readiness readiness;
+    private final StoredClusterPorts plan;
+    private final List<RestartableNode> slots;
+    private final ReadinessWaiter readiness;
     private final Duration startupTime;
 
     /** Guarded by this. */
@@ -58,12 +58,13 @@ public final class EmbeddedCluster implements AutoCloseable {
 
     private boolean closed;
 
-    EmbeddedCluster(Path directory, boolean temporary, ClusterPlan plan, List<NodeSlot> slots, long begunNanos) {
+    EmbeddedCluster(
+            Path directory, boolean temporary, StoredClusterPorts plan, List<RestartableNode> slots, long begunNanos) {
         this.plan = plan;
         this.directory = directory;
         this.temporary = temporary;
         this.slots = List.copyOf(slots);
-        this.readiness = new Readiness(this.slots);
+        this.readiness = new ReadinessWaiter(this.slots);
         this.faults = LinkFaults.none(slots.size());
         try {
             awaitReady(READY_TIMEOUT);
@@ -96,7 +97,7 @@ public final class EmbeddedCluster implements AutoCloseable {
 
     /** Returns the client URLs of all nodes, including stopped nodes, like {@code http://127.0.0.1:23456}. */
     public List<String> endpoints() {
-        return slots.stream().map(NodeSlot::clientUrl).toList();
+        return slots.stream().map(RestartableNode::clientUrl).toList();
     }
 
     /** Returns the client URL of this node. It stays the same across restarts. */
@@ -114,7 +115,7 @@ public final class EmbeddedCluster implements AutoCloseable {
         if (closed) {
             throw new IllegalStateException("the cluster is closed, so it has no link \"" + name + "\"");
         }
-        QuietLog.install();
+        LogFilterInstaller.install();
         return links.computeIfAbsent(name, unused -> new ClientLink(slots));
     }
 
@@ -276,7 +277,7 @@ public final class EmbeddedCluster implements AutoCloseable {
 
     private synchronized void undoFaults() {
         heal();
-        for (NodeSlot slot : slots) {
+        for (RestartableNode slot : slots) {
             slot.resume();
             if (!slot.isRunning()) {
                 slot.start();
@@ -293,7 +294,7 @@ public final class EmbeddedCluster implements AutoCloseable {
     /** A stopped node gets its faults too, and passes them on when it restarts. */
     private void apply(LinkFaults next) {
         faults = next;
-        for (NodeSlot slot : slots) {
+        for (RestartableNode slot : slots) {
             int node = slot.number();
             NodeFaults own = node(node).faults();
             own.cutOff(next.cutFrom(node).stream().map(this::memberId).collect(Collectors.toSet()));
@@ -310,10 +311,10 @@ public final class EmbeddedCluster implements AutoCloseable {
         return faults.majority(node -> slot(node).isUp());
     }
 
-    private NodeSlot slot(int node) {
+    private RestartableNode slot(int node) {
         // Reinstall the log filters here, because every fault passes through this method. The test may have reset its
         // logging since the cluster started.
-        QuietLog.install();
+        LogFilterInstaller.install();
         if (node < 0 || node >= slots.size()) {
             throw new IllegalArgumentException(
                     "there is no node " + node + ": the nodes are numbered from 0 to " + (slots.size() - 1));
@@ -325,10 +326,10 @@ public final class EmbeddedCluster implements AutoCloseable {
     @Override
     public synchronized void close() {
         closed = true;
-        QuietLog.install();
+        LogFilterInstaller.install();
         links.values().forEach(ClientLink::close);
-        NodeSlot.all(slots, temporary ? NodeSlot::crash : NodeSlot::leave);
-        plan.ports().forEach(SparePorts::release);
+        RestartableNode.all(slots, temporary ? RestartableNode::crash : RestartableNode::leave);
+        plan.ports().forEach(TestPortAllocator::release);
         if (temporary) {
             delete(directory);
         }

@@ -1,6 +1,6 @@
 package io.lockstep.node.embedded;
 
-import io.lockstep.node.boot.ports.SparePorts;
+import io.lockstep.node.boot.ports.TestPortAllocator;
 import io.lockstep.node.config.AuthSettings;
 import io.lockstep.node.config.NodeConfig;
 import io.lockstep.node.config.NodeLimits;
@@ -87,7 +87,7 @@ public final class EmbeddedClusterBuilder {
      * @throws ClusterStartException if a node fails to start, or the cluster is not ready within 30 s
      */
     public EmbeddedCluster start() {
-        QuietLog.install();
+        LogFilterInstaller.install();
         Path kept = directory;
         if (kept != null) {
             return startIn(kept, false);
@@ -107,16 +107,16 @@ public final class EmbeddedClusterBuilder {
 
     private EmbeddedCluster startIn(Path place, boolean temporary) {
         long begunNanos = System.nanoTime();
-        ClusterPlan plan = ClusterPlan.in(place, nodes);
-        List<NodeSlot> slots = slots(place, plan);
+        StoredClusterPorts plan = StoredClusterPorts.in(place, nodes);
+        List<RestartableNode> slots = slots(place, plan);
         try {
-            NodeSlot.all(slots, NodeSlot::start);
+            RestartableNode.all(slots, RestartableNode::start);
             return new EmbeddedCluster(place, temporary, plan, slots, begunNanos);
         } catch (ClusterStartException e) {
             throw e;
         } catch (RuntimeException e) {
-            NodeSlot.all(slots, NodeSlot::crash);
-            plan.ports().forEach(SparePorts::release);
+            RestartableNode.all(slots, RestartableNode::crash);
+            plan.ports().forEach(TestPortAllocator::release);
             throw new ClusterStartException("the cluster can't start: " + e.getMessage(), e);
         }
     }
@@ -126,11 +126,11 @@ public final class EmbeddedClusterBuilder {
         return message.contains("Address already in use") || message.contains("already used in this process");
     }
 
-    private List<NodeSlot> slots(Path place, ClusterPlan plan) {
-        List<NodeSlot> slots = new ArrayList<>();
+    private List<RestartableNode> slots(Path place, StoredClusterPorts plan) {
+        List<RestartableNode> slots = new ArrayList<>();
         for (int node = 0; node < nodes; node++) {
-            String name = ClusterPlan.name(node);
-            slots.add(new NodeSlot(
+            String name = StoredClusterPorts.name(node);
+            slots.add(new RestartableNode(
                     node,
                     NodeConfig.embedded(place.resolve(name))
                             .memberOf(name, plan.peerUrls(), plan.token())

@@ -7,7 +7,7 @@ import io.grpc.MethodDescriptor;
 import io.lockstep.node.KvNode;
 import java.util.function.Supplier;
 
-/** An in-process channel that always reaches the current node of a {@link NodeSlot}, also after a restart. */
+/** An in-process channel that always reaches the current node of a {@link RestartableNode}, also after a restart. */
 final class NodeChannel extends Channel {
     private final Supplier<KvNode> node;
 

@@ -13,22 +13,22 @@ record GroupContext(
         RaftConfig config,
         StateMachine state,
         RaftMetrics metrics,
-        Lifecycle life,
-        GroupView view,
+        GroupLifecycle lifecycle,
+        LeaderAndMembersView view,
         Executor background) {
     /**
      * Stops this member, and makes every later start fail for the same reason. A restart alone must not undo the
      * decision, because the peer that supplied the evidence may be down by then. Writes a file; any thread may call
      * this.
      */
-    void stopForGood(String why) {
+    void stopPermanently(String why) {
         try {
-            if (life.isOpen()) {
-                Identity.refuse(config.directory(), why);
+            if (lifecycle.isOpen()) {
+                DataDirIdentity.refuse(config.directory(), why);
             }
         } catch (IOException e) {
             LoggerFactory.getLogger(GroupContext.class).error("the reason for this stop can't be saved", e);
         }
-        life.onFatal(config.withRescue(why), null);
+        lifecycle.onFatal(config.withRescueAdvice(why), null);
     }
 }

@@ -21,7 +21,7 @@ final class GroupExecutor extends ThreadPoolExecutor {
     private static final int THREADS = 32;
     private static final long IDLE_SECONDS = 60;
 
-    /** The tasks that the current thread will run itself; null outside {@link #keepingTasks}. */
+    /** The tasks that the current thread will run itself; null outside {@link #runWithInlineTasks}. */
     private static final ThreadLocal<@Nullable List<Runnable>> KEPT = new ThreadLocal<>();
 
     GroupExecutor(String groupId) {
@@ -38,7 +38,7 @@ final class GroupExecutor extends ThreadPoolExecutor {
      * Calls JRaft, and then runs the tasks that it has submitted meanwhile, on this thread. They can't run at once,
      * because JRaft holds its lock.
      */
-    static void keepingTasks(Runnable call) {
+    static void runWithInlineTasks(Runnable call) {
         List<Runnable> tasks = new ArrayList<>();
         KEPT.set(tasks);
         try {

@@ -9,12 +9,12 @@ import java.util.Set;
  * which address. Raft's configuration decides who votes, and may be one step behind.
  *
  * @param members the current members, including this one unless it was removed
- * @param gone the ids of removed members; one that connects is notified of its removal
+ * @param removed the ids of removed members; one that connects is notified of its removal
  */
-public record GroupMembers(List<PeerMember> members, Set<Long> gone) {
+public record GroupMembers(List<PeerMember> members, Set<Long> removed) {
     public GroupMembers {
         members = List.copyOf(members);
-        gone = Set.copyOf(gone);
+        removed = Set.copyOf(removed);
     }
 
     public Optional<PeerMember> find(long memberId) {

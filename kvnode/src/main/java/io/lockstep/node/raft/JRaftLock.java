@@ -15,9 +15,9 @@ final class JRaftLock {
     private static final long TURN_MILLIS = 5;
 
     private final Lock lock;
-    private final Activity voteWrites;
+    private final StepTracker voteWrites;
 
-    JRaftLock(NodeImpl jraft, Activity voteWrites) {
+    JRaftLock(NodeImpl jraft, StepTracker voteWrites) {
         this.voteWrites = voteWrites;
         try {
             Field field = NodeImpl.class.getDeclaredField("writeLock");
@@ -31,7 +31,7 @@ final class JRaftLock {
     /** Runs the call under the lock. Returns false without running it if that would mean waiting for the disk. */
     boolean tryRun(Runnable call) {
         do {
-            if (Activity.isBusy(voteWrites.mark())) {
+            if (StepTracker.isBusy(voteWrites.stepCounter())) {
                 return false;
             }
         } while (!Uninterruptibles.tryLockUninterruptibly(lock, TURN_MILLIS, TimeUnit.MILLISECONDS));

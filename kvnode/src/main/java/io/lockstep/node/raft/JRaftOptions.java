@@ -2,7 +2,7 @@ package io.lockstep.node.raft;
 
 import com.alipay.sofa.jraft.conf.Configuration;
 import com.alipay.sofa.jraft.option.RaftOptions;
-import io.lockstep.node.raft.log.GuardedServiceFactory;
+import io.lockstep.node.raft.log.GuardedStorageFactory;
 import io.lockstep.node.raft.transport.PeerIds;
 import io.lockstep.node.raft.transport.PeerTransport;
 import io.lockstep.node.raft.transport.RaftNodeOptions;
@@ -19,7 +19,7 @@ final class JRaftOptions {
 
     static RaftOptions raft(RaftConfig config) {
         long electionMillis = config.electionTimeout().toMillis();
-        RaftOptions options = new FastChecksums();
+        RaftOptions options = new FastChecksumRaftOptions();
         options.setSync(true);
         options.setSyncMeta(true);
         options.setEnableLogEntryChecksum(true);
@@ -37,7 +37,7 @@ final class JRaftOptions {
     }
 
     static RaftNodeOptions node(
-            RaftConfig config, PeerTransport transport, RaftOptions raftOptions, GuardedServiceFactory storages) {
+            RaftConfig config, PeerTransport transport, RaftOptions raftOptions, GuardedStorageFactory storages) {
         RaftNodeOptions options = new RaftNodeOptions(transport);
         options.setRaftOptions(raftOptions);
         options.setServiceFactory(storages);

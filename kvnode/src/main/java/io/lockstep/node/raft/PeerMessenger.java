@@ -23,7 +23,7 @@ public interface PeerMessenger {
 
     /** Returns the calling thread's event loop; null if the thread is not an event loop of the peer port. */
     @Nullable
-    Executor loopHere();
+    Executor currentEventLoop();
 
     /** Answers one kind of call from other members. */
     @FunctionalInterface

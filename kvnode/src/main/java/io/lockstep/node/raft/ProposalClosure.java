@@ -27,11 +27,11 @@ final class ProposalClosure implements Closure {
         try {
             if (status.isOk()) {
                 listener.committed();
-            } else if (StatusClassifier.classify(status) instanceof KvException.Failed failed) {
+            } else if (ProposalStatusClassifier.classify(status) instanceof KvException.Failed failed) {
                 listener.failed(failed);
             } else {
                 listener.unknown(new KvException.Unknown(
-                        StatusClassifier.classify(status).error()));
+                        ProposalStatusClassifier.classify(status).error()));
             }
         } catch (RuntimeException e) {
             LOG.error("a proposal's listener failed", e);

@@ -9,7 +9,7 @@ import io.lockstep.node.error.KvError;
 import io.lockstep.node.error.KvException;
 import io.lockstep.node.raft.log.GuardedLogStorage;
 import io.lockstep.node.raft.transport.PeerTransport;
-import io.lockstep.proto.failure.Reason;
+import io.lockstep.proto.failure.ExceptionMessages;
 import io.lockstep.proto.peer.JoinReply;
 import io.lockstep.proto.peer.JoinRequest;
 import java.io.IOException;
@@ -41,35 +41,36 @@ public final class RaftGroup implements AutoCloseable {
 
     private final RaftConfig config;
     private final StateMachine state;
-    private final Lifecycle life;
-    private final GroupView view;
+    private final GroupLifecycle life;
+    private final LeaderAndMembersView view;
     private final ThreadPoolExecutor background;
     final PeerTransport transport;
-    private final CommitNews news;
+    private final CommitIndexNotifier notifier;
     private final ReadIndex readIndex;
-    private final Membership membership;
-    private final Snapshots snapshots;
-    private final WatchdogThread watchdog;
-    private final Bootstrap bootstrap;
-    private final NodeStart nodeStart;
-    private final FirstStart firstStart;
+    private final RaftMembershipAdmin membership;
+    private final SnapshotCoordinator snapshots;
+    private final WatchdogScheduler watchdog;
+    private final BootstrapProtocol bootstrap;
+    private final RaftNodeStarter nodeStarter;
+    private final BootstrapRunner bootstrapRunner;
     private final GroupContext context;
-    private final RunKeeper runs;
-    private final Twins twins;
+    private final DiskRollbackDetector rollbackDetector;
+    private final SplitBrainGuard splitBrainGuard;
 
     /**
      * Opens the peer port and starts this member of the Raft group.
      *
      * @param clientLoops the event loops that serve clients; they stay open until the group is closed
      */
-    public static RaftGroup start(RaftConfig config, EventLoops clientLoops, RaftOwner owner)
+    public static RaftGroup start(RaftConfig config, EventLoops clientLoops, RaftCallbacks owner)
             throws RaftStartException {
-        if (config.cluster().members().gone().contains(config.me().memberId())) {
-            throw RaftStartException.forGood(config.withRescue(config.removal()));
+        if (config.cluster().members().removed().contains(config.me().memberId())) {
+            throw RaftStartException.permanent(config.withRescueAdvice(config.removalMessage()));
         }
-        SystemProperties.apply();
-        Identity.claim(config);
-        JvmRegistry.INSTANCE.acquire(config.groupId(), config.me().address().hostPort(), config.title());
+        JRaftSystemProperties.apply();
+        DataDirIdentity.claim(config);
+        JvmRaftGroupRegistry.INSTANCE.acquire(
+                config.groupId(), config.me().address().hostPort(), config.title());
         RaftGroup group = null;
         try {
             group = new RaftGroup(config, clientLoops, owner);
@@ -77,7 +78,7 @@ public final class RaftGroup implements AutoCloseable {
             return group;
         } catch (RaftStartException | RuntimeException e) {
             if (group == null) {
-                JvmRegistry.INSTANCE.release(config.me().address().hostPort());
+                JvmRaftGroupRegistry.INSTANCE.release(config.me().address().hostPort());
             } else {
                 group.close();
             }
@@ -85,65 +86,71 @@ public final class RaftGroup implements AutoCloseable {
         }
     }
 
-    private RaftGroup(RaftConfig config, EventLoops clientLoops, RaftOwner owner) throws RaftStartException {
+    private RaftGroup(RaftConfig config, EventLoops clientLoops, RaftCallbacks owner) throws RaftStartException {
         this.config = config;
         this.state = owner.state();
-        this.view = new GroupView(config, owner.listener());
-        this.life = new Lifecycle(config.title(), owner.fatal());
+        this.view = new LeaderAndMembersView(config, owner.listener());
+        this.life = new GroupLifecycle(config.title(), owner.fatal());
         this.bootstrap = openBootstrap(config);
         this.background = newBackground(config);
         this.context = new GroupContext(config, state, owner.metrics(), life, view, background);
-        this.runs = new RunKeeper(context, !bootstrap.isDone() && !config.joined());
-        this.twins = new Twins(context);
-        PeerTransport.Checks checks = new PeerTransport.Checks(new UnknownMembers(context)::mayBelong, runs);
+        this.rollbackDetector = new DiskRollbackDetector(context, !bootstrap.isDone() && !config.joined());
+        this.splitBrainGuard = new SplitBrainGuard(context);
+        PeerTransport.Checks checks =
+                new PeerTransport.Checks(new UnknownMemberPolicy(context)::mayBelong, rollbackDetector);
         this.transport = PeerTransport.start(config, checks, clientLoops, owner.metrics());
-        transport.calls().handle(RunKeeper.KIND, runs::hear);
-        this.membership = new Membership(context, transport);
-        this.snapshots = new Snapshots(context, transport);
-        this.watchdog = new WatchdogThread(context, transport, membership, runs);
-        this.news = new CommitNews(
-                transport.calls(), view::leadership, view::members, transport::tellsCommitted, this::takeCommitted);
+        transport.calls().handle(DiskRollbackDetector.KIND, rollbackDetector::onReport);
+        this.membership = new RaftMembershipAdmin(context, transport);
+        this.snapshots = new SnapshotCoordinator(context, transport);
+        this.watchdog = new WatchdogScheduler(context, transport, membership, rollbackDetector);
+        this.notifier = new CommitIndexNotifier(
+                transport.calls(),
+                view::leadership,
+                view::members,
+                transport::recordSentCommitIndex,
+                this::acceptCommitIndex);
         this.readIndex = new ReadIndex(
                 transport.clientCalls(),
                 view::leadership,
                 view::members,
                 this::durableTerm,
-                () -> Math.max(transport.toldCommitted(), state.appliedIndex()),
+                () -> Math.max(transport.sentCommitIndex(), state.appliedIndex()),
                 config.electionTimeout().multipliedBy(2));
-        this.nodeStart = new NodeStart(context, transport, news, snapshots, runs);
-        this.firstStart = new FirstStart(context, bootstrap, transport, nodeStart);
+        this.nodeStarter = new RaftNodeStarter(context, transport, notifier, snapshots, rollbackDetector);
+        this.bootstrapRunner = new BootstrapRunner(context, bootstrap, transport, nodeStarter);
     }
 
-    private static Bootstrap openBootstrap(RaftConfig config) throws RaftStartException {
+    private static BootstrapProtocol openBootstrap(RaftConfig config) throws RaftStartException {
         try {
-            return Bootstrap.open(config);
+            return BootstrapProtocol.open(config);
         } catch (IOException e) {
             throw new RaftStartException(
-                    "the bootstrap record in " + config.raftDirectory() + " can't be read: " + Reason.of(e)
+                    "the bootstrap record in " + config.raftDirectory() + " can't be read: " + ExceptionMessages.of(e)
                             + "; check the disk",
                     e);
         }
     }
 
     private void start() throws RaftStartException {
-        transport.calls().handle(Bootstrap.KIND, bootstrap::answer);
-        transport.calls().handle(CommitNews.KIND, (from, payload) -> news.hear(payload));
-        transport.calls().handle(ReadIndex.KIND, (from, payload) -> readIndex.tellTerm());
+        transport.calls().handle(BootstrapProtocol.KIND, bootstrap::answer);
+        transport.calls().handle(CommitIndexNotifier.KIND, (from, payload) -> notifier.onNotification(payload));
+        transport.calls().handle(ReadIndex.KIND, (from, payload) -> readIndex.answerTerm());
         transport.onRemoved(this::onRemoved);
         watchdog.start();
         if (bootstrap.isDone() || config.joined()) {
-            life.start(nodeStart);
+            life.start(nodeStarter);
         } else {
-            firstStart.start();
+            bootstrapRunner.start();
         }
-        twins.start();
+        splitBrainGuard.start();
     }
 
     private void onRemoved() {
         if (life.node() == null) {
-            life.onFatal(config.removal(), null); // the directory counts as empty, and may join as another member
+            life.onFatal(
+                    config.removalMessage(), null); // the directory counts as empty, and may join as another member
         } else {
-            context.stopForGood(config.removal());
+            context.stopPermanently(config.removalMessage());
         }
     }
 
@@ -171,15 +178,15 @@ public final class RaftGroup implements AutoCloseable {
         }
     }
 
-    /** See {@link CommitNews.Log}. */
-    private boolean takeCommitted(long term, long index) {
+    /** See {@link CommitIndexNotifier.Log}. */
+    private boolean acceptCommitIndex(long term, long index) {
         RaftNode node = life.node();
         return node == null || state.appliedIndex() >= index || node.requests().learnCommitted(term, index);
     }
 
     /** Passes on a leader's report that the log is committed up to the given entry of its term. */
     public void learnCommitted(long term, long index) {
-        news.hear(term, index);
+        notifier.onNotification(term, index);
     }
 
     /**
@@ -291,15 +298,15 @@ public final class RaftGroup implements AutoCloseable {
         return Optional.ofNullable(life.running()).map(node -> node.log());
     }
 
-    public Membership membership() {
+    public RaftMembershipAdmin membership() {
         return membership;
     }
 
-    public Snapshots snapshots() {
+    public SnapshotCoordinator snapshots() {
         return snapshots;
     }
 
-    /** Sets the handler for requests to join the cluster. The group itself answers those of {@link Probes}. */
+    /** Sets the handler for requests to join the cluster. The group itself answers those of {@link ClusterProber}. */
     public void answerJoins(Function<JoinRequest, CompletableFuture<JoinReply>> handler) {
         transport.answerJoins(request ->
                 request.getProbe() ? CompletableFuture.completedFuture(answerProbe(request)) : handler.apply(request));
@@ -308,7 +315,7 @@ public final class RaftGroup implements AutoCloseable {
     private JoinReply answerProbe(JoinRequest probe) {
         JoinReply.Builder reply =
                 JoinReply.newBuilder().setTryAgain(true).setRunning(bootstrap.isDoneWithout(probe.getFoundingNonce()));
-        return (life.running() == null ? reply : reply.setStanding(twins.standing())).build();
+        return (life.running() == null ? reply : reply.setStanding(splitBrainGuard.standing())).build();
     }
 
     /**
@@ -357,17 +364,17 @@ public final class RaftGroup implements AutoCloseable {
             return;
         }
         watchdog.close();
-        twins.close();
+        splitBrainGuard.close();
         if (handOver && running != null) {
             running.handOver(view);
         }
-        firstStart.close();
+        bootstrapRunner.close();
         life.stopNode();
         transport.close();
-        runs.saveNews();
+        rollbackDetector.saveReports();
         // A flush may be in progress, and the state is closed next.
         DaemonThreads.finish(background, LOG);
-        JvmRegistry.INSTANCE.release(config.me().address().hostPort());
+        JvmRaftGroupRegistry.INSTANCE.release(config.me().address().hostPort());
     }
 
     private static ThreadPoolExecutor newBackground(RaftConfig config) {

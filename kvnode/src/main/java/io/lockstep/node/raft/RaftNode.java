@@ -7,9 +7,9 @@ import com.alipay.sofa.jraft.core.NodeImpl;
 import com.alipay.sofa.jraft.entity.PeerId;
 import io.lockstep.node.base.loops.DaemonThreads;
 import io.lockstep.node.raft.log.GuardedLogStorage;
-import io.lockstep.node.raft.log.GuardedServiceFactory;
+import io.lockstep.node.raft.log.GuardedStorageFactory;
 import io.lockstep.node.raft.transport.PeerIds;
-import io.lockstep.node.raft.transport.RaftRequests;
+import io.lockstep.node.raft.transport.RaftRequestDispatcher;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
@@ -23,44 +23,44 @@ final class RaftNode {
     private final RaftConfig config;
     private final NodeImpl jraft;
     private final GuardedLogStorage log;
-    private final GuardedServiceFactory storages;
-    private final RaftConfiguration configuration;
-    private final SelfRequests requests;
-    private final DirectAppend appends;
+    private final GuardedStorageFactory storages;
+    private final VoterConfiguration configuration;
+    private final JRaftRequestInjector requests;
+    private final InlineLogAppender appends;
 
-    /** Guarded by the lock of {@link Lifecycle}, under which nodes start and stop. */
+    /** Guarded by the lock of {@link GroupLifecycle}, under which nodes start and stop. */
     private boolean stopped;
 
     RaftNode(
             RaftConfig config,
             NodeImpl jraft,
             GuardedLogStorage log,
-            GuardedServiceFactory storages,
-            RaftRequests fromPeers) {
+            GuardedStorageFactory storages,
+            RaftRequestDispatcher fromPeers) {
         this.config = config;
         this.jraft = jraft;
         this.log = log;
         this.storages = storages;
-        this.configuration = new RaftConfiguration(jraft, config.me().address(), storages::term);
-        this.requests = new SelfRequests(config, jraft, storages, fromPeers::heardNanos);
-        this.appends = new DirectAppend(jraft, new JRaftLock(jraft, storages.voteWrites()));
-        fromPeers.leaveLoopIf(term ->
-                term > storages.term() || Activity.isBusy(storages.voteWrites().mark()));
+        this.configuration = new VoterConfiguration(jraft, config.me().address(), storages::term);
+        this.requests = new JRaftRequestInjector(config, jraft, storages, fromPeers::heardNanos);
+        this.appends = new InlineLogAppender(jraft, new JRaftLock(jraft, storages.voteWrites()));
+        fromPeers.leaveLoopIf(term -> term > storages.term()
+                || StepTracker.isBusy(storages.voteWrites().stepCounter()));
     }
 
     Node jraft() {
         return jraft;
     }
 
-    DirectAppend appends() {
+    InlineLogAppender appends() {
         return appends;
     }
 
-    RaftConfiguration configuration() {
+    VoterConfiguration configuration() {
         return configuration;
     }
 
-    SelfRequests requests() {
+    JRaftRequestInjector requests() {
         return requests;
     }
 
@@ -68,11 +68,11 @@ final class RaftNode {
         return log;
     }
 
-    Activity logWrites() {
+    StepTracker logWrites() {
         return log.writes();
     }
 
-    Activity voteWrites() {
+    StepTracker voteWrites() {
         return storages.voteWrites();
     }
 
@@ -90,7 +90,7 @@ final class RaftNode {
      * If this member leads, hands leadership to the most up-to-date member, and waits up to an election timeout for the
      * transfer.
      */
-    void handOver(GroupView view) {
+    void handOver(LeaderAndMembersView view) {
         if (!jraft.isLeader(false)
                 || configuration.lookUpVoters().size() < 2
                 || !jraft.transferLeadershipTo(PeerId.ANY_PEER).isOk()) {
@@ -107,8 +107,8 @@ final class RaftNode {
     }
 
     /** Starts a transfer of leadership; false if JRaft refuses it. */
-    boolean handOverTo(PeerMember heir) {
-        return jraft.transferLeadershipTo(PeerIds.of(heir.address())).isOk();
+    boolean handOverTo(PeerMember transferee) {
+        return jraft.transferLeadershipTo(PeerIds.of(transferee.address())).isOk();
     }
 
     /** The voters of the newest configuration in the log, whether or not this member leads. Waits for JRaft's lock. */

@@ -22,7 +22,7 @@ public final class RaftStartException extends Exception {
     }
 
     /** A refusal that lasts until an operator acts, so that a service manager must not retry the start. */
-    public static RaftStartException forGood(String message) {
+    public static RaftStartException permanent(String message) {
         return new RaftStartException(message, null, true);
     }
 

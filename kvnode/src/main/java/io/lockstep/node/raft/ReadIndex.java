@@ -38,7 +38,7 @@ final class ReadIndex {
     private final Supplier<GroupMembers> members;
     private final LongSupplier term;
     private final LongSupplier committed;
-    private final Duration patience;
+    private final Duration timeout;
 
     /**
      * @param term the newest term that this member has made durable
@@ -50,17 +50,17 @@ final class ReadIndex {
             Supplier<GroupMembers> members,
             LongSupplier term,
             LongSupplier committed,
-            Duration patience) {
+            Duration timeout) {
         this.messenger = messenger;
         this.leadership = leadership;
         this.members = members;
         this.term = term;
         this.committed = committed;
-        this.patience = patience;
+        this.timeout = timeout;
     }
 
     /** Answers another member that asks for this one's term. */
-    CompletableFuture<ByteString> tellTerm() {
+    CompletableFuture<ByteString> answerTerm() {
         return CompletableFuture.completedFuture(
                 Term.newBuilder().setTerm(term.getAsLong()).build().toByteString());
     }
@@ -89,7 +89,7 @@ final class ReadIndex {
                 round.answered(known.term());
             } else {
                 var unused = messenger
-                        .call(memberId, KIND, ByteString.EMPTY, patience)
+                        .call(memberId, KIND, ByteString.EMPTY, timeout)
                         .whenComplete((answer, failure) -> round.answered(failure == null ? termIn(answer) : 0));
             }
         }

@@ -42,7 +42,7 @@ final class ReplicationWatchdog {
 
     private static final Verdict NONE = new Verdict.None();
 
-    private final long patienceNanos;
+    private final long timeoutNanos;
     private boolean led;
     /**
      * For each member that lacks entries, the time since which every check has found it behind. One check alone proves
@@ -54,14 +54,14 @@ final class ReplicationWatchdog {
     private boolean handedOver;
     private long handedOverNanos;
 
-    ReplicationWatchdog(long patienceNanos) {
-        this.patienceNanos = patienceNanos;
+    ReplicationWatchdog(long timeoutNanos) {
+        this.timeoutNanos = timeoutNanos;
     }
 
     /** Looks for a stuck peer and decides what to do. Call it about once a second. */
     Verdict check(long nowNanos, boolean leads, long lastLogIndex, List<PeerProgress> peers) {
         // A paused process sends nothing either, so a long gap between checks restarts the timeouts.
-        boolean restarts = !led || nowNanos - checkedNanos > patienceNanos / 3;
+        boolean restarts = !led || nowNanos - checkedNanos > timeoutNanos / 3;
         led = leads;
         checkedNanos = nowNanos;
         if (restarts || !leads) {
@@ -83,17 +83,17 @@ final class ReplicationWatchdog {
 
     private Verdict verdictOn(long stuckId, long nowNanos, List<PeerProgress> peers) {
         if (handedOver) {
-            return nowNanos - handedOverNanos > patienceNanos ? new Verdict.Stop(stuckId) : NONE;
+            return nowNanos - handedOverNanos > timeoutNanos ? new Verdict.Stop(stuckId) : NONE;
         }
-        Optional<PeerProgress> heir = peers.stream()
+        Optional<PeerProgress> transferee = peers.stream()
                 .filter(peer -> peer.votes() && peer.reachable() && !isStuck(peer, nowNanos))
                 .max(Comparator.comparingLong(PeerProgress::matchedIndex));
-        if (heir.isEmpty()) {
+        if (transferee.isEmpty()) {
             return new Verdict.Stop(stuckId);
         }
         handedOver = true;
         handedOverNanos = nowNanos;
-        return new Verdict.HandOver(stuckId, heir.get().memberId());
+        return new Verdict.HandOver(stuckId, transferee.get().memberId());
     }
 
     private Map<Long, Long> lacking(long nowNanos, long lastLogIndex, List<PeerProgress> peers) {
@@ -107,7 +107,7 @@ final class ReplicationWatchdog {
         Long lacksSinceNanos = lackingSinceNanos.get(peer.memberId());
         return lacksSinceNanos != null
                 && peer.reachable()
-                && nowNanos - lacksSinceNanos > patienceNanos
-                && nowNanos - peer.lastActivityNanos() > patienceNanos;
+                && nowNanos - lacksSinceNanos > timeoutNanos
+                && nowNanos - peer.lastActivityNanos() > timeoutNanos;
     }
 }

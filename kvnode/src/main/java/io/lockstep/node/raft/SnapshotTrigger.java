@@ -11,10 +11,10 @@ import java.util.function.LongPredicate;
  * writing the log between two snapshots.
  *
  * <p><b>Rule.</b> The next snapshot is delayed while a member is catching up to the newest one, but only until the log
- * has grown to {@link #PATIENCE} times its usual length.
+ * has grown to {@link #MAX_DELAY_FACTOR} times its usual length.
  */
 final class SnapshotTrigger {
-    static final int PATIENCE = 10;
+    static final int MAX_DELAY_FACTOR = 10;
 
     private final RaftLimits limits;
     private final LongPredicate awaited;
@@ -22,7 +22,7 @@ final class SnapshotTrigger {
     /** Set by the apply thread, cleared by the thread that saved the snapshot. */
     private volatile boolean requested;
     /** Set by the maintenance thread, cleared by the apply thread. */
-    private volatile boolean hurried;
+    private volatile boolean forced;
     /** Apply thread only, like the fields below. */
     private long bytes;
 
@@ -52,14 +52,14 @@ final class SnapshotTrigger {
     }
 
     /** Makes the next snapshot due, however short the log is. Any thread. */
-    void hurry() {
-        hurried = true;
+    void makeDue() {
+        forced = true;
     }
 
     void check() {
-        if (!requested && (hurried || isDue(1)) && (isDue(PATIENCE) || !awaited.test(newestIndex))) {
+        if (!requested && (forced || isDue(1)) && (isDue(MAX_DELAY_FACTOR) || !awaited.test(newestIndex))) {
             requested = true;
-            hurried = false;
+            forced = false;
             // Entries that are applied during the snapshot count for the next one.
             bytes = 0;
             entries = 0;

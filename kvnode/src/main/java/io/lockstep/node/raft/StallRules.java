@@ -1,6 +1,6 @@
 package io.lockstep.node.raft;
 
-import io.lockstep.node.raft.Pace.Level;
+import io.lockstep.node.raft.ProgressMonitor.Level;
 import java.time.Duration;
 import java.util.Map;
 
@@ -11,7 +11,7 @@ import java.util.Map;
  * leading, and the whole cluster waits for it: no write is answered, and no lease expires.
  *
  * <p><b>Rule.</b> A member is <i>stalled</i> if some work is overdue while the other voters could do better, or if some
- * work hangs ({@link Pace}). A stalled leader transfers leadership to a healthy voter. If the healthy voters are a
+ * work hangs ({@link ProgressMonitor}). A stalled leader transfers leadership to a healthy voter. If the healthy voters are a
  * majority, a stalled member also <i>abstains</i>: it sends no heartbeats, asks for no votes, and answers its clients
  * that it has no leader. That needs neither its disk nor its apply thread. It takes part again once its work
  * progresses.
@@ -48,13 +48,13 @@ final class StallRules {
 
     /**
      * @param count the number of voters, including this member if it votes
-     * @param sound how many other voters have just reported being healthy
+     * @param healthy how many other voters have just reported being healthy
      */
-    record Voters(int count, int sound) {}
+    record Voters(int count, int healthy) {}
 
     /** @param trouble why this member is stalled; empty if it is not */
-    record Verdict(String trouble, boolean handsOver, boolean standsAside) {
-        static final Verdict SOUND = new Verdict("", false, false);
+    record Verdict(String trouble, boolean handsOver, boolean abstains) {
+        static final Verdict HEALTHY = new Verdict("", false, false);
 
         boolean isStalled() {
             return !trouble.isEmpty();
@@ -72,19 +72,19 @@ final class StallRules {
             }
         }
         if (overdue == null) {
-            return Verdict.SOUND;
+            return Verdict.HEALTHY;
         }
         int majority = voters.count() / 2 + 1;
         int ownVote = isOverdue(levels, Work.LOG) || isOverdue(levels, Work.VOTE) ? 0 : 1;
-        boolean hasHeir = voters.sound() > 0 && voters.sound() + ownVote >= majority;
-        if (!hasHeir && !before.isStalled() && !levels.containsValue(Level.HUNG)) {
-            return Verdict.SOUND;
+        boolean hasTransferee = voters.healthy() > 0 && voters.healthy() + ownVote >= majority;
+        if (!hasTransferee && !before.isStalled() && !levels.containsValue(Level.HUNG)) {
+            return Verdict.HEALTHY;
         }
         return new Verdict(
-                before.isStalled() ? before.trouble() : overdue.trouble, hasHeir, voters.sound() >= majority);
+                before.isStalled() ? before.trouble() : overdue.trouble, hasTransferee, voters.healthy() >= majority);
     }
 
     private static boolean isOverdue(Map<Work, Level> levels, Work work) {
-        return levels.getOrDefault(work, Level.SOUND).compareTo(Level.OVERDUE) >= 0;
+        return levels.getOrDefault(work, Level.HEALTHY).compareTo(Level.OVERDUE) >= 0;
     }
 }

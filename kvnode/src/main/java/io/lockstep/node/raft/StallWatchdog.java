@@ -1,7 +1,7 @@
 package io.lockstep.node.raft;
 
 import io.lockstep.node.base.loops.DaemonThreads;
-import io.lockstep.node.raft.Pace.Level;
+import io.lockstep.node.raft.ProgressMonitor.Level;
 import io.lockstep.node.raft.StallRules.Verdict;
 import io.lockstep.node.raft.StallRules.Voters;
 import io.lockstep.node.raft.StallRules.Work;
@@ -28,18 +28,18 @@ final class StallWatchdog {
     private final GroupContext context;
     private final PeerTransport transport;
     private final Consumer<List<Long>> handOver;
-    private final SoundPeers peers;
-    private final Map<Work, Pace> paces = new EnumMap<>(Work.class);
+    private final PeerHealth peers;
+    private final Map<Work, ProgressMonitor> monitors = new EnumMap<>(Work.class);
     private final long electionTicks;
 
     /** Written once a second by the thread that may wait for JRaft's lock, read by the watchdog. */
     private volatile Set<PeerAddress> voters = Set.of();
 
-    private Verdict verdict = Verdict.SOUND;
+    private Verdict verdict = Verdict.HEALTHY;
     /** For how many ticks this member has known that another one should lead. */
     private long yieldingTicks;
 
-    private long applyMark;
+    private long applyCounter;
     private long applyCpuNanos;
 
     /** @param handOver transfers leadership to one of the given members, on another thread */
@@ -48,12 +48,14 @@ final class StallWatchdog {
         this.transport = transport;
         this.handOver = handOver;
         // Use the client event loops, because those of the peer port may be waiting for JRaft's lock.
-        this.peers = new SoundPeers(transport.clientCalls(), context.config().deadPeerTimeout());
-        this.electionTicks = Math.max(1, context.config().electionTimeout().toMillis() / Pace.TICK_MILLIS);
+        this.peers = new PeerHealth(transport.clientCalls(), context.config().deadPeerTimeout());
+        this.electionTicks = Math.max(1, context.config().electionTimeout().toMillis() / ProgressMonitor.TICK_MILLIS);
         for (Work work : Work.values()) {
-            paces.put(work, new Pace(work.timeoutMillis(context.config().electionTimeout())));
+            monitors.put(
+                    work,
+                    new ProgressMonitor(work.timeoutMillis(context.config().electionTimeout())));
         }
-        transport.calls().handle(SoundPeers.KIND, (from, payload) -> peers.answer());
+        transport.calls().handle(PeerHealth.KIND, (from, payload) -> peers.answer());
     }
 
     void voters(Set<PeerAddress> current) {
@@ -61,40 +63,40 @@ final class StallWatchdog {
     }
 
     void tick() {
-        RaftNode node = context.life().running();
+        RaftNode node = context.lifecycle().running();
         if (node == null) {
             return;
         }
         Map<Work, Level> levels = new EnumMap<>(Work.class);
-        paces.forEach((work, pace) -> {
-            long mark = mark(node, work);
-            levels.put(work, pace.tick(mark, work == Work.APPLY && applyComputes(mark)));
+        monitors.forEach((work, monitor) -> {
+            long counter = stepCounter(node, work);
+            levels.put(work, monitor.tick(counter, work == Work.APPLY && applyComputes(counter)));
         });
-        List<Long> sound = List.of();
-        if (!context.state().isDamaged() && levels.values().stream().allMatch(level -> level == Level.SOUND)) {
-            peers.selfIsSound();
+        List<Long> healthy = List.of();
+        if (!context.state().isDamaged() && levels.values().stream().allMatch(level -> level == Level.HEALTHY)) {
+            peers.selfIsHealthy();
         } else {
-            sound = peers.selfIsSlow(otherVoters());
+            healthy = peers.selfIsSlow(otherVoters());
         }
-        Verdict next = StallRules.judge(verdict, levels, new Voters(voters.size(), sound.size()));
-        giveWay(node, next, sound);
+        Verdict next = StallRules.judge(verdict, levels, new Voters(voters.size(), healthy.size()));
+        yieldLeadership(node, next, healthy);
         report(next);
     }
 
-    private long mark(RaftNode node, Work work) {
+    private long stepCounter(RaftNode node, Work work) {
         return switch (work) {
-            case LOG -> node.logWrites().mark();
-            case VOTE -> node.voteWrites().mark();
-            case FLUSH -> context.state().flushMark();
-            case APPLY -> context.view().applying().mark();
+            case LOG -> node.logWrites().stepCounter();
+            case VOTE -> node.voteWrites().stepCounter();
+            case FLUSH -> context.state().flushCounter();
+            case APPLY -> context.view().applying().stepCounter();
         };
     }
 
     /** Returns whether the apply thread is using the CPU within one long step. Without a CPU clock it returns true. */
-    private boolean applyComputes(long mark) {
+    private boolean applyComputes(long counter) {
         long before = applyCpuNanos;
-        boolean lasts = mark == applyMark && Activity.isBusy(mark);
-        applyMark = mark;
+        boolean lasts = counter == applyCounter && StepTracker.isBusy(counter);
+        applyCounter = counter;
         if (!lasts) {
             return false;
         }
@@ -114,21 +116,21 @@ final class StallWatchdog {
      * Gives up leadership. A transfer is quickest, but JRaft refuses it while a configuration waits to be applied, as
      * after each election. So after one election timeout the leader also falls silent, and the others elect a new one.
      */
-    private void giveWay(RaftNode node, Verdict next, List<Long> sound) {
+    private void yieldLeadership(RaftNode node, Verdict next, List<Long> healthy) {
         // A damaged member still votes and serves what it can read, but nobody could catch up from its snapshot.
-        boolean handsOver = next.handsOver() || (context.state().isDamaged() && !sound.isEmpty());
+        boolean handsOver = next.handsOver() || (context.state().isDamaged() && !healthy.isEmpty());
         if (handsOver && node.jraft().isLeader(false) && yieldingTicks % (3 * electionTicks) == 0) {
-            handOver.accept(sound);
+            handOver.accept(healthy);
         }
         yieldingTicks = handsOver ? yieldingTicks + 1 : 0;
-        transport.abstention().set(next.standsAside(), next.standsAside() && yieldingTicks > electionTicks);
+        transport.stallFilter().set(next.abstains(), next.abstains() && yieldingTicks > electionTicks);
     }
 
     private void report(Verdict next) {
         if (next.equals(verdict)) {
             return;
         }
-        context.view().stall(next.trouble(), next.standsAside());
+        context.view().stall(next.trouble(), next.abstains());
         if (next.isStalled() != verdict.isStalled()) {
             // Log on another thread, because the log file may be on the disk that hangs.
             DaemonThreads.newThread(() -> log(next), "raft-stall-report").start();

@@ -56,7 +56,7 @@ public interface StateMachine {
     }
 
     /** Counts the starts and ends of background flushes, so it is odd during a flush. Any thread may call this. */
-    default long flushMark() {
+    default long flushCounter() {
         return 0;
     }
 }

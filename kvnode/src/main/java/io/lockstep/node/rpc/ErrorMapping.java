@@ -25,10 +25,10 @@ public final class ErrorMapping {
     private ErrorMapping() {}
 
     /** The error of a numbered write, as the deduplication table stores it. Its text may come from another release. */
-    public static final class Remembered extends StatusRuntimeException {
+    public static final class StoredWriteError extends StatusRuntimeException {
         private static final long serialVersionUID = 1L;
 
-        public Remembered(Status status) {
+        public StoredWriteError(Status status) {
             super(status);
         }
     }
@@ -48,8 +48,8 @@ public final class ErrorMapping {
             String text = String.valueOf(known.getMessage());
             return text.equals(status.getDescription()) ? status : status.withDescription(text);
         }
-        if (cause instanceof Remembered remembered) {
-            return remembered.getStatus();
+        if (cause instanceof StoredWriteError storedWriteError) {
+            return storedWriteError.getStatus();
         }
         if (cause instanceof CancellationException) {
             return of(KvError.CANCELLED);

@@ -1,8 +1,8 @@
 package io.lockstep.node.rpc;
 
-import io.lockstep.node.rpc.auth.LogIns;
+import io.lockstep.node.rpc.auth.AuthenticationMethods;
 import io.lockstep.node.serve.read.ReadBarrier;
-import io.lockstep.node.serve.read.Staleness;
+import io.lockstep.node.serve.read.StalenessProvider;
 import io.lockstep.node.serve.watch.WatchHub;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 
@@ -16,19 +16,19 @@ public record NodeServices(
         long clusterId,
         long memberId,
         String productVersion,
-        Writes writes,
-        Leases leases,
+        CommandSubmitter writes,
+        LeaseRenewer leases,
         ReadBarrier readGate,
-        Views views,
-        Staleness staleness,
+        ReadViewProvider views,
+        StalenessProvider staleness,
         WatchHub watches,
         NodeStatus status,
-        Space space,
-        MemberCare care,
-        Members members,
-        Sites sites,
-        ShareWaits shareWaits,
-        ShareLinks shareLinks,
-        LogIns logIns,
-        LongAnswers longAnswers,
+        DiskQuota space,
+        MemberMaintenance care,
+        MembershipChangeSupport members,
+        SiteRoleOperations sites,
+        SharedPrefixWaiters shareWaiters,
+        ShareLinkReporter shareLinks,
+        AuthenticationMethods authentication,
+        LargeResponseSpooler spooler,
         PrometheusRegistry metrics) {}

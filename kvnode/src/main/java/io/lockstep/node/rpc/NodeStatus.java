@@ -1,7 +1,7 @@
 package io.lockstep.node.rpc;
 
 import io.lockstep.api.AlarmMember;
-import io.lockstep.node.state.apply.ClusterLevel;
+import io.lockstep.node.state.apply.ClusterFeatureLevel;
 import io.lockstep.proto.site.SiteRecord;
 import java.util.List;
 
@@ -28,7 +28,7 @@ public interface NodeStatus {
     SiteRecord site();
 
     /** The feature level that the cluster uses, and the levels that its members support. */
-    ClusterLevel level();
+    ClusterFeatureLevel level();
 
     /** How often this node has seen the leader change since it started. */
     long leaderChanges();

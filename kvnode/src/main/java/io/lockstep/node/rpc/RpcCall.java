@@ -4,8 +4,8 @@ import com.google.protobuf.Message;
 import io.lockstep.api.ReadPath;
 import io.lockstep.node.error.KvError;
 import io.lockstep.node.rpc.auth.Credentials;
-import io.lockstep.node.serve.read.Staleness;
-import io.lockstep.node.state.mvcc.LongAnswer;
+import io.lockstep.node.serve.read.StalenessProvider;
+import io.lockstep.node.state.mvcc.SpilledResponse;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import java.time.Duration;
@@ -23,14 +23,14 @@ public final class RpcCall {
     private static final long STREAM_NANOS = Long.MAX_VALUE / 2;
 
     private final long beginNanos = System.nanoTime();
-    private final CallPhases phases = new CallPhases(beginNanos);
+    private final CallPhaseTimer phases = new CallPhaseTimer(beginNanos);
     private final long latestNanos;
 
     /** The deadline may be extended, but only before the call is passed to the thread that checks it. */
     private long deadlineNanos;
 
     /** This field and the next six are set before the call is passed to its service. */
-    private CallDial dial = CallDial.NONE;
+    private ConsistencyHeaders consistency = ConsistencyHeaders.NONE;
 
     private Credentials credentials = Credentials.NONE;
     private @Nullable SocketAddress client;
@@ -54,7 +54,7 @@ public final class RpcCall {
     private boolean takesPieces;
 
     /** An answer on disk, in place of the handler's result. Written before the service completes the call. */
-    private @Nullable LongAnswer longAnswer;
+    private @Nullable SpilledResponse spilledResponse;
 
     private RpcCall(long clientNanos, long limitNanos) {
         this.latestNanos = beginNanos + clientNanos;
@@ -78,12 +78,12 @@ public final class RpcCall {
     }
 
     /** Sets the consistency options from the call's metadata. Must be called before the service sees the call. */
-    public void setDial(CallDial given) {
-        dial = given;
+    public void setConsistency(ConsistencyHeaders given) {
+        consistency = given;
     }
 
-    public CallDial dial() {
-        return dial;
+    public ConsistencyHeaders consistency() {
+        return consistency;
     }
 
     public void setClient(@Nullable SocketAddress address) {
@@ -104,7 +104,7 @@ public final class RpcCall {
         return client instanceof InetSocketAddress remote ? "client " + remote.getHostString() : "client local";
     }
 
-    public CallPhases phases() {
+    public CallPhaseTimer phases() {
         return phases;
     }
 
@@ -135,7 +135,7 @@ public final class RpcCall {
     }
 
     /** Sets the request and its access rule. Must be called before the service sees the call. */
-    public void asks(AccessRule needed, @Nullable Message asked) {
+    public void setRequest(AccessRule needed, @Nullable Message asked) {
         rule = needed;
         request = asked;
     }
@@ -143,7 +143,7 @@ public final class RpcCall {
     /** Starts a sub-call with the same caller and its own time limit. Cancelling this call does not cancel it. */
     public RpcCall subCall(long limitNanos) {
         RpcCall work = begin(Long.MAX_VALUE, limitNanos);
-        work.dial = dial;
+        work.consistency = consistency;
         work.requestId = requestId;
         work.credentials = credentials;
         work.client = client;
@@ -173,10 +173,10 @@ public final class RpcCall {
      */
     public Map<String, String> servedHeaders() {
         ReadPath by = path;
-        if (by == null || (by == ReadPath.READ_PATH_LINEARIZABLE && !dial.given())) {
+        if (by == null || (by == ReadPath.READ_PATH_LINEARIZABLE && !consistency.given())) {
             return Map.of();
         }
-        return ageMillis == Staleness.UNPROVEN
+        return ageMillis == StalenessProvider.UNPROVEN
                 ? Map.of("lockstep-served", nameOf(by))
                 : Map.of("lockstep-served", nameOf(by), "lockstep-staleness-millis", Long.toString(ageMillis));
     }
@@ -196,7 +196,7 @@ public final class RpcCall {
     }
 
     /** Returns how long the call may wait in a queue: at most {@code allowed}, and at most half of the call's time. */
-    public long patienceNanos(Duration allowed) {
+    public long maxQueueWaitNanos(Duration allowed) {
         return Math.min(allowed.toNanos(), (deadlineNanos - beginNanos) / 2);
     }
 
@@ -207,23 +207,23 @@ public final class RpcCall {
     }
 
     /**
-     * Declares that the transport can send a {@link #longAnswer()}. Must be called before the service sees the call.
+     * Declares that the transport can send a {@link #spilledResponse()}. Must be called before the service sees the call.
      */
-    public void takesPieces() {
+    public void enableChunkedResponse() {
         takesPieces = true;
     }
 
-    public boolean canTakePieces() {
+    public boolean supportsChunkedResponse() {
         return takesPieces;
     }
 
-    public void answerInPieces(LongAnswer answer) {
-        longAnswer = answer;
+    public void setChunkedResponse(SpilledResponse answer) {
+        spilledResponse = answer;
     }
 
     /** Returns the answer on disk that is sent if the handler's result is null. The transport must close it. */
-    public @Nullable LongAnswer longAnswer() {
-        return longAnswer;
+    public @Nullable SpilledResponse spilledResponse() {
+        return spilledResponse;
     }
 
     /** Whether the call's deadline has passed. */
@@ -248,7 +248,7 @@ public final class RpcCall {
     }
 
     /** Makes a cancellation of the call cancel this work too. Replaces the work that was registered before. */
-    public void follow(CompletableFuture<?> work) {
+    public void propagateCancellationTo(CompletableFuture<?> work) {
         boolean gone;
         synchronized (this) {
             pending = work;

@@ -48,10 +48,10 @@ public record RpcLimits(Requests requests, Reads reads, Calls calls, Streams str
      * Limits on watches and other streams.
      *
      * @param maxOpen the limit for all connections; further streams are rejected as "too many requests"
-     * @param leaderlessPatience a stream that requires a leader ends when this node has known none for this long
-     * @param unreadPatience a stream ends when answers are waiting and its client has read none for this long
+     * @param leaderlessTimeout a stream that requires a leader ends when this node has known none for this long
+     * @param unreadTimeout a stream ends when answers are waiting and its client has read none for this long
      */
-    public record Streams(int maxOpen, Duration leaderlessPatience, Duration unreadPatience) {}
+    public record Streams(int maxOpen, Duration leaderlessTimeout, Duration unreadTimeout) {}
 
     /** How much larger than its request a gRPC message may be; the same as in etcd. */
     private static final int MESSAGE_OVERHEAD_BYTES = 512 * 1024;
@@ -64,7 +64,7 @@ public record RpcLimits(Requests requests, Reads reads, Calls calls, Streams str
                 new Calls(
                         maxCallsPerConnection,
                         32_768,
-                        NetworkMemory.ofThisProcess().answerBytes()),
+                        ResponseMemoryLimits.ofThisProcess().answerBytes()),
                 new Streams(65_536, Duration.ofSeconds(3), Duration.ofMinutes(5)));
     }
 
@@ -82,7 +82,7 @@ public record RpcLimits(Requests requests, Reads reads, Calls calls, Streams str
 
     /** Returns these limits with the timeout of streams without a leader set to three election timeouts, as in etcd. */
     public RpcLimits withElectionTimeout(Duration electionTimeout) {
-        return with(new Streams(streams.maxOpen(), electionTimeout.multipliedBy(3), streams.unreadPatience()));
+        return with(new Streams(streams.maxOpen(), electionTimeout.multipliedBy(3), streams.unreadTimeout()));
     }
 
     /** The largest message that gRPC accepts; it answers a larger one with ResourceExhausted. */

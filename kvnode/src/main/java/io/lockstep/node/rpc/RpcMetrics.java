@@ -49,7 +49,7 @@ public final class RpcMetrics {
                 .classicUpperBounds(0.001, 0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5, 10)
                 .withoutExemplars()
                 .register(registry);
-        LiveMetrics live = new LiveMetrics(registry);
+        CallbackMetrics live = new CallbackMetrics(registry);
         live.counter(
                 "etcd_network_client_grpc_received_bytes_total",
                 "Bytes of the requests of clients.",

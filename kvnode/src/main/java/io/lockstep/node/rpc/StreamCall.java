@@ -102,8 +102,8 @@ public final class StreamCall<R extends Message> {
     }
 
     /** Whether answers are waiting, and the client has read none for the given time. */
-    public boolean isUnreadFor(long nowNanos, long patienceNanos) {
-        return !isReady() && nowNanos - takenNanos >= patienceNanos;
+    public boolean isUnreadFor(long nowNanos, long timeoutNanos) {
+        return !isReady() && nowNanos - takenNanos >= timeoutNanos;
     }
 
     /** Records that a request has arrived. */
@@ -116,8 +116,8 @@ public final class StreamCall<R extends Message> {
     }
 
     /** Whether the stream has been open for the given time without any request. */
-    public boolean isSilentFor(long nowNanos, long patienceNanos) {
-        return !asked && nowNanos - openedNanos >= patienceNanos;
+    public boolean isSilentFor(long nowNanos, long timeoutNanos) {
+        return !asked && nowNanos - openedNanos >= timeoutNanos;
     }
 
     public boolean reportsKeys() {
@@ -160,7 +160,7 @@ public final class StreamCall<R extends Message> {
     }
 
     /** Records that the connection has closed the stream. The transport calls this. */
-    public synchronized void gone() {
+    public synchronized void onTransportClosed() {
         if (!over) {
             over = true;
             metrics.ended(ErrorMapping.of(KvError.CANCELLED));

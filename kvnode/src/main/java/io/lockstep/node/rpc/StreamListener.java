@@ -7,7 +7,7 @@ import java.util.concurrent.CompletableFuture;
  * method throws, the stream ends with that error.
  */
 public interface StreamListener<Q> {
-    /** Handles a request. Returns a future that completes when the request is done, or {@link StreamRpc#TAKEN}. */
+    /** Handles a request. Returns a future that completes when the request is done, or {@link StreamRpc#DONE}. */
     CompletableFuture<?> onRequest(Q request);
 
     /** Called when the client has sent its last request. The stream stays open until one side ends it. */

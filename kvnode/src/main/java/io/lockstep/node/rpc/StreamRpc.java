@@ -11,9 +11,9 @@ import java.util.concurrent.CompletableFuture;
  */
 public record StreamRpc<Q extends Message, R extends Message>(
         MethodDescriptor<Q, R> method, AccessRule access, JsonPaths json, int maxOpenRequests, Handler<Q, R> handler)
-        implements Rpc {
+        implements RpcDefinition {
     /** The result of {@link StreamListener#onRequest} for a request that is done at once. */
-    public static final CompletableFuture<Void> TAKEN = CompletableFuture.completedFuture(null);
+    public static final CompletableFuture<Void> DONE = CompletableFuture.completedFuture(null);
 
     /** Opens a stream. Runs on an event loop and must not block. An exception ends the stream. */
     @FunctionalInterface

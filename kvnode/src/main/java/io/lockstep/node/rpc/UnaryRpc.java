@@ -7,8 +7,8 @@ import java.util.concurrent.CompletableFuture;
 /**
  * The definition of a method with one request and one answer.
  *
- * @param mayAnswerInPieces whether the handler may answer null and leave an {@link RpcCall#longAnswer} instead. It does
- *     so only if the transport has called {@link RpcCall#takesPieces}
+ * @param mayAnswerInPieces whether the handler may answer null and leave an {@link RpcCall#spilledResponse} instead. It does
+ *     so only if the transport has called {@link RpcCall#enableChunkedResponse}
  */
 public record UnaryRpc<Q extends Message, R>(
         MethodDescriptor<Q, R> method,
@@ -16,7 +16,7 @@ public record UnaryRpc<Q extends Message, R>(
         JsonPaths json,
         Handler<Q, R> handler,
         boolean mayAnswerInPieces)
-        implements Rpc {
+        implements RpcDefinition {
     public UnaryRpc(MethodDescriptor<Q, R> method, AccessRule access, JsonPaths json, Handler<Q, R> handler) {
         this(method, access, json, handler, false);
     }
@@ -30,7 +30,9 @@ public record UnaryRpc<Q extends Message, R>(
 
     /** Returns the serialised size of an answer. */
     public int sizeBytes(R answer) {
-        return answer instanceof RangeAnswer range ? range.sizeBytes() : ((Message) answer).getSerializedSize();
+        return answer instanceof EncodedRangeResponse range
+                ? range.sizeBytes()
+                : ((Message) answer).getSerializedSize();
     }
 
     /** Runs the handler, and turns any exception into a failed future. */

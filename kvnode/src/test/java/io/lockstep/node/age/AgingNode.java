@@ -2,11 +2,11 @@ package io.lockstep.node.age;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.lockstep.node.boot.ports.SparePorts;
-import io.lockstep.node.boot.wiring.CatchUpAtStart;
+import io.lockstep.node.boot.ports.TestPortAllocator;
+import io.lockstep.node.boot.wiring.HostEnvironment;
 import io.lockstep.node.boot.wiring.Node;
-import io.lockstep.node.boot.wiring.NodeHost;
-import io.lockstep.node.boot.wiring.PeerCut;
+import io.lockstep.node.boot.wiring.SimulatedPeerFaults;
+import io.lockstep.node.boot.wiring.StartupCatchUpWait;
 import io.lockstep.node.config.NodeConfig;
 import io.lockstep.node.config.NodeFlags;
 import java.nio.file.Path;
@@ -21,17 +21,17 @@ import picocli.CommandLine;
 /** A node on the test's calendar. It has the defaults of {@code kv node}, apart from the given flags. */
 final class AgingNode implements AutoCloseable {
     final String name;
-    final String peerUrl = "http://127.0.0.1:" + SparePorts.take();
-    final String clientUrl = "http://127.0.0.1:" + SparePorts.take();
+    final String peerUrl = "http://127.0.0.1:" + TestPortAllocator.take();
+    final String clientUrl = "http://127.0.0.1:" + TestPortAllocator.take();
 
     final Path directory;
-    private final Calendar calendar;
+    private final SimulatedCalendar calendar;
     private final List<Runnable> jobs = new ArrayList<>();
     private final Queue<String> fatals = new ConcurrentLinkedQueue<>();
     private NodeConfig config;
     private Node node;
 
-    AgingNode(Path directory, Calendar calendar) {
+    AgingNode(Path directory, SimulatedCalendar calendar) {
         this.name = directory.getFileName().toString();
         this.directory = directory;
         this.calendar = calendar;
@@ -57,12 +57,12 @@ final class AgingNode implements AutoCloseable {
 
     void startAgain() throws Exception {
         jobs.clear();
-        var host = new NodeHost(
+        var host = new HostEnvironment(
                 (what, cause) -> fatals.add(what),
                 level -> {},
-                new PeerCut(),
+                new SimulatedPeerFaults(),
                 calendar.clock(jobs),
-                CatchUpAtStart.NONE);
+                StartupCatchUpWait.NONE);
         node = Node.start(config, host);
     }
 

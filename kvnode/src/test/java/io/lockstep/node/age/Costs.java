@@ -29,7 +29,7 @@ final class Costs {
     /** Earlier days pass in longer steps, because each step costs a node a flush, and about 10 ms of CPU. */
     private static final int STEP_HOURS = Integer.getInteger("year.stepHours", 3);
 
-    private final Map<Figure, Long> figures = new EnumMap<>(Figure.class);
+    private final Map<CostMetric, Long> figures = new EnumMap<>(CostMetric.class);
     private final long heapBefore = ThisProcess.heapBytes();
     private final long nativeBefore = ThisProcess.nativeBytes();
     private final long filesBefore = ThisProcess.openFiles();
@@ -41,7 +41,7 @@ final class Costs {
     /** @param firstDay the first day that the members live through; they are given the data of the earlier ones */
     static Costs of(Scenario scenario, int firstDay, int lastDay, Path folder) throws Exception {
         Costs costs = new Costs();
-        try (Life life = new Life(scenario, folder)) {
+        try (ScenarioRun life = new ScenarioRun(scenario, folder)) {
             life.start();
             life.beginAt(firstDay);
             int days = lastDay - firstDay + 1;
@@ -54,7 +54,7 @@ final class Costs {
         return costs;
     }
 
-    long get(Figure figure) {
+    long get(CostMetric figure) {
         return Math.max(0, figures.get(figure));
     }
 
@@ -63,7 +63,7 @@ final class Costs {
         return contentHash;
     }
 
-    private void live(Life life, int days) throws Exception {
+    private void live(ScenarioRun life, int days) throws Exception {
         int lastDays = Math.min(days, life.nodes() == 1 ? LAST_DAYS : LAST_DAYS_OF_SEVERAL_NODES);
         long written = 0;
         for (int left = days; left > 0; left--) {
@@ -74,33 +74,33 @@ final class Costs {
                 life.restartIfDue();
             }
         }
-        figures.put(Figure.WRITTEN, written / lastDays / life.nodes());
+        figures.put(CostMetric.WRITTEN, written / lastDays / life.nodes());
         ThisProcess.awaitQuiet();
     }
 
     private void measureProcess(int nodes) {
-        figures.put(Figure.HEAP, (ThisProcess.heapBytes() - heapBefore) / nodes);
-        figures.put(Figure.NATIVE, (ThisProcess.nativeBytes() - nativeBefore) / nodes);
-        figures.put(Figure.OPEN_FILES, (ThisProcess.openFiles() - filesBefore) / nodes);
+        figures.put(CostMetric.HEAP, (ThisProcess.heapBytes() - heapBefore) / nodes);
+        figures.put(CostMetric.NATIVE, (ThisProcess.nativeBytes() - nativeBefore) / nodes);
+        figures.put(CostMetric.OPEN_FILES, (ThisProcess.openFiles() - filesBefore) / nodes);
         figures.put(
-                Figure.THREADS,
+                CostMetric.THREADS,
                 (long) Sets.difference(ThisProcess.threads(), threadsBefore).size() / nodes);
     }
 
-    private void measureFiles(Life life, int days) throws IOException {
+    private void measureFiles(ScenarioRun life, int days) throws IOException {
         Map<Object, Long> log = new HashMap<>();
         Map<Object, Long> others = new HashMap<>();
         for (Path file : filesIn(life.data)) {
             BasicFileAttributes inode = Files.readAttributes(file, BasicFileAttributes.class);
             (file.toString().endsWith(".segment") ? log : others).put(inode.fileKey(), inode.size());
         }
-        figures.put(Figure.FILES, (long) (log.size() + others.size()) / life.nodes());
-        figures.put(Figure.LOG, log.values().stream().reduce(0L, Long::sum) / life.nodes());
-        figures.put(Figure.DISK, others.values().stream().reduce(0L, Long::sum) / life.nodes());
+        figures.put(CostMetric.FILES, (long) (log.size() + others.size()) / life.nodes());
+        figures.put(CostMetric.LOG, log.values().stream().reduce(0L, Long::sum) / life.nodes());
+        figures.put(CostMetric.DISK, others.values().stream().reduce(0L, Long::sum) / life.nodes());
         long keptDays = Math.min(
                 days, ArchiveSettings.at(life.archive.toString()).retention().toDays());
         figures.put(
-                Figure.ARCHIVE,
+                CostMetric.ARCHIVE,
                 Files.exists(life.archive) ? filesIn(life.archive).size() / keptDays : 0);
     }
 
@@ -111,33 +111,33 @@ final class Costs {
     }
 
     /** The reads follow the restart, so that no cache hides their work. */
-    private void measureWork(Life life) throws Exception {
-        figures.put(Figure.REVISIONS, life.client().keptRevisions());
+    private void measureWork(ScenarioRun life) throws Exception {
+        figures.put(CostMetric.REVISIONS, life.client().keptRevisions());
         List<KeyValue> keys = life.client().list();
         contentHash = keys.stream()
                 .map(each -> List.of(each.getKey(), each.getValue()))
                 .toList()
                 .hashCode();
-        figures.put(Figure.BACKUP, life.client().backupBytes());
+        figures.put(CostMetric.BACKUP, life.client().backupBytes());
         AgingNode member = life.spareMember();
         ThisProcess.awaitQuiet();
         member.crash();
-        measure(Figure.RESTART, () -> {
+        measure(CostMetric.RESTART, () -> {
             member.startAgain();
             return member.client().revision();
         });
         measure(
-                Figure.GET,
+                CostMetric.GET,
                 () -> member.client()
                         .get(keys.isEmpty() ? Load.key("locks", 1) : keys.get(0).getKey()));
-        measure(Figure.LIST, member.client()::list);
-        measure(Figure.NEW_MEMBER, () -> {
+        measure(CostMetric.LIST, member.client()::list);
+        measure(CostMetric.NEW_MEMBER, () -> {
             life.addMember();
             return life;
         });
     }
 
-    private void measure(Figure figure, Callable<?> work) throws Exception {
+    private void measure(CostMetric figure, Callable<?> work) throws Exception {
         ThisProcess.awaitQuiet();
         long before = ThisProcess.readBytes() + ThisProcess.writtenBytes();
         work.call();

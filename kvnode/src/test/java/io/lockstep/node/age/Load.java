@@ -66,7 +66,7 @@ enum Load {
                         .build());
     }
 
-    /** A node's heartbeat, a pod that replaces another, and an event. {@link Life} adds the watch and the compaction. */
+    /** A node's heartbeat, a pod that replaces another, and an event. {@link ScenarioRun} adds the watch and the compaction. */
     private static List<Write> kubernetes(int hour) {
         return List.of(
                 write(put("nodes", hour % 3, value(hour, 400))),

@@ -20,7 +20,7 @@ import org.slf4j.LoggerFactory;
 /**
  * What a member costs depends on its data and its load, never on its age. An aged member has lived through every day.
  * A fresh one is given the same keys and history at once, and lives through the last day only. The test knows no cause
- * of decay: it only compares each {@link Figure}.
+ * of decay: it only compares each {@link CostMetric}.
  *
  * <p>A measurement restarts a member, which could heal it. So each age has a life of its own.
  */
@@ -77,7 +77,7 @@ class YearTest {
     }
 
     private record Day(int number, Costs aged, Costs fresh) {
-        boolean exceeds(Figure figure) {
+        boolean exceeds(CostMetric figure) {
             return !figure.allows(aged.get(figure), fresh.get(figure));
         }
     }
@@ -93,7 +93,7 @@ class YearTest {
         }
         String table = table(name, days);
         System.out.println(table);
-        assertThat(Stream.of(Figure.values()).filter(figure -> days.stream().anyMatch(day -> day.exceeds(figure))))
+        assertThat(Stream.of(CostMetric.values()).filter(figure -> days.stream().anyMatch(day -> day.exceeds(figure))))
                 .as("figures that grow with age%n%s", table)
                 .isEmpty();
     }
@@ -101,7 +101,7 @@ class YearTest {
     private static String table(String name, List<Day> days) {
         StringBuilder text = new StringBuilder("| %-42s | constant |".formatted(name));
         days.forEach(day -> text.append(" %9s |   fresh |".formatted("day " + day.number())));
-        for (Figure figure : Figure.values()) {
+        for (CostMetric figure : CostMetric.values()) {
             text.append("\n| %-42s | %8d |".formatted(figure.title, figure.constant));
             for (Day day : days) {
                 text.append(" %s%8d | %7d |"

@@ -4,12 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lockstep.node.archive.ModelStore.Stored;
 import io.lockstep.node.archive.ModelStore.Write;
-import io.lockstep.node.archive.plan.Coverage;
-import io.lockstep.node.archive.plan.Moment;
-import io.lockstep.node.archive.plan.Plan;
 import io.lockstep.node.archive.plan.PlanRefusedException;
-import io.lockstep.node.archive.plan.Planner;
-import io.lockstep.node.base.position.TimeToPosition;
+import io.lockstep.node.archive.plan.RestoreCoverage;
+import io.lockstep.node.archive.plan.RestorePlan;
+import io.lockstep.node.archive.plan.RestorePlanner;
+import io.lockstep.node.archive.plan.RestoreTarget;
+import io.lockstep.node.base.position.TimeToLogPosition;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -29,9 +29,9 @@ final class ArchiveModelTest {
     private static final long CLOCK_ERROR_MILLIS = 1_000;
 
     private final Map<String, Integer> outcomes = new TreeMap<>();
-    private ModelLife life;
-    private Planner planner;
-    private List<Branch> branches;
+    private ModelArchiveHistory life;
+    private RestorePlanner planner;
+    private List<LogBranch> branches;
 
     @Test
     void hundredsOfLives_keepThePromise() {
@@ -48,7 +48,7 @@ final class ArchiveModelTest {
         List<String> broken = new ArrayList<>();
         for (long seed = firstSeed; seed < firstSeed + seeds && broken.size() < 10; seed++) {
             try {
-                life = new ModelLife(seed);
+                life = new ModelArchiveHistory(seed);
                 question();
             } catch (AssertionError | IOException | RuntimeException e) {
                 broken.add("seed " + seed + ": " + e);
@@ -68,7 +68,7 @@ final class ArchiveModelTest {
         outcomes.merge(outcome, 1, Integer::sum);
     }
 
-    private Stored stored(Name name) {
+    private Stored stored(ObjectName name) {
         return life.store.objects.get(name);
     }
 
@@ -76,13 +76,13 @@ final class ArchiveModelTest {
     private void question() throws IOException {
         Catalog catalog = new Catalog(life.store.names);
         branches = catalog.branches();
-        planner = new Planner(catalog, life.store, life.now);
+        planner = new RestorePlanner(catalog, life.store, life.now);
         askLatest();
         long oldest = Math.max(life.clusters.get(0).bornMillis, life.now - ModelCluster.RETENTION.toMillis())
                 + CLOCK_ERROR_MILLIS;
-        List<Name> names = life.store.names.all();
+        List<ObjectName> names = life.store.names.all();
         for (int i = 0; i < 8; i++) {
-            Name name = names.get(life.random.nextInt(names.size()));
+            ObjectName name = names.get(life.random.nextInt(names.size()));
             askTime(
                     Math.max(
                             oldest,
@@ -93,7 +93,7 @@ final class ArchiveModelTest {
         }
     }
 
-    private Write restore(Moment moment, String run) throws IOException {
+    private Write restore(RestoreTarget moment, String run) throws IOException {
         return life.store
                 .follow(planner.plan(moment, run == null ? "" : run, note -> {}))
                 .orElseThrow(() -> planner.lacksBaseFor(moment));
@@ -101,10 +101,10 @@ final class ArchiveModelTest {
 
     private void askLatest() throws IOException {
         try {
-            Plan plan = planner.plan(Moment.LATEST, "", note -> {});
+            RestorePlan plan = planner.plan(RestoreTarget.LATEST, "", note -> {});
             Write state = life.store.follow(plan).orElseThrow();
-            ModelCluster owner = life.writers.get(plan.way().last().run());
-            for (Branch branch : branches) {
+            ModelCluster owner = life.writers.get(plan.range().last().run());
+            for (LogBranch branch : branches) {
                 Stored end = stored(branch.end());
                 boolean isIncluded =
                         owner.log.contains(end.last()) && end.last().index() <= state.index();
@@ -117,11 +117,11 @@ final class ArchiveModelTest {
         } catch (PlanRefusedException refused) {
             count("latest: " + refused.why());
             require(
-                    life.clusters.size() > 1 || life.troubles.contains(ModelLife.Trouble.LOST_OBJECTS),
+                    life.clusters.size() > 1 || life.troubles.contains(ModelArchiveHistory.Trouble.LOST_OBJECTS),
                     "latest is refused",
                     refused);
             for (var choice : CHOICE.matcher(refused.getMessage()).results().toList()) {
-                Write state = restore(Moment.LATEST, choice.group(2));
+                Write state = restore(RestoreTarget.LATEST, choice.group(2));
                 require(
                         refused.getMessage().contains("(revision " + state.revision() + ")"),
                         "the advice misleads",
@@ -140,7 +140,7 @@ final class ArchiveModelTest {
             if (refused.why() == PlanRefusedException.Why.MISSING_OBJECT
                     && life.clusters.size() == 1
                     && !hasUnnoticeableClock(millis)) {
-                Coverage coverage = planner.coverage(Moment.time(oldest));
+                RestoreCoverage coverage = planner.coverage(RestoreTarget.time(oldest));
                 require(
                         !coverage.gaps().isEmpty()
                                 || branches.stream()
@@ -152,7 +152,7 @@ final class ArchiveModelTest {
     }
 
     private String judge(long millis, String run) throws IOException {
-        Write state = restore(Moment.time(millis), run);
+        Write state = restore(RestoreTarget.time(millis), run);
         if (truths(millis).contains(state)) {
             return "true";
         }
@@ -208,7 +208,7 @@ final class ArchiveModelTest {
         for (var choice : CHOICE.matcher(refused.getMessage()).results().toList()) {
             long revision = Long.parseLong(choice.group(1));
             require(
-                    restore(Moment.revision(revision), choice.group(2)).revision() == revision,
+                    restore(RestoreTarget.revision(revision), choice.group(2)).revision() == revision,
                     "the advice misleads",
                     refused);
             offered.accept(revision);
@@ -231,7 +231,7 @@ final class ArchiveModelTest {
 
     /** Whether a wrong stamp lies on the other side of the time, uncontradicted: a name by the names, an entry in its segment. */
     private boolean hasUnnoticeableClock(long millis) {
-        for (Branch branch : branches) {
+        for (LogBranch branch : branches) {
             List<Write> names = branch.segments().stream()
                     .map(name -> new Write(0, 0, 0, stored(name).trueMillis(), name.millis()))
                     .toList();
@@ -260,9 +260,9 @@ final class ArchiveModelTest {
 
     private boolean isContradicted(Write wrong, List<Write> stamps) {
         long direction = Long.signum(wrong.stamp() - wrong.trueMillis());
-        return TimeToPosition.isFuture(wrong.stamp(), life.now)
+        return TimeToLogPosition.isFuture(wrong.stamp(), life.now)
                 || stamps.stream()
-                        .anyMatch(other -> !TimeToPosition.isFuture(other.stamp(), life.now)
+                        .anyMatch(other -> !TimeToLogPosition.isFuture(other.stamp(), life.now)
                                 && direction * (other.trueMillis() - wrong.trueMillis()) > 0
                                 && direction * (wrong.stamp() - other.stamp()) > 20_000);
     }

@@ -20,25 +20,25 @@ import io.lockstep.api.PutRequest;
 import io.lockstep.api.StatusRequest;
 import io.lockstep.api.StatusResponse;
 import io.lockstep.node.KvNode;
-import io.lockstep.node.archive.plan.Moment;
-import io.lockstep.node.archive.read.Archive;
+import io.lockstep.node.archive.plan.RestoreTarget;
+import io.lockstep.node.archive.read.ArchiveReader;
+import io.lockstep.node.archive.read.ArchiveVerifier;
 import io.lockstep.node.archive.read.AuditTrail;
-import io.lockstep.node.archive.read.Replay;
-import io.lockstep.node.archive.read.Verification;
-import io.lockstep.node.archive.store.Vault;
+import io.lockstep.node.archive.read.ReplayedState;
+import io.lockstep.node.archive.store.EncryptingStore;
 import io.lockstep.node.archive.write.Archiver;
 import io.lockstep.node.base.tls.LogLines;
-import io.lockstep.node.boot.ports.SparePorts;
+import io.lockstep.node.boot.ports.TestPortAllocator;
 import io.lockstep.node.config.ArchiveSettings;
 import io.lockstep.node.config.HostPort;
 import io.lockstep.node.config.NodeConfig;
 import io.lockstep.node.config.NodeLimits;
 import io.lockstep.node.config.Upkeep;
-import io.lockstep.node.datadir.backup.ReadListener;
-import io.lockstep.node.datadir.restore.Restoration;
+import io.lockstep.node.datadir.backup.ReadProgressListener;
+import io.lockstep.node.datadir.restore.BackupRestorer;
 import io.lockstep.node.embedded.EmbeddedCluster;
 import io.lockstep.proto.archive.LogSegment;
-import io.lockstep.proto.time.Times;
+import io.lockstep.proto.time.TimestampFormat;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
@@ -77,7 +77,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Timeout(300)
 final class ArchiveTest {
     private static final ByteString ALL = ByteString.copyFrom(new byte[1]);
-    private static final Duration PATIENCE = Duration.ofSeconds(90);
+    private static final Duration TIMEOUT = Duration.ofSeconds(90);
 
     @TempDir
     Path temp;
@@ -107,7 +107,7 @@ final class ArchiveTest {
                 .limits(limits)
                 .build());
         started.push(node);
-        await().atMost(PATIENCE)
+        await().atMost(TIMEOUT)
                 .ignoreExceptions()
                 .until(() -> node.isLeader() && status(node).getFeatureLevel() == 4);
         return node;
@@ -142,7 +142,7 @@ final class ArchiveTest {
                 .setKey(bytes(key))
                 .setValue(bytes(value))
                 .build();
-        return await().atMost(PATIENCE)
+        return await().atMost(TIMEOUT)
                 .pollDelay(Duration.ZERO)
                 .pollInSameThread()
                 .ignoreExceptions()
@@ -165,45 +165,45 @@ final class ArchiveTest {
 
     private long archivedNow() {
         long millis = now();
-        await().atMost(PATIENCE)
-                .until(() -> store.stretches().stream().anyMatch(stretch -> stretch.endMillis() >= millis));
-        return store.stretchesAt(millis).isEmpty() ? archivedNow() : millis;
+        await().atMost(TIMEOUT)
+                .until(() -> store.restorableRanges().stream().anyMatch(range -> range.endMillis() >= millis));
+        return store.restorableRangesAt(millis).isEmpty() ? archivedNow() : millis;
     }
 
-    private Archive open() throws IOException {
-        return Archive.in(Vault.open(store.url, settings.keyFile(), false));
+    private ArchiveReader open() throws IOException {
+        return ArchiveReader.in(EncryptingStore.open(store.url, settings.keyFile(), false));
     }
 
-    private Replay restore(long millis, String run) throws IOException {
-        try (Archive archive = open()) {
-            return archive.restore(Moment.time(millis), run, temp, ReadListener.NONE);
+    private ReplayedState restore(long millis, String run) throws IOException {
+        try (ArchiveReader archive = open()) {
+            return archive.restore(RestoreTarget.time(millis), run, temp, ReadProgressListener.NONE);
         }
     }
 
-    private static List<String> keysOf(Replay replay) {
+    private static List<String> keysOf(ReplayedState replay) {
         return replay.page(ALL, ALL).stream()
                 .map(key -> key.getKey().toStringUtf8() + "=" + key.getValue().toStringUtf8())
                 .toList();
     }
 
     private List<String> keysAt(long millis) throws IOException {
-        try (Replay replay = restore(millis, "")) {
+        try (ReplayedState replay = restore(millis, "")) {
             return keysOf(replay);
         }
     }
 
-    private List<String> keysAt(Archive archive, Moment moment, String run) throws IOException {
-        try (Replay replay = archive.restore(moment, run, temp, ReadListener.NONE)) {
+    private List<String> keysAt(ArchiveReader archive, RestoreTarget moment, String run) throws IOException {
+        try (ReplayedState replay = archive.restore(moment, run, temp, ReadProgressListener.NONE)) {
             return keysOf(replay);
         }
     }
 
     private void verify() throws IOException {
-        try (Archive archive = open()) {
-            assertThat(archive.planner().coverage(Moment.time(0)).holes(Moment.LATEST))
+        try (ArchiveReader archive = open()) {
+            assertThat(archive.planner().coverage(RestoreTarget.time(0)).holes(RestoreTarget.LATEST))
                     .isEmpty();
-            for (Stretch stretch : archive.planner().stretches()) {
-                Verification.of(archive, stretch, temp, ReadListener.NONE);
+            for (RestorableRange range : archive.planner().restorableRanges()) {
+                ArchiveVerifier.of(archive, range, temp, ReadProgressListener.NONE);
             }
         }
     }
@@ -251,7 +251,7 @@ final class ArchiveTest {
     void restore_ofManySegmentsAfterAnOutage_hasEveryAcknowledgedWrite() throws IOException {
         KvNode node = startAndAwaitBase("a");
         store.fails = call -> true;
-        await().atMost(PATIENCE).until(() -> !status(node).getArchiveProblem().isEmpty());
+        await().atMost(TIMEOUT).until(() -> !status(node).getArchiveProblem().isEmpty());
         long revision = 0;
         for (int i = 0; i < 20; i++) {
             revision = put(node, "k", "v".repeat(1 << 20));
@@ -260,10 +260,10 @@ final class ArchiveTest {
         store.fails = call -> false;
         archivedNow();
 
-        try (Replay replay = restore(millis, "")) {
+        try (ReplayedState replay = restore(millis, "")) {
             assertThat(replay.revision()).as("A2").isEqualTo(revision);
         }
-        await().atMost(PATIENCE).until(() -> status(node).getArchiveProblem().isEmpty());
+        await().atMost(TIMEOUT).until(() -> status(node).getArchiveProblem().isEmpty());
     }
 
     @Test
@@ -283,7 +283,7 @@ final class ArchiveTest {
         try {
             // If the log were cut before the archive hangs, there would be a second gap.
             put(node, "k", "first");
-            await().atMost(PATIENCE).until(() -> hanging.get() > 0);
+            await().atMost(TIMEOUT).until(() -> hanging.get() > 0);
             IntStream.range(0, 400).forEach(i -> put(node, "k", "v" + i));
             inGap = now();
             IntStream.range(0, 2000).forEach(i -> put(node, "k", "last"));
@@ -293,15 +293,15 @@ final class ArchiveTest {
 
         assertThat(keysAt(archivedNow())).containsExactly("k=last");
         assertThat(node.term()).as("A4").isEqualTo(term);
-        assertThat(store.stretches()).hasSize(2);
+        assertThat(store.restorableRanges()).hasSize(2);
         assertThat(keysAt(before)).isEmpty();
         assertThatThrownBy(() -> keysAt(inGap))
                 .hasMessageContainingAll("can't restore", "the last good time before it is", "the first after it is");
-        await().atMost(PATIENCE)
+        await().atMost(TIMEOUT)
                 .untilAsserted(
                         () -> assertThat(temp.resolve("a/backup")).as("A4").isEmptyDirectory());
-        try (Archive archive = open()) {
-            assertThat(keysAt(archive, Moment.LATEST, ""))
+        try (ArchiveReader archive = open()) {
+            assertThat(keysAt(archive, RestoreTarget.LATEST, ""))
                     .as("one history, despite the gap")
                     .containsExactly("k=last");
         }
@@ -335,7 +335,7 @@ final class ArchiveTest {
     }
 
     @Test
-    void leaders_overlapAndDie_leaveOneStretchWithEachWriteOnce() throws IOException {
+    void leaders_overlapAndDie_leaveOneRangeWithEachWriteOnce() throws IOException {
         EmbeddedCluster cluster = startThree();
         int first = cluster.awaitLeader();
         CountDownLatch deposed = new CountDownLatch(1);
@@ -349,7 +349,7 @@ final class ArchiveTest {
         long between;
         try {
             put(cluster.node(first), "a", "1");
-            await().atMost(PATIENCE).until(() -> held.get() > 0);
+            await().atMost(TIMEOUT).until(() -> held.get() > 0);
             cluster.isolate(first);
             between = now();
             put(cluster.node((first + 1) % 3), "b", "2");
@@ -357,19 +357,19 @@ final class ArchiveTest {
         } finally {
             deposed.countDown();
         }
-        await().atMost(PATIENCE).until(() -> store.catalog().branches().size() > 1);
+        await().atMost(TIMEOUT).until(() -> store.catalog().branches().size() > 1);
         cluster.heal();
         cluster.recover();
         int second = cluster.awaitLeader();
         cluster.kill(second);
         long revision = put(cluster.node((second + 1) % 3), "c", "3");
 
-        try (Replay replay = restore(archivedNow(), "")) {
+        try (ReplayedState replay = restore(archivedNow(), "")) {
             assertThat(keysOf(replay)).containsExactly("a=1", "b=2", "c=3");
             assertThat(replay.revision()).isEqualTo(revision);
         }
         assertThat(keysAt(between)).containsExactly("a=1");
-        assertThat(store.stretches())
+        assertThat(store.restorableRanges())
                 .singleElement()
                 .satisfies(all -> assertThat(all.bases()).hasSize(1));
         assertThat(requests()).containsOnlyOnce("put a");
@@ -378,12 +378,12 @@ final class ArchiveTest {
 
     private List<String> requests() throws IOException {
         List<String> lines = new ArrayList<>();
-        try (Archive archive = open()) {
+        try (ArchiveReader archive = open()) {
             AuditTrail.read(
                     archive,
-                    archive.planner().excerpts(Moment.time(0), Moment.LATEST, note -> {}),
+                    archive.planner().excerpts(RestoreTarget.time(0), RestoreTarget.LATEST, note -> {}),
                     request -> lines.add(request.action() + " " + request.key().toStringUtf8() + request.subject()),
-                    ReadListener.NONE);
+                    ReadProgressListener.NONE);
         }
         return lines;
     }
@@ -396,7 +396,7 @@ final class ArchiveTest {
         var ignored = KVGrpc.newBlockingStub(node.channel())
                 .put(PutRequest.newBuilder().setKey(bytes("k")).setLease(7).build());
         long alive = now();
-        await().atMost(PATIENCE).until(() -> requests().contains("expire lease 7"));
+        await().atMost(TIMEOUT).until(() -> requests().contains("expire lease 7"));
 
         assertThat(keysAt(alive)).containsExactly("k=");
         assertThat(keysAt(archivedNow())).isEmpty();
@@ -427,16 +427,17 @@ final class ArchiveTest {
         Path backup = temp.resolve("at.db");
         long millis = archivedNow();
         long aheadOfTheClock = 1L << 51;
-        Name later = new Name(Run.first(1, millis + 1, 1, 1), 1, millis + 1, aheadOfTheClock, 0, Name.Kind.BASE);
+        ObjectName later = new ObjectName(
+                LeaderRun.first(1, millis + 1, 1, 1), 1, millis + 1, aheadOfTheClock, 0, ObjectName.Kind.BASE);
         store.objects.put(later.toString(), new byte[0]);
-        try (Replay replay = restore(millis, "");
+        try (ReplayedState replay = restore(millis, "");
                 OutputStream out = Files.newOutputStream(backup)) {
             assertThat(replay.hash().hash()).as("A1").isEqualTo(hash);
             replay.writeTo(out);
         }
 
-        HostPort peer = new HostPort("127.0.0.1", SparePorts.take(), false);
-        new Restoration("n", temp.resolve("b"), Map.of("n", peer), "t", 0, false, false).from(backup);
+        HostPort peer = new HostPort("127.0.0.1", TestPortAllocator.take(), false);
+        new BackupRestorer("n", temp.resolve("b"), Map.of("n", peer), "t", 0, false, false).from(backup);
         KvNode restored = KvNode.start(NodeConfig.embedded(temp.resolve("b"))
                 .memberOf("n", Map.of("n", peer.url()), "t")
                 .build());
@@ -453,7 +454,7 @@ final class ArchiveTest {
     }
 
     @Test
-    void disk_setBack_beginsANewChain_evenWithAnEntryOfTheSameIndexAndTerm() throws IOException {
+    void disk_rolledBack_beginsANewChain_evenWithAnEntryOfTheSameIndexAndTerm() throws IOException {
         startAndAwaitBase("a").close();
         copy("a", "image");
         KvNode node = start("a");
@@ -461,36 +462,38 @@ final class ArchiveTest {
         long before = archivedNow();
         node.close();
         store.fails = call -> true;
-        KvNode setBack = start("image");
-        IntStream.range(0, 3).forEach(i -> put(setBack, "other", "" + i));
+        KvNode rolledBack = start("image");
+        IntStream.range(0, 3).forEach(i -> put(rolledBack, "other", "" + i));
         store.fails = call -> false;
 
         assertThat(keysAt(archivedNow())).as("A1").containsExactly("other=2");
         assertThat(keysAt(before)).containsExactly("k=lost");
 
-        setBack.close();
-        String run = store.stretches().get(0).last().run().idText();
+        rolledBack.close();
+        String run = store.restorableRanges().get(0).last().run().idText();
         for (boolean isOfRelease040 : List.of(false, true)) {
             if (isOfRelease040) {
                 rewriteSegments(segment -> segment.clearHistory().clearHistoryNumber());
             }
-            try (Archive archive = open()) {
-                assertThatThrownBy(() -> keysAt(archive, Moment.LATEST, ""))
+            try (ArchiveReader archive = open()) {
+                assertThatThrownBy(() -> keysAt(archive, RestoreTarget.LATEST, ""))
                         .hasMessageContainingAll("holds several histories", "--at latest --run " + run);
-                assertThat(keysAt(archive, Moment.LATEST, run)).containsExactly("k=lost");
+                assertThat(keysAt(archive, RestoreTarget.LATEST, run)).containsExactly("k=lost");
             }
         }
     }
 
     private void rewriteSegments(Consumer<LogSegment.Builder> change) throws IOException {
-        try (Vault vault = Vault.open(store.url, Optional.empty(), false)) {
+        try (EncryptingStore archiveStore = EncryptingStore.open(store.url, Optional.empty(), false)) {
             for (String name : List.copyOf(store.objects.keySet())) {
                 if (name.endsWith(".segment")) {
-                    LogSegment.Builder segment = LogSegment.parseFrom(vault.get(name)).toBuilder();
+                    LogSegment.Builder segment = LogSegment.parseFrom(archiveStore.get(name)).toBuilder();
                     change.accept(segment);
                     store.objects.put(
                             name,
-                            vault.seal(name, segment.build().toByteString()).bytes());
+                            archiveStore
+                                    .seal(name, segment.build().toByteString())
+                                    .bytes());
                 }
             }
         }
@@ -507,11 +510,13 @@ final class ArchiveTest {
                 .forEach(Futures::getUnchecked);
         archivedNow();
 
-        try (Archive archive = open()) {
+        try (ArchiveReader archive = open()) {
             for (int revision : List.of(1, 100, 101, 102, 201)) {
-                assertThat(keysAt(archive, Moment.revision(revision), "")).hasSize(revision - 1);
+                assertThat(keysAt(archive, RestoreTarget.revision(revision), ""))
+                        .hasSize(revision - 1);
             }
-            assertThatThrownBy(() -> keysAt(archive, Moment.revision(202), "")).hasMessageContaining("(revision 201)");
+            assertThatThrownBy(() -> keysAt(archive, RestoreTarget.revision(202), ""))
+                    .hasMessageContaining("(revision 201)");
         }
     }
 
@@ -525,11 +530,11 @@ final class ArchiveTest {
         Files.copy(temp.resolve("a/EMBEDDED"), temp.resolve("wiped/EMBEDDED"));
         startAndAwaitBase("wiped");
 
-        try (Archive archive = open()) {
-            assertThatThrownBy(() -> keysAt(archive, Moment.LATEST, ""))
+        try (ArchiveReader archive = open()) {
+            assertThatThrownBy(() -> keysAt(archive, RestoreTarget.LATEST, ""))
                     .hasMessageContainingAll("several histories", "(revision 2)", "(revision 1)");
             assertThat(keysAt(Math.min(
-                            before, archive.planner().stretches().get(0).endMillis())))
+                            before, archive.planner().restorableRanges().get(0).endMillis())))
                     .as("a stop archives the last write")
                     .containsExactly("k=v");
         }
@@ -539,21 +544,21 @@ final class ArchiveTest {
     void twoClusters_writeAtOnce_areListedUntilARunIsChosen() throws IOException {
         put(startAndAwaitBase("a"), "k", "a");
         put(start("b"), "k", "b");
-        await().atMost(PATIENCE)
-                .until(() -> store.stretches().stream()
+        await().atMost(TIMEOUT)
+                .until(() -> store.restorableRanges().stream()
                                 .map(each -> each.first().run().chain())
                                 .distinct()
                                 .count()
                         == 2);
         long millis = now();
-        await().atMost(PATIENCE).until(() -> store.stretchesAt(millis).size() == 2);
-        List<String> runs = store.stretchesAt(millis).stream()
+        await().atMost(TIMEOUT).until(() -> store.restorableRangesAt(millis).size() == 2);
+        List<String> runs = store.restorableRangesAt(millis).stream()
                 .map(way -> way.last().run().idText())
                 .toList();
 
         assertThatThrownBy(() -> keysAt(millis))
                 .hasMessageContainingAll("--run " + runs.get(0), "--run " + runs.get(1));
-        try (Replay replay = restore(millis, runs.get(1))) {
+        try (ReplayedState replay = restore(millis, runs.get(1))) {
             assertThat(keysOf(replay)).containsExactly("k=b");
         }
     }
@@ -566,13 +571,13 @@ final class ArchiveTest {
         archivedNow();
         assertThat(keysAt(archivedNow())).containsExactly("k=v");
 
-        store.objects.remove(store.stretches().get(0).segments().get(1).toString());
+        store.objects.remove(store.restorableRanges().get(0).segments().get(1).toString());
 
         assertThat(keysAt(archivedNow())).containsExactly("k=v");
-        try (Archive archive = open()) {
+        try (ArchiveReader archive = open()) {
             assertThat(archive.planner()
-                            .plan(Moment.LATEST, "", note -> {})
-                            .way()
+                            .plan(RestoreTarget.LATEST, "", note -> {})
+                            .range()
                             .first())
                     .as("found without a replay")
                     .isEqualTo(store.catalog().bases().get(1));
@@ -593,14 +598,13 @@ final class ArchiveTest {
         };
         try {
             store.objects.clear();
-            await().atMost(PATIENCE)
-                    .until(() -> status(node).getArchiveProblem().contains("lost objects"));
+            await().atMost(TIMEOUT).until(() -> status(node).getArchiveProblem().contains("lost objects"));
         } finally {
             reported.countDown();
         }
 
         assertThat(keysAt(archivedNow())).containsExactly("k=v");
-        await().atMost(PATIENCE).until(() -> status(node).getArchiveProblem().isEmpty());
+        await().atMost(TIMEOUT).until(() -> status(node).getArchiveProblem().isEmpty());
     }
 
     @Test
@@ -626,20 +630,20 @@ final class ArchiveTest {
                 .upkeep(Upkeep.DEFAULT.withArchive(settings))
                 .start();
         started.push(cluster);
-        await().atMost(PATIENCE)
-                .until(() -> store.stretches().stream()
+        await().atMost(TIMEOUT)
+                .until(() -> store.restorableRanges().stream()
                         .anyMatch(way -> way.segments().size() > 1));
         int leader = cluster.awaitLeader();
         KvNode last = cluster.node(leader);
         put(last, "k", "v");
         cluster.kill((leader + 1) % 3);
         cluster.kill((leader + 2) % 3);
-        await().atMost(PATIENCE).during(Duration.ofMillis(500)).until(() -> !last.isLeader());
+        await().atMost(TIMEOUT).during(Duration.ofMillis(500)).until(() -> !last.isLeader());
 
         last.close();
 
-        try (Archive archive = open()) {
-            assertThat(keysAt(archive, Moment.LATEST, "")).containsExactly("k=v");
+        try (ArchiveReader archive = open()) {
+            assertThat(keysAt(archive, RestoreTarget.LATEST, "")).containsExactly("k=v");
         }
     }
 
@@ -652,8 +656,7 @@ final class ArchiveTest {
 
         for (String sameOrOtherCluster : List.of("a", "b")) {
             KvNode node = start(sameOrOtherCluster, Upkeep.DEFAULT.withArchive(withoutKey));
-            await().atMost(PATIENCE)
-                    .until(() -> status(node).getArchiveProblem().contains("--archive-key-file"));
+            await().atMost(TIMEOUT).until(() -> status(node).getArchiveProblem().contains("--archive-key-file"));
             node.close();
         }
 
@@ -671,13 +674,13 @@ final class ArchiveTest {
         settings = settings.withKeyFile(Files.writeString(temp.resolve("newer"), "02".repeat(32)));
         try (KvNode node = start("a")) {
             put(node, "k", "late");
-            await().atMost(PATIENCE).until(() -> store.stretches().size() == 2);
+            await().atMost(TIMEOUT).until(() -> store.restorableRanges().size() == 2);
             archivedNow();
         }
         settings = settings.withKeyFile(older);
 
-        try (Archive archive = open()) {
-            assertThatThrownBy(() -> keysAt(archive, Moment.LATEST, ""))
+        try (ArchiveReader archive = open()) {
+            assertThatThrownBy(() -> keysAt(archive, RestoreTarget.LATEST, ""))
                     .hasMessageContaining("may be the only one, but it is encrypted");
         }
     }
@@ -688,12 +691,12 @@ final class ArchiveTest {
         KvNode node = startAndAwaitBase("a");
         put(node, "k", "good");
         archivedNow();
-        Name good = store.stretches().get(0).last();
+        ObjectName good = store.restorableRanges().get(0).last();
         put(node, "k", "later");
         archivedNow();
         long end = archivedNow();
         node.close();
-        Name next = store.stretches().get(0).segments().stream()
+        ObjectName next = store.restorableRanges().get(0).segments().stream()
                 .filter(name -> name.number() == good.number() + 1)
                 .findAny()
                 .orElseThrow();
@@ -704,12 +707,12 @@ final class ArchiveTest {
         }
 
         assertThatThrownBy(() -> keysAt(end), "A3")
-                .hasMessageContaining("the last good time before it is " + Times.of(good.millis()));
-        assertThatThrownBy(this::verify).hasMessageContaining(Times.of(good.millis()));
+                .hasMessageContaining("the last good time before it is " + TimestampFormat.of(good.millis()));
+        assertThatThrownBy(this::verify).hasMessageContaining(TimestampFormat.of(good.millis()));
         assertThat(keysAt(good.millis())).containsExactly("k=good");
-        try (Archive archive = open()) {
-            assertThatThrownBy(() -> keysAt(archive, Moment.LATEST, ""), "A3")
-                    .hasMessageContaining(Times.of(good.millis()));
+        try (ArchiveReader archive = open()) {
+            assertThatThrownBy(() -> keysAt(archive, RestoreTarget.LATEST, ""), "A3")
+                    .hasMessageContaining(TimestampFormat.of(good.millis()));
         }
     }
 
@@ -720,9 +723,9 @@ final class ArchiveTest {
         startAndAwaitBase("b").close();
         store.objects.keySet().removeIf(name -> name.endsWith(".base") && !older.contains(name));
 
-        try (Archive archive = open()) {
+        try (ArchiveReader archive = open()) {
 
-            assertThatThrownBy(() -> keysAt(archive, Moment.LATEST, ""))
+            assertThatThrownBy(() -> keysAt(archive, RestoreTarget.LATEST, ""))
                     .hasMessageContaining("a base or a segment for that is missing");
         }
     }
@@ -732,7 +735,7 @@ final class ArchiveTest {
         KvNode node = startAndAwaitBase("a");
         put(node, "k", "v");
         store.fails = call -> true;
-        await().atMost(PATIENCE).until(() -> !status(node).getArchiveProblem().isEmpty());
+        await().atMost(TIMEOUT).until(() -> !status(node).getArchiveProblem().isEmpty());
         store.objects.clear();
         store.fails = call -> false;
 
@@ -747,8 +750,8 @@ final class ArchiveTest {
         startAndAwaitBase("a").close();
         store.objects.keySet().removeIf(name -> name.endsWith(".segment"));
 
-        try (Archive archive = open()) {
-            assertThat(keysAt(archive, Moment.LATEST, "")).containsExactly("k=v");
+        try (ArchiveReader archive = open()) {
+            assertThat(keysAt(archive, RestoreTarget.LATEST, "")).containsExactly("k=v");
         }
         put(start("a"), "k", "w");
         assertThat(keysAt(archivedNow())).containsExactly("k=w");
@@ -758,13 +761,18 @@ final class ArchiveTest {
     void retention_deletesOnlyOwnExpiredObjects_andARefusalStopsNoArchiving() throws IOException {
         KvNode node = startAndAwaitBase("a");
         node.close();
-        Run own = store.catalog().bases().get(0).run();
+        LeaderRun own = store.catalog().bases().get(0).run();
         long longAgo = Instant.now().minus(Duration.ofDays(30)).toEpochMilli();
-        Name expired =
-                new Name(Run.first(own.clusterId(), longAgo, own.timeline(), 1), 1, longAgo, 1, 0, Name.Kind.BASE);
-        Name needed = new Name(expired.run(), 2, longAgo + 1, 1, 0, Name.Kind.BASE);
-        Name foreign =
-                new Name(Run.first(own.clusterId(), longAgo, own.timeline() + 1, 2), 1, longAgo, 1, 0, Name.Kind.BASE);
+        ObjectName expired = new ObjectName(
+                LeaderRun.first(own.clusterId(), longAgo, own.timeline(), 1), 1, longAgo, 1, 0, ObjectName.Kind.BASE);
+        ObjectName needed = new ObjectName(expired.run(), 2, longAgo + 1, 1, 0, ObjectName.Kind.BASE);
+        ObjectName foreign = new ObjectName(
+                LeaderRun.first(own.clusterId(), longAgo, own.timeline() + 1, 2),
+                1,
+                longAgo,
+                1,
+                0,
+                ObjectName.Kind.BASE);
         Stream.of(expired, needed, foreign).forEach(name -> store.objects.put(name.toString(), new byte[0]));
 
         for (boolean refuses : List.of(true, false)) {
@@ -772,7 +780,7 @@ final class ArchiveTest {
             store.fails = call -> call.startsWith("delete") && asked.incrementAndGet() > 0 && refuses;
             store.objects.keySet().removeIf(name -> name.endsWith(".segment")); // so that a base is due
             KvNode again = start("a");
-            await().atMost(PATIENCE).until(() -> asked.get() > 0);
+            await().atMost(TIMEOUT).until(() -> asked.get() > 0);
             archivedNow();
             again.close();
             assertThat(store.objects.containsKey(expired.toString())).isEqualTo(refuses);
@@ -807,14 +815,14 @@ final class ArchiveTest {
         put(node, "k", "1");
         archivedNow();
         node.close();
-        Name first = store.catalog().bases().get(0);
+        ObjectName first = store.catalog().bases().get(0);
         byte[] hidden = store.objects.remove(first.toString());
         KvNode again = startAndAwaitBase("a");
         store.objects.put(first.toString(), hidden);
         put(again, "k", "2");
         long millis = archivedNow();
         verify();
-        Name second = store.catalog().bases().get(1);
+        ObjectName second = store.catalog().bases().get(1);
 
         store.objects.get(second.toString())[20] ^= 1;
         assertThat(keysAt(millis)).containsExactly("k=2");
@@ -822,10 +830,10 @@ final class ArchiveTest {
         again.close();
         MemoryStore other = new MemoryStore();
         KvNode stranger = start("b", Upkeep.DEFAULT.withArchive(ArchiveSettings.at(other.url)));
-        await().atMost(PATIENCE).until(() -> !other.catalog().bases().isEmpty());
+        await().atMost(TIMEOUT).until(() -> !other.catalog().bases().isEmpty());
         stranger.close();
-        try (Vault from = Vault.open(other.url, Optional.empty(), false);
-                Vault to = Vault.open(store.url, Optional.empty(), false)) {
+        try (EncryptingStore from = EncryptingStore.open(other.url, Optional.empty(), false);
+                EncryptingStore to = EncryptingStore.open(store.url, Optional.empty(), false)) {
             store.objects.remove(second.toString());
             to.put(to.seal(
                     second.toString(), from.get(other.catalog().bases().get(0).toString())));
@@ -853,8 +861,8 @@ final class ArchiveTest {
         settings = settings.withKeyFile(temp.resolve("archive.key"));
 
         verify();
-        try (Archive archive = open();
-                Replay replay = archive.restore(Moment.LATEST, "", temp, ReadListener.NONE)) {
+        try (ArchiveReader archive = open();
+                ReplayedState replay = archive.restore(RestoreTarget.LATEST, "", temp, ReadProgressListener.NONE)) {
             assertThat(keysOf(replay)).containsExactly("carts/ada=tea", "visits=5");
             assertThat(replay.hash().hash()).hasToString(Files.readString(temp.resolve("archive.hash")));
         }
@@ -868,8 +876,8 @@ final class ArchiveTest {
             }
         }
 
-        try (Archive archive = open();
-                Replay replay = archive.restore(Moment.LATEST, "", temp, ReadListener.NONE)) {
+        try (ArchiveReader archive = open();
+                ReplayedState replay = archive.restore(RestoreTarget.LATEST, "", temp, ReadProgressListener.NONE)) {
             assertThat(replay.hash().hash()).as("as its member answered").isEqualTo(2_031_564_222);
             assertThat(replay.warnings()).singleElement().asString().contains("passwords");
         }

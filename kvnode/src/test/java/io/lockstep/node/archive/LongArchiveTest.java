@@ -14,9 +14,9 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** What a leader reads of an archive with a segment every ten seconds, and a base each day. */
 final class LongArchiveTest {
     private static final int A_DAY = 8640;
-    private static final Run CHAIN = Run.first(1, 0, 7, 0);
+    private static final LeaderRun CHAIN = LeaderRun.first(1, 0, 7, 0);
 
-    private static final class Computed implements Listing {
+    private static final class Computed implements ObjectLister {
         final long segments;
         final long perRun;
         long calls;
@@ -28,22 +28,23 @@ final class LongArchiveTest {
         }
 
         @Override
-        public List<Run> chains() {
+        public List<LeaderRun> chains() {
             return List.of(CHAIN);
         }
 
         @Override
-        public List<Run> runs(Run chain) {
+        public List<LeaderRun> runs(LeaderRun chain) {
             return IntStream.range(0, (int) (segments / perRun))
-                    .mapToObj(id -> new Run(CHAIN.chain(), 1, id * perRun * 10_000, 7, id))
+                    .mapToObj(id -> new LeaderRun(CHAIN.chain(), 1, id * perRun * 10_000, 7, id))
                     .toList();
         }
 
         @Override
-        public List<Listed> from(Run run, long number, int limit) {
+        public List<Listed> from(LeaderRun run, long number, int limit) {
             assertThat(limit).isLessThanOrEqualTo(PAGE);
             List<Listed> page = LongStream.range(Math.max(number, run.id() * perRun), (run.id() + 1) * perRun)
-                    .mapToObj(at -> new Name(run, at, at * 10_000, at, (int) ((at - 1) / perRun), Name.Kind.SEGMENT))
+                    .mapToObj(at -> new ObjectName(
+                            run, at, at * 10_000, at, (int) ((at - 1) / perRun), ObjectName.Kind.SEGMENT))
                     .flatMap(
                             name -> name.number() % A_DAY == 0 ? Stream.of(name.piece(0, true), name) : Stream.of(name))
                     .limit(limit)
@@ -55,8 +56,8 @@ final class LongArchiveTest {
         }
 
         @Override
-        public List<Listed> after(Name name, int limit) {
-            return name.kind() == Name.Kind.SEGMENT
+        public List<Listed> after(ObjectName name, int limit) {
+            return name.kind() == ObjectName.Kind.SEGMENT
                     ? from(name.run(), name.number() + 1, limit)
                     : from(name.run(), name.number(), 2).subList(1, 2);
         }
@@ -68,10 +69,10 @@ final class LongArchiveTest {
         Computed archive = new Computed(days * A_DAY, daysPerRun * A_DAY);
         long now = Duration.ofDays(days).toMillis();
 
-        Name tip = new Tips(archive, now).of(CHAIN).get(0);
+        ObjectName tip = new ChainTipFinder(archive, now).of(CHAIN).get(0);
 
         assertThat(tip.number()).isEqualTo(days * A_DAY - 1);
-        assertThat(NewestBase.before(tip, 0, archive).orElseThrow().bytesSince())
+        assertThat(NewestBaseBackup.before(tip, 0, archive).orElseThrow().bytesSince())
                 .isEqualTo(A_DAY);
         assertThat(archive.calls).isLessThan(100);
 

@@ -1,8 +1,8 @@
 package io.lockstep.node.archive;
 
-import io.lockstep.node.archive.read.Archive;
+import io.lockstep.node.archive.read.ArchiveReader;
+import io.lockstep.node.archive.store.EncryptingStore;
 import io.lockstep.node.archive.store.Store;
-import io.lockstep.node.archive.store.Vault;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.URI;
@@ -92,15 +92,15 @@ public final class MemoryStore implements Store {
     }
 
     interface Question<T> {
-        T of(Vault vault) throws IOException;
+        T of(EncryptingStore archiveStore) throws IOException;
     }
 
     /** Asks a copy, which neither fails nor counts. */
     <T> T peek(Question<T> question) {
         MemoryStore copy = new MemoryStore();
         copy.objects.putAll(objects);
-        try (Vault vault = Vault.open(copy.url, Optional.empty(), false)) {
-            return question.of(vault);
+        try (EncryptingStore archiveStore = EncryptingStore.open(copy.url, Optional.empty(), false)) {
+            return question.of(archiveStore);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         } finally {
@@ -109,17 +109,17 @@ public final class MemoryStore implements Store {
     }
 
     Catalog catalog() {
-        return peek(vault -> new Catalog(new StoredNames(vault)));
+        return peek(archiveStore -> new Catalog(new StoreObjectLister(archiveStore)));
     }
 
-    List<Stretch> stretches() {
+    List<RestorableRange> restorableRanges() {
         return catalog().bases().isEmpty()
                 ? List.of()
-                : peek(vault -> Archive.in(vault).planner().stretches());
+                : peek(archiveStore -> ArchiveReader.in(archiveStore).planner().restorableRanges());
     }
 
-    List<Stretch> stretchesAt(long millis) {
-        return stretches().stream()
+    List<RestorableRange> restorableRangesAt(long millis) {
+        return restorableRanges().stream()
                 .filter(each -> each.first().millis() <= millis && millis <= each.endMillis())
                 .toList();
     }

@@ -5,8 +5,8 @@ import io.lockstep.node.archive.ModelStore.Stored;
 import io.lockstep.node.archive.ModelStore.Write;
 import io.lockstep.proto.site.History;
 import io.lockstep.proto.site.Timeline;
-import io.lockstep.proto.timeline.Marks;
-import io.lockstep.proto.timeline.Timelines;
+import io.lockstep.proto.timeline.TermIdLists;
+import io.lockstep.proto.timeline.TimelineLists;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -27,12 +27,12 @@ final class ModelCluster {
     /** Whether an operator made it from a backup, or made the one that its disks came from. */
     long restoredMillis;
 
-    private final ModelLife life;
+    private final ModelArchiveHistory life;
     private final ModelStore store;
     private final History.Builder history;
     private long logStart;
-    private Run run;
-    private Name newest;
+    private LeaderRun run;
+    private ObjectName newest;
     private Write archived;
     private RetentionClock clock;
     private long advancedMillis;
@@ -41,7 +41,7 @@ final class ModelCluster {
     /** A copy of the disks. */
     record Image(long id, List<Write> log, History history, long restoredMillis) {}
 
-    ModelCluster(ModelLife life, Image image) {
+    ModelCluster(ModelArchiveHistory life, Image image) {
         this.life = life;
         this.store = life.store;
         this.id = image.id();
@@ -69,7 +69,7 @@ final class ModelCluster {
     }
 
     void elect() {
-        var marks = Marks.begun(history.getMarksList(), life.nextId(), last().revision(), 100);
+        var marks = TermIdLists.appended(history.getMarksList(), life.nextId(), last().revision(), 100);
         history.clearMarks().addAllMarks(marks);
         run = null;
     }
@@ -77,7 +77,7 @@ final class ModelCluster {
     /** The deposed leader finishes one more segment, after its successor has looked. */
     void depose() throws IOException {
         if (run != null) {
-            Name late = segment();
+            ObjectName late = segment();
             store.names.remove(late);
             elect();
             archive();
@@ -94,7 +94,7 @@ final class ModelCluster {
         if (run == null) {
             open();
         }
-        Name segment = segment();
+        ObjectName segment = segment();
         if (Math.abs(wall() - baseMillis) >= DAY) {
             baseMillis = wall();
             store.put(segment.piece(0, true), new Stored(List.of(last()), history.build(), clock, life.now));
@@ -104,19 +104,19 @@ final class ModelCluster {
     }
 
     private void open() throws IOException {
-        run = Run.first(id, wall(), Timelines.newestId(history.getTimelinesList()), life.nextId());
+        run = LeaderRun.first(id, wall(), TimelineLists.newestId(history.getTimelinesList()), life.nextId());
         advancedMillis = life.now;
         clock = null;
-        Tips tips = new Tips(store.names, wall());
-        for (Run chain : tips.chains(id)) {
-            for (Name tip : tips.of(chain)) {
+        ChainTipFinder tips = new ChainTipFinder(store.names, wall());
+        for (LeaderRun chain : tips.chains(id)) {
+            for (ObjectName tip : tips.of(chain)) {
                 Stored segment = store.objects.get(tip);
                 if (segment.last().index() >= logStart && log.contains(segment.last())) {
                     run = run.continuing(chain);
                     newest = tip;
                     archived = segment.last();
                     clock = segment.clock();
-                    baseMillis = NewestBase.before(tip, 0, store.names)
+                    baseMillis = NewestBaseBackup.before(tip, 0, store.names)
                             .map(base -> base.name().millis())
                             .orElse(0L);
                     return;
@@ -125,21 +125,21 @@ final class ModelCluster {
             }
         }
         clock = clock == null ? RetentionClock.at(wall(), RETENTION) : clock;
-        newest = new Name(run, 0, 0, 0, 0, Name.Kind.SEGMENT);
+        newest = new ObjectName(run, 0, 0, 0, 0, ObjectName.Kind.SEGMENT);
         archived = last();
         baseMillis = 0;
     }
 
-    private Name segment() {
+    private ObjectName segment() {
         clock = clock.advanced(life.now - advancedMillis, wall());
         advancedMillis = life.now;
-        newest = new Name(
+        newest = new ObjectName(
                 run,
                 newest.number() + 1,
                 wall(),
                 last().revision(),
                 newest.run().id(),
-                Name.Kind.SEGMENT);
+                ObjectName.Kind.SEGMENT);
         List<Write> entries = List.copyOf(log.subList((int) archived.index(), log.size()));
         archived = last();
         life.writers.put(run, this);

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.lockstep.node.archive.ModelStore.Write;
-import io.lockstep.node.archive.plan.Moment;
-import io.lockstep.node.archive.plan.Planner;
+import io.lockstep.node.archive.plan.RestorePlanner;
+import io.lockstep.node.archive.plan.RestoreTarget;
 import io.lockstep.proto.site.History;
 import io.lockstep.proto.site.Timeline;
 import java.io.IOException;
@@ -19,19 +19,19 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** One run, with one write in each segment, so a segment's number is its revision. Times are in hours, and it is 100 now. */
 final class PlannerTest {
     private static final long HOUR = Duration.ofHours(1).toMillis();
-    private static final Run RUN = Run.first(1, 0, 7, 1);
+    private static final LeaderRun RUN = LeaderRun.first(1, 0, 7, 1);
 
     private final ModelStore store = new ModelStore();
     private final List<String> notes = new ArrayList<>();
 
     /** @param hours the time of each segment. A star adds a base, and a dash is a lost segment */
-    private Planner archive(String hours) throws IOException {
+    private RestorePlanner archive(String hours) throws IOException {
         Write last = new Write(0, 0, 0, 0, 0);
         for (String word : hours.split(" ", -1)) {
             long number = last.index() + 1;
             long millis = word.equals("-") ? 0 : Long.parseLong(word.replace("*", "")) * HOUR;
             Write next = new Write(0, number, number, 0, millis);
-            Name name = new Name(RUN, number, millis, number, RUN.id(), Name.Kind.SEGMENT);
+            ObjectName name = new ObjectName(RUN, number, millis, number, RUN.id(), ObjectName.Kind.SEGMENT);
             ModelStore.Stored stored =
                     new ModelStore.Stored(List.of(last, next), History.getDefaultInstance(), null, 0);
             if (millis > 0) {
@@ -42,22 +42,22 @@ final class PlannerTest {
             }
             last = next;
         }
-        return new Planner(new Catalog(store.names), store, 100 * HOUR);
+        return new RestorePlanner(new Catalog(store.names), store, 100 * HOUR);
     }
 
-    private static Moment hour(long hour) {
-        return Moment.time(hour * HOUR);
+    private static RestoreTarget hour(long hour) {
+        return RestoreTarget.time(hour * HOUR);
     }
 
-    private long restore(Planner planner, Moment moment) throws IOException {
+    private long restore(RestorePlanner planner, RestoreTarget moment) throws IOException {
         return store.follow(planner.plan(moment, "", notes::add)).orElseThrow().revision();
     }
 
     @Test
     void clock_onceAhead_cutsNoLaterRestore() throws IOException {
-        Planner planner = archive("1* 2 9000* 4 5 7");
+        RestorePlanner planner = archive("1* 2 9000* 4 5 7");
 
-        assertThat(restore(planner, Moment.LATEST)).isEqualTo(6);
+        assertThat(restore(planner, RestoreTarget.LATEST)).isEqualTo(6);
         assertThat(restore(planner, hour(6))).isEqualTo(5);
         assertThat(notes).singleElement().asString().contains("passed over");
         assertThat(planner.warnings()).singleElement().asString().contains("the time falls");
@@ -65,10 +65,10 @@ final class PlannerTest {
 
     @Test
     void time_passedTwice_isRefusedWithRevisions_andTheAuditTrailHasBoth() throws IOException {
-        Planner planner = archive("1* 2 9 4 5 7 10");
+        RestorePlanner planner = archive("1* 2 9 4 5 7 10");
 
         assertThatThrownBy(() -> restore(planner, hour(6))).hasMessageContainingAll("--at 2 (", "--at 5 (");
-        assertThat(restore(planner, Moment.revision(5))).isEqualTo(5);
+        assertThat(restore(planner, RestoreTarget.revision(5))).isEqualTo(5);
         assertThat(planner.excerpts(hour(6), hour(6), notes::add))
                 .extracting(each -> each.afterIndex() + "-" + each.lastIndex())
                 .containsExactly("2-5");
@@ -76,8 +76,8 @@ final class PlannerTest {
 
     /** Adds the chain of a cluster that began empty, with one segment and its base. */
     private void install(int timeline, long hour, long revision, Timeline... later) {
-        Run run = Run.first(1, hour * HOUR, timeline, (int) hour);
-        Name name = new Name(run, 1, hour * HOUR, revision, 0, Name.Kind.SEGMENT);
+        LeaderRun run = LeaderRun.first(1, hour * HOUR, timeline, (int) hour);
+        ObjectName name = new ObjectName(run, 1, hour * HOUR, revision, 0, ObjectName.Kind.SEGMENT);
         History history = History.newBuilder()
                 .addTimelines(Timeline.newBuilder().setId(timeline))
                 .addAllTimelines(List.of(later))
@@ -90,11 +90,11 @@ final class PlannerTest {
     }
 
     private long latest() throws IOException {
-        return restore(new Planner(new Catalog(store.names), store, 100 * HOUR), Moment.LATEST);
+        return restore(new RestorePlanner(new Catalog(store.names), store, 100 * HOUR), RestoreTarget.LATEST);
     }
 
     @Test
-    void clusterWithoutKeys_isNoRivalOfALaterOne_butOfAnEarlierOne() throws IOException {
+    void clusterWithoutKeys_competesWithAnEarlierOne_butNotWithALaterOne() throws IOException {
         install(1, 1, 1);
         install(2, 2, 9);
         assertThat(latest()).isEqualTo(9);
@@ -104,7 +104,7 @@ final class PlannerTest {
     }
 
     @Test
-    void reinstallation_leftByARecovery_isNoRival_unlessItContinued() throws IOException {
+    void reinstallation_leftByARecovery_isNoContender_unlessItContinued() throws IOException {
         install(1, 1, 9);
         install(2, 2, 4);
         assertThatThrownBy(this::latest).hasMessageContaining("several histories");

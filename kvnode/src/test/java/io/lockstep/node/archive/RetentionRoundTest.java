@@ -18,8 +18,8 @@ final class RetentionRoundTest {
     private static final long START = 20_000 * DAY;
     private static final Duration WEEK = Duration.ofDays(7);
 
-    private final Names names = new Names();
-    private Run run = Run.first(1, START, 7, 0);
+    private final InMemoryLister names = new InMemoryLister();
+    private LeaderRun run = LeaderRun.first(1, START, 7, 0);
     private RetentionClock clock = RetentionClock.at(START, WEEK);
     private int hour;
 
@@ -27,8 +27,8 @@ final class RetentionRoundTest {
     private void live(int days, long offsetDays) throws IOException {
         for (int end = hour + days * 24; hour < end; ) {
             long wall = START + ++hour * HOUR + offsetDays * DAY;
-            run = Run.first(1, wall, 7, hour).continuing(run);
-            Name segment = names.add(new Name(run, hour, wall, hour, hour - 1, Name.Kind.SEGMENT));
+            run = LeaderRun.first(1, wall, 7, hour).continuing(run);
+            ObjectName segment = names.add(new ObjectName(run, hour, wall, hour, hour - 1, ObjectName.Kind.SEGMENT));
             LogSegment stored = LogSegment.newBuilder()
                     .setRetentionTime(clock.advanced(HOUR, wall).time())
                     .build();
@@ -47,9 +47,10 @@ final class RetentionRoundTest {
     @Test
     void retention_keepsTheWindowADayLonger_andOtherClusters() throws IOException {
         live(20, 0);
-        Name foreign = names.add(new Name(Run.first(2, 0, 7, -1), 1, 1, 1, 0, Name.Kind.BASE));
-        Name former = names.add(new Name(Run.first(1, 0, 8, -2), 1, 1, 1, 0, Name.Kind.BASE));
-        Name beforeAGap = names.add(new Name(Run.first(1, 0, 7, -3), 1, 1, 1, 0, Name.Kind.BASE));
+        ObjectName foreign = names.add(new ObjectName(LeaderRun.first(2, 0, 7, -1), 1, 1, 1, 0, ObjectName.Kind.BASE));
+        ObjectName former = names.add(new ObjectName(LeaderRun.first(1, 0, 8, -2), 1, 1, 1, 0, ObjectName.Kind.BASE));
+        ObjectName beforeAGap =
+                names.add(new ObjectName(LeaderRun.first(1, 0, 7, -3), 1, 1, 1, 0, ObjectName.Kind.BASE));
         live(1, 0);
 
         assertThat(keptDays()).isEqualTo(9);
@@ -81,9 +82,9 @@ final class RetentionRoundTest {
     @Test
     void base_ofADeposedLeader_isNotTheOneThatStays() throws IOException {
         live(8, 0);
-        Run deposed = names.all().get(10).run();
-        Name late = names.add(
-                new Name(deposed, deposed.id() + 1, deposed.startedMillis(), 1, deposed.id(), Name.Kind.SEGMENT));
+        LeaderRun deposed = names.all().get(10).run();
+        ObjectName late = names.add(new ObjectName(
+                deposed, deposed.id() + 1, deposed.startedMillis(), 1, deposed.id(), ObjectName.Kind.SEGMENT));
         names.add(late.piece(0, true));
         long wall = START + 8 * DAY + 20 * HOUR;
 

@@ -62,7 +62,7 @@ final class Connection implements Target, AutoCloseable {
             return LeaseCalls.ask(
                     LeaseGrpc.newStub(channel).withDeadlineAfter(DEADLINE_SECONDS, TimeUnit.SECONDS), request);
         }
-        return UpkeepCalls.ask(channel, request, DEADLINE_SECONDS)
+        return MaintenanceCalls.ask(channel, request, DEADLINE_SECONDS)
                 .orElseThrow(() -> new IllegalArgumentException(
                         "no call takes a " + request.getDescriptorForType().getFullName()));
     }

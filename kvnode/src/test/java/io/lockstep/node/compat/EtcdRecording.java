@@ -44,10 +44,10 @@ final class EtcdRecording {
     }
 
     static ServerProcess start(Path binary) {
-        return (ServerProcess) Place.startIn(place -> {
+        return (ServerProcess) ServerLocation.startIn(location -> {
             List<String> command = new ArrayList<>(List.of(binary.toString()));
-            command.addAll(place.flags());
-            return ServerProcess.launch("etcd", place, command);
+            command.addAll(location.flags());
+            return ServerProcess.launch("etcd", location, command);
         });
     }
 
@@ -73,7 +73,7 @@ final class EtcdRecording {
             etcd.process().destroyForcibly().waitFor();
             Path member = folder.resolve("killed/member");
             copyLog(
-                    etcd.place().directory().resolve("data/member/wal"),
+                    etcd.location().directory().resolve("data/member/wal"),
                     Files.createDirectories(member.resolve("wal")));
             byte[] snapshot = Files.readAllBytes(folder.resolve("snapshot.db"));
             Files.write(

@@ -45,11 +45,11 @@ final class EtcdServer {
     /** Starts a single etcd. It does not fsync: the oracle only has to answer, not to survive. */
     static Server start(Path binary) {
         String label = "etcd " + version(binary);
-        return Place.startIn(place -> {
+        return ServerLocation.startIn(location -> {
             List<String> command = new ArrayList<>(List.of(binary.toString()));
-            command.addAll(place.flags());
+            command.addAll(location.flags());
             command.addAll(List.of("--unsafe-no-fsync", "--log-level", "error"));
-            return ServerProcess.launch(label, place, command);
+            return ServerProcess.launch(label, location, command);
         });
     }
 

@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Test;
 @Tag("cluster")
 @Tag("timing")
 class JetcdLeaseTest {
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
     @Test
     @Tag("full")
@@ -105,12 +105,12 @@ class JetcdLeaseTest {
             public void onCompleted() {}
         });
         // jetcd renews after a third of the TTL, so the lease has outlived it.
-        await().atMost(PATIENCE).until(() -> ttls.size() >= 5);
+        await().atMost(TIMEOUT).until(() -> ttls.size() >= 5);
         assertThat(ttls).containsOnly(5L);
         assertThat(done(kv.get(bytes("alive"))).getKvs()).hasSize(1);
         assertThat(end).isNotDone();
         keeper.close();
-        await().atMost(PATIENCE)
+        await().atMost(TIMEOUT)
                 .until(() -> done(kv.get(bytes("alive"))).getKvs().isEmpty());
     }
 

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Test;
 /** jetcd locks and elects; first on a real etcd, to see that the test expects the right things. */
 @Tag("cluster")
 class JetcdLockTest {
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
     @Test
     @Tag("full")
@@ -63,7 +63,7 @@ class JetcdLockTest {
 
         CompletableFuture<ByteSequence> waiting = locks.lock(name, second).thenApply(held -> held.getKey());
         ByteSequence next = bytes("lock/" + Long.toHexString(second));
-        await().atMost(PATIENCE).until(() -> done(kv.get(next)).getCount() == 1);
+        await().atMost(TIMEOUT).until(() -> done(kv.get(next)).getCount() == 1);
         assertThat(waiting).isNotDone();
         long before = done(kv.get(key)).getHeader().getRevision();
         assertThat(done(locks.unlock(key)).getHeader().getRevision()).isEqualTo(before + 1);
@@ -86,12 +86,12 @@ class JetcdLockTest {
         CompletableFuture<?> waiting = locks.lock(bytes("ends"), second);
         // Two calls that are under way together may queue in either order.
         ByteSequence queued = bytes("ends/" + Long.toHexString(second));
-        await().atMost(PATIENCE).until(() -> done(kv.get(queued)).getCount() == 1);
+        await().atMost(TIMEOUT).until(() -> done(kv.get(queued)).getCount() == 1);
         CompletableFuture<?> last = locks.lock(bytes("ends"), third);
         done(leases.revoke(second));
         done(leases.revoke(first));
         done(last);
-        await().atMost(PATIENCE).until(waiting::isCompletedExceptionally);
+        await().atMost(TIMEOUT).until(waiting::isCompletedExceptionally);
     }
 
     private static void elections(Election elections, Lease leases) throws Exception {
@@ -149,14 +149,14 @@ class JetcdLockTest {
         long first = done(leases.grant(60)).getID();
         long second = done(leases.grant(60)).getID();
         LeaderKey leader = done(elections.campaign(name, first, bytes("a1"))).getLeader();
-        await().atMost(PATIENCE).until(() -> seen.contains("a1"));
+        await().atMost(TIMEOUT).until(() -> seen.contains("a1"));
         done(elections.proclaim(leader, bytes("a2")));
         done(elections.proclaim(leader, bytes("a3")));
-        await().atMost(PATIENCE).until(() -> seen.contains("a3"));
+        await().atMost(TIMEOUT).until(() -> seen.contains("a3"));
         CompletableFuture<CampaignResponse> next = elections.campaign(name, second, bytes("b1"));
         done(leases.revoke(first));
         done(next);
-        await().atMost(PATIENCE).until(() -> seen.contains("b1"));
+        await().atMost(TIMEOUT).until(() -> seen.contains("b1"));
         assertThat(seen).containsExactly("a1", "a2", "a3", "b1");
     }
 

@@ -35,7 +35,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** jetcd over TLS, as a user by certificate or password, and for maintenance. */
 @Tag("cluster")
 class JetcdSecuredTest {
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
     @TempDir
     Path directory;
@@ -96,7 +96,7 @@ class JetcdSecuredTest {
                 assertThat(done(leases.timeToLive(lease, io.etcd.jetcd.options.LeaseOption.DEFAULT))
                                 .getTTL())
                         .isBetween(1L, 60L);
-                await().atMost(PATIENCE).until(() -> {
+                await().atMost(TIMEOUT).until(() -> {
                     done(ann.getKVClient().put(bytes("a1"), bytes("v")));
                     return seen.contains("v");
                 });
@@ -138,7 +138,7 @@ class JetcdSecuredTest {
             done(maintenance.defragmentMember(target));
             for (int other = 0; other < cluster.size(); other++) {
                 String member = cluster.endpoint(other);
-                await().atMost(PATIENCE)
+                await().atMost(TIMEOUT)
                         .until(() -> done(maintenance.statusMember(member))
                                         .getHeader()
                                         .getRevision()
@@ -163,7 +163,7 @@ class JetcdSecuredTest {
 
     /** Only the leader does it, and on a busy machine that may be another one by now: then that one is asked. */
     private static void moveLeader(EmbeddedCluster cluster) {
-        await().atMost(PATIENCE)
+        await().atMost(TIMEOUT)
                 .ignoreExceptionsInstanceOf(ExecutionException.class)
                 .until(() -> {
                     int leader = cluster.awaitLeader();

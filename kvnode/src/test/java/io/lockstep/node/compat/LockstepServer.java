@@ -9,9 +9,9 @@ import java.util.Map;
 import picocli.CommandLine;
 
 /** Our own server, started with etcd's flags. It runs in this JVM: the first seconds of one of its own cost more than most of these tests. */
-record LockstepServer(KvNode node, Place place) implements Server {
+record LockstepServer(KvNode node, ServerLocation location) implements Server {
     static Server start() {
-        return Place.startIn(place -> new LockstepServer(node(place.flags()), place));
+        return ServerLocation.startIn(location -> new LockstepServer(node(location.flags()), location));
     }
 
     private static KvNode node(List<String> arguments) {
@@ -29,12 +29,12 @@ record LockstepServer(KvNode node, Place place) implements Server {
 
     @Override
     public int clientPort() {
-        return place.clientPort();
+        return location.clientPort();
     }
 
     @Override
     public void close() {
         node.close();
-        place.remove();
+        location.remove();
     }
 }

@@ -54,7 +54,7 @@ class RestoreFromEtcdTest {
     @ValueSource(strings = {"OLD_ETCDCTL_BIN", "ETCD_BIN"})
     void snapshotAndDirectory_ofAKilledEtcd_haveAllThatItAcknowledged(String variable) throws Exception {
         try (ServerProcess etcd = EtcdRecording.start(etcd(variable))) {
-            Path directory = etcd.place().directory().resolve("data");
+            Path directory = etcd.location().directory().resolve("data");
             ManagedChannel channel = EtcdRecording.connect(etcd);
             try {
                 EtcdSample sample = new EtcdSample(channel);

@@ -5,7 +5,7 @@ import static org.awaitility.Awaitility.await;
 import io.lockstep.node.KvNode;
 import io.lockstep.node.config.HostPort;
 import io.lockstep.node.config.NodeConfig;
-import io.lockstep.node.datadir.restore.Restoration;
+import io.lockstep.node.datadir.restore.BackupRestorer;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -16,9 +16,9 @@ import java.util.Map;
 final class RestoredMember {
     private RestoredMember() {}
 
-    static Restoration into(Path directory, boolean skipDigest, HostPort... source) {
+    static BackupRestorer into(Path directory, boolean skipDigest, HostPort... source) {
         Map<String, HostPort> cluster = Map.of("default", new HostPort("127.0.0.1", 2380, false));
-        return new Restoration("default", directory, cluster, "token", 0, false, skipDigest, List.of(source));
+        return new BackupRestorer("default", directory, cluster, "token", 0, false, skipDigest, List.of(source));
     }
 
     static KvNode from(Path data, Path directory, HostPort... source) throws IOException {

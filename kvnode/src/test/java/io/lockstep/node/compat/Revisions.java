@@ -45,7 +45,7 @@ final class Revisions {
             return answer;
         }
         return new Answer.Given(rewriteLongs(
-                withoutIdentity(UpkeepCalls.comparable(given.message())),
+                withoutIdentity(MaintenanceCalls.comparable(given.message())),
                 (field, value) -> REVISION_FIELDS.contains(field.getName()) && value > 0 ? value - base : value));
     }
 

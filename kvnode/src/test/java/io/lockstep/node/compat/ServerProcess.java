@@ -10,31 +10,31 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 /** A server in a process of its own; closing it kills the process by its pid. */
-record ServerProcess(String label, Process process, Place place, Thread killAtExit) implements Server {
+record ServerProcess(String label, Process process, ServerLocation location, Thread killAtExit) implements Server {
     private static final int LOG_TAIL_LINES = 30;
 
-    static ServerProcess launch(String label, Place place, List<String> command) {
+    static ServerProcess launch(String label, ServerLocation location, List<String> command) {
         try {
             Process process = new ProcessBuilder(command)
-                    .directory(place.directory().toFile())
+                    .directory(location.directory().toFile())
                     .redirectErrorStream(true)
-                    .redirectOutput(log(place).toFile())
+                    .redirectOutput(log(location).toFile())
                     .start();
             Thread killAtExit = new Thread(process::destroyForcibly);
             Runtime.getRuntime().addShutdownHook(killAtExit);
-            return new ServerProcess(label, process, place, killAtExit);
+            return new ServerProcess(label, process, location, killAtExit);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
     }
 
-    private static Path log(Place place) {
-        return place.directory().resolve("log");
+    private static Path log(ServerLocation location) {
+        return location.directory().resolve("log");
     }
 
     @Override
     public int clientPort() {
-        return place.clientPort();
+        return location.clientPort();
     }
 
     @Override
@@ -46,7 +46,7 @@ record ServerProcess(String label, Process process, Place place, Thread killAtEx
     }
 
     private String logTail() {
-        try (Stream<String> lines = Files.lines(log(place), StandardCharsets.ISO_8859_1)) {
+        try (Stream<String> lines = Files.lines(log(location), StandardCharsets.ISO_8859_1)) {
             List<String> all = lines.toList();
             return String.join("\n", all.subList(Math.max(0, all.size() - LOG_TAIL_LINES), all.size()));
         } catch (IOException e) {
@@ -63,6 +63,6 @@ record ServerProcess(String label, Process process, Place place, Thread killAtEx
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
-        place.remove();
+        location.remove();
     }
 }

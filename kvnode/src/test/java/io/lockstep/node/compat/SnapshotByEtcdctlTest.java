@@ -7,10 +7,10 @@ import com.google.protobuf.ByteString;
 import io.lockstep.api.KVGrpc;
 import io.lockstep.api.RangeRequest;
 import io.lockstep.node.KvNode;
-import io.lockstep.node.boot.ports.SparePorts;
+import io.lockstep.node.boot.ports.TestPortAllocator;
 import io.lockstep.node.config.HostPort;
 import io.lockstep.node.config.NodeConfig;
-import io.lockstep.node.datadir.restore.Restoration;
+import io.lockstep.node.datadir.restore.BackupRestorer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -27,7 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("cluster")
 @Tag("full")
 class SnapshotByEtcdctlTest {
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
     @TempDir
     Path temp;
@@ -53,13 +53,13 @@ class SnapshotByEtcdctlTest {
         Map<String, HostPort> peers = new LinkedHashMap<>();
         Map<String, String> urls = new LinkedHashMap<>();
         for (String name : List.of("r1", "r2", "r3")) {
-            peers.put(name, new HostPort("127.0.0.1", SparePorts.take(), false));
+            peers.put(name, new HostPort("127.0.0.1", TestPortAllocator.take(), false));
             urls.put(name, peers.get(name).url());
         }
         List<KvNode> nodes = new ArrayList<>();
         try {
             for (String name : peers.keySet()) {
-                new Restoration(name, temp.resolve(name), peers, "restored", 0, false, false).from(file);
+                new BackupRestorer(name, temp.resolve(name), peers, "restored", 0, false, false).from(file);
             }
             for (String name : peers.keySet()) {
                 nodes.add(KvNode.start(NodeConfig.embedded(temp.resolve(name))
@@ -67,7 +67,7 @@ class SnapshotByEtcdctlTest {
                         .clientUrls()
                         .build()));
             }
-            await().atMost(PATIENCE).until(() -> nodes.stream().allMatch(node -> node.leaderId() != 0));
+            await().atMost(TIMEOUT).until(() -> nodes.stream().allMatch(node -> node.leaderId() != 0));
             for (KvNode node : nodes) {
                 assertThat(KVGrpc.newBlockingStub(node.channel())
                                 .withDeadlineAfter(10, TimeUnit.SECONDS)

@@ -36,7 +36,7 @@ final class StepGenerator {
     private final KeySpace keys;
     private final TxnGenerator txns;
     private final Optional<LeaseRequests> leases;
-    private final Optional<UpkeepRequests> upkeep;
+    private final Optional<MaintenanceRequests> upkeep;
     /** Every run begins with a compaction to its base. */
     private final Set<Long> compactions = new HashSet<>(Set.of(0L));
 
@@ -48,7 +48,7 @@ final class StepGenerator {
         keys = new KeySpace(random);
         txns = new TxnGenerator(random, keys, this);
         leases = kind == Kind.LEASES ? Optional.of(new LeaseRequests(random)) : Optional.empty();
-        upkeep = kind == Kind.UPKEEP ? Optional.of(new UpkeepRequests(random)) : Optional.empty();
+        upkeep = kind == Kind.UPKEEP ? Optional.of(new MaintenanceRequests(random)) : Optional.empty();
     }
 
     /** Keys, transactions, compaction; leases only as a mistake. */
@@ -77,7 +77,7 @@ final class StepGenerator {
         return ofKeys();
     }
 
-    private Message nextOf(UpkeepRequests operators) {
+    private Message nextOf(MaintenanceRequests operators) {
         if (operators.isNext()) {
             return operators.next();
         } else if (chance(0.2)) {

@@ -17,7 +17,7 @@ import io.lockstep.node.config.NodeConfig;
 import io.lockstep.node.datadir.backup.BackupException;
 import io.lockstep.node.datadir.backup.EtcdLogWriter;
 import io.lockstep.node.datadir.backup.EtcdSamples;
-import io.lockstep.node.datadir.directory.StoppedMember;
+import io.lockstep.node.datadir.directory.OfflineMemberState;
 import io.lockstep.node.datadir.restore.BackupCommands;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -145,7 +145,7 @@ class StoredByEtcdTest {
 
     @Test
     void save_fromEtcdsDirectory_namesTheRestore() {
-        assertThatThrownBy(() -> StoppedMember.read(killed, temp))
+        assertThatThrownBy(() -> OfflineMemberState.read(killed, temp))
                 .hasMessageContaining("kv snapshot restore " + killed);
     }
 

@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
 /** One stream of watches on one server, and what it said, with revisions counted from a base. */
 final class WatchRecorder implements AutoCloseable {
     /** etcd leaves a question about progress unanswered while one watch of the stream is behind: then it is asked again. */
-    private static final Duration PATIENCE = Duration.ofMillis(60);
+    private static final Duration TIMEOUT = Duration.ofMillis(60);
 
     private static final Duration AT_MOST = Duration.ofSeconds(20);
 
@@ -123,7 +123,7 @@ final class WatchRecorder implements AutoCloseable {
                 call.sendMessage(WatchRequest.newBuilder()
                         .setProgressRequest(WatchProgressRequest.getDefaultInstance())
                         .build());
-                if (awaitFor(PATIENCE, () -> told > before) && toldUpTo >= base + revision) {
+                if (awaitFor(TIMEOUT, () -> told > before) && toldUpTo >= base + revision) {
                     return;
                 }
                 if (System.nanoTime() > deadline) {

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.lockstep.node.config.etcd.EtcdSettings;
-import io.lockstep.node.config.etcd.Fate;
+import io.lockstep.node.config.etcd.SettingTreatment;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -103,12 +103,12 @@ class EtcdSettingsTest {
 
     private static String row(EtcdSettings.Row row) {
         String fate;
-        if (row.fate() instanceof Fate.Renamed renamed) {
+        if (row.treatment() instanceof SettingTreatment.Renamed renamed) {
             fate = "works | the same as `--" + renamed.setting() + "`";
-        } else if (row.fate() instanceof Fate.Refused refused) {
+        } else if (row.treatment() instanceof SettingTreatment.Refused refused) {
             fate = "refused | " + refused.advice();
         } else {
-            fate = "ignored | " + ((Fate.Ignored) row.fate()).why();
+            fate = "ignored | " + ((SettingTreatment.Ignored) row.treatment()).why();
         }
         return row.names().stream().collect(Collectors.joining("`, `", "| `", "` | ")) + fate + " |\n";
     }
@@ -118,17 +118,17 @@ class EtcdSettingsTest {
         for (EtcdSettings.Row row : EtcdSettings.rows()) {
             for (String name : row.names()) {
                 String variable = "ETCD_" + name.toUpperCase(Locale.ROOT).replace('-', '_');
-                check(row.fate(), "--" + name, () -> flags("--" + name + "=x"));
-                check(row.fate(), variable, () -> parse(Map.of(variable, "x")));
-                check(row.fate(), name, () -> file(name + ": x"));
+                check(row.treatment(), "--" + name, () -> flags("--" + name + "=x"));
+                check(row.treatment(), variable, () -> parse(Map.of(variable, "x")));
+                check(row.treatment(), name, () -> file(name + ": x"));
             }
         }
     }
 
-    private void check(Fate fate, String written, ThrowingCallable start) {
-        if (fate instanceof Fate.Renamed renamed) {
+    private void check(SettingTreatment treatment, String written, ThrowingCallable start) {
+        if (treatment instanceof SettingTreatment.Renamed renamed) {
             assertThatThrownBy(start).hasMessageStartingWith("--" + renamed.setting() + ": \"x\" is not");
-        } else if (fate instanceof Fate.Refused refused) {
+        } else if (treatment instanceof SettingTreatment.Refused refused) {
             assertThatThrownBy(start)
                     .hasMessageContaining(written.replace("--", ""))
                     .hasMessageEndingWith(refused.advice());

@@ -168,7 +168,7 @@ class NodeFlagsTest {
     }
 
     @Test
-    void founding_sameMembersAndToken_agreeOnIds() {
+    void bootstrap_sameMembersAndToken_agreeOnIds() {
         HostPort a = HostPort.parse("x", "http://127.0.0.1:1");
         HostPort b = HostPort.parse("x", "http://127.0.0.1:2");
         Founding one = Founding.of(Map.of("a", a, "b", b), "t");

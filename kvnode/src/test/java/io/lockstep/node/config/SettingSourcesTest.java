@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatNoException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.lockstep.node.config.file.SettingsText;
+import io.lockstep.node.config.file.SettingsFileDecoder;
 import java.io.IOException;
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
@@ -199,7 +199,7 @@ class SettingSourcesTest {
     void file_madeToTakeAllMemory_isRefusedAtOnce() {
         assertThatThrownBy(() -> file("a: &a [x, x]", "b: &b [*a, *a]", "name: [*b, *b]"))
                 .hasMessageContaining("line 2 refers to another one (*a)");
-        byte[] large = new byte[SettingsText.MAX_BYTES + 1];
+        byte[] large = new byte[SettingsFileDecoder.MAX_BYTES + 1];
         Arrays.fill(large, (byte) '#');
         assertThatThrownBy(() -> file(large)).hasMessageContaining("is larger than 1048576 bytes");
         assertThatThrownBy(() -> file("name: " + "[".repeat(100_000))).isInstanceOf(ConfigException.class);

@@ -44,7 +44,7 @@ class SrvDiscoveryTest {
             try (SrvServer server = new SrvServer(Map.of("_etcd-server-blue._tcp.example.test", records))) {
                 for (String name : List.of("a", "b")) {
                     nodes.start(config(
-                            new DnsRecords(server.url()),
+                            new DnsSrvResolver(server.url()),
                             name,
                             port(nodes.url(name)),
                             "--discovery-srv-name=blue",
@@ -84,7 +84,7 @@ class SrvDiscoveryTest {
     @Test
     void domain_thatIsAUrl_isRefused() throws IOException {
         try (SrvServer server = new SrvServer(Map.of())) {
-            assertThatThrownBy(() -> new DnsRecords(server.url()).of(server.url() + "/x"))
+            assertThatThrownBy(() -> new DnsSrvResolver(server.url()).of(server.url() + "/x"))
                     .hasMessageContaining("is not a DNS name");
         }
     }

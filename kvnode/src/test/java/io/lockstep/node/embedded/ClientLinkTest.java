@@ -91,10 +91,12 @@ class ClientLinkTest {
         link.cut();
         List<Socket> sockets = new ArrayList<>();
         try {
-            for (int i = 0; i <= Relay.MAX_CONNECTIONS; i++) {
+            for (int i = 0; i <= PausableTcpProxy.MAX_CONNECTIONS; i++) {
                 sockets.add(socketTo(link));
             }
-            assertThat(sockets.get(Relay.MAX_CONNECTIONS).getInputStream().read())
+            assertThat(sockets.get(PausableTcpProxy.MAX_CONNECTIONS)
+                            .getInputStream()
+                            .read())
                     .isEqualTo(-1);
         } finally {
             for (Socket socket : sockets) {

@@ -16,10 +16,10 @@ import io.lockstep.api.MaintenanceGrpc;
 import io.lockstep.api.PutRequest;
 import io.lockstep.api.RangeRequest;
 import io.lockstep.node.KvNode;
-import io.lockstep.node.datadir.directory.StoppedMember;
-import io.lockstep.node.datadir.restore.RestorationTest;
+import io.lockstep.node.datadir.directory.OfflineMemberState;
+import io.lockstep.node.datadir.restore.BackupRestorerTest;
 import io.lockstep.node.raft.snapshot.SnapshotFiles;
-import io.lockstep.node.state.storage.Tables;
+import io.lockstep.node.state.storage.SstVerifier;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.file.Files;
@@ -37,7 +37,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** A disk changes a byte in a table. No copy is made of that, and the member does not stay healthy. */
 @Tag("cluster")
 public class DamagedTableTest {
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
     @TempDir
     Path temp;
@@ -95,7 +95,7 @@ public class DamagedTableTest {
     }
 
     private static void awaitCorrupt(KvNode node) {
-        await().atMost(PATIENCE)
+        await().atMost(TIMEOUT)
                 .ignoreExceptions()
                 .untilAsserted(() -> assertThat(alarms(node.channel()))
                         .containsExactly(AlarmMember.newBuilder()
@@ -112,30 +112,30 @@ public class DamagedTableTest {
             fill(cluster.channel(leader));
             flip(directory(cluster, leader).resolve("state"));
 
-            assertThatThrownBy(() -> RestorationTest.save(cluster.channel(leader), temp.resolve("bad.db")))
+            assertThatThrownBy(() -> BackupRestorerTest.save(cluster.channel(leader), temp.resolve("bad.db")))
                     .hasMessageStartingWith("DATA_LOSS: lockstep: this member's files are damaged");
 
             awaitCorrupt(cluster.node(leader));
-            await().atMost(PATIENCE).until(() -> cluster.leader().orElse(leader) != leader);
-            await().atMost(PATIENCE).ignoreExceptions().untilAsserted(() -> put(other, 10));
+            await().atMost(TIMEOUT).until(() -> cluster.leader().orElse(leader) != leader);
+            await().atMost(TIMEOUT).ignoreExceptions().untilAsserted(() -> put(other, 10));
             assertThat(alarms(other)).isEmpty();
-            assertThat(RestorationTest.save(other, temp.resolve("good.db"))).isNotEmptyFile();
+            assertThat(BackupRestorerTest.save(other, temp.resolve("good.db"))).isNotEmptyFile();
         }
     }
 
     @Test
-    void damage_foundByARead_outlastsARestart_untilTheFileIsSoundAgain() throws IOException {
+    void damage_foundByARead_outlastsARestart_untilTheFileIsHealthyAgain() throws IOException {
         try (EmbeddedCluster cluster = EmbeddedCluster.start(1)) {
             Path directory = directory(cluster, 0);
             fill(cluster.channel(0));
             cluster.stop(0);
             flip(directory.resolve("state"));
-            assertThatThrownBy(() -> StoppedMember.read(directory, temp))
+            assertThatThrownBy(() -> OfflineMemberState.read(directory, temp))
                     .hasMessageContainingAll("is damaged", ".sst", "another member");
 
             cluster.restart(0);
             RangeRequest.Builder keys = RangeRequest.newBuilder().setKey(ByteString.copyFromUtf8("k0"));
-            await().atMost(PATIENCE)
+            await().atMost(TIMEOUT)
                     .ignoreExceptions()
                     .until(() -> alarms(cluster.channel(0)).isEmpty());
             assertThatThrownBy(() -> kv(cluster.channel(0))
@@ -153,7 +153,7 @@ public class DamagedTableTest {
             cluster.stop(0);
             flip(directory.resolve("state"));
             cluster.restart(0);
-            await().atMost(PATIENCE)
+            await().atMost(TIMEOUT)
                     .ignoreExceptions()
                     .until(() -> alarms(cluster.channel(0)).isEmpty());
         }
@@ -165,17 +165,17 @@ public class DamagedTableTest {
             fill(cluster.channel(0));
             cluster.stop(0);
             Path database = directory(cluster, 0).resolve("state/db-1");
-            Tables.verify(database);
+            SstVerifier.verify(database);
             flipIn(database.resolve(
                     Files.readString(database.resolve("CURRENT")).strip()));
-            assertThatThrownBy(() -> Tables.verify(database)).isInstanceOf(Tables.Damaged.class);
+            assertThatThrownBy(() -> SstVerifier.verify(database)).isInstanceOf(SstVerifier.Damaged.class);
         }
     }
 
     @Test
     void newMember_ofALeaderWithADamagedTable_refusesItsSnapshot_andTheLeaderFindsOut() throws IOException {
         try (EmbeddedCluster cluster = EmbeddedCluster.start(1);
-                Newcomers newcomers = new Newcomers(cluster)) {
+                JoiningNodes joiningNodes = new JoiningNodes(cluster)) {
             // The damage is in history, which nothing else reads.
             fill(cluster.channel(0));
             kv(cluster.channel(0))
@@ -186,15 +186,15 @@ public class DamagedTableTest {
             maintenance(cluster.channel(0)).defragment(DefragmentRequest.getDefaultInstance());
             flip(directory(cluster, 0).resolve("state"));
 
-            Newcomers.add(cluster.channel(0), newcomers.newPeerUrl("n2"), true);
-            newcomers.start("n2");
+            JoiningNodes.add(cluster.channel(0), joiningNodes.newPeerUrl("n2"), true);
+            joiningNodes.start("n2");
 
             awaitCorrupt(cluster.node(0));
-            Path snapshots = newcomers.directory("n2").resolve("raft/snapshot");
+            Path snapshots = joiningNodes.directory("n2").resolve("raft/snapshot");
             await().during(Duration.ofSeconds(2))
-                    .atMost(PATIENCE)
+                    .atMost(TIMEOUT)
                     .until(() -> SnapshotFiles.newestIn(snapshots).isEmpty());
-            assertThat(newcomers.fatals).isEmpty();
+            assertThat(joiningNodes.fatals).isEmpty();
         }
     }
 }

@@ -32,11 +32,11 @@ class DefragmentationTest {
     @Test
     void defragmentation_alsoFreesTheTablesThatTheSnapshotLinks() throws IOException {
         try (EmbeddedCluster cluster = EmbeddedCluster.start(1);
-                Newcomers newcomers = new Newcomers(cluster)) {
+                JoiningNodes joiningNodes = new JoiningNodes(cluster)) {
             Path snapshots = cluster.directory().resolve("n1/raft/snapshot");
             DamagedTableTest.fill(cluster.channel(0));
-            Newcomers.add(cluster.channel(0), newcomers.newPeerUrl("n2"), true);
-            newcomers.start("n2"); // it needs a snapshot
+            JoiningNodes.add(cluster.channel(0), joiningNodes.newPeerUrl("n2"), true);
+            joiningNodes.start("n2"); // it needs a snapshot
             await().atMost(TIMEOUT).ignoreExceptions().until(() -> tableBytes(snapshots) > 200_000);
             KVGrpc.KVBlockingStub kv = KVGrpc.newBlockingStub(cluster.channel(0));
             DeleteRangeRequest all = DeleteRangeRequest.newBuilder()

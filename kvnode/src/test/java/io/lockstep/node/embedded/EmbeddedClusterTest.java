@@ -40,7 +40,7 @@ import org.junit.jupiter.api.Test;
 /** Faults on three real nodes. */
 @Tag("cluster")
 class EmbeddedClusterTest {
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
     private static EmbeddedCluster cluster;
 
@@ -66,7 +66,7 @@ class EmbeddedClusterTest {
     }
 
     private static int awaitOtherLeader(int old) {
-        return await().atMost(PATIENCE)
+        return await().atMost(TIMEOUT)
                 .pollInterval(Duration.ofMillis(10))
                 .until(() -> cluster.leader().orElse(old), leader -> leader != old);
     }
@@ -164,7 +164,7 @@ class EmbeddedClusterTest {
         assertThat(get(old, "cut")).isEqualTo("before");
         cluster.isolate(old);
         int leader = awaitOtherLeader(old);
-        cluster.awaitReady(PATIENCE);
+        cluster.awaitReady(TIMEOUT);
         put(leader, "cut", "after");
 
         assertThatThrownBy(() -> Calls.get(cluster.channel(old), "cut"))
@@ -173,7 +173,7 @@ class EmbeddedClusterTest {
         assertThat(Calls.staleGet(cluster.channel(old), "cut")).isEqualTo("before");
 
         cluster.heal();
-        await().atMost(PATIENCE)
+        await().atMost(TIMEOUT)
                 .untilAsserted(() ->
                         assertThat(Calls.staleGet(cluster.channel(old), "cut")).isEqualTo("after"));
         assertThat(get(old, "cut")).isEqualTo("after");
@@ -197,7 +197,7 @@ class EmbeddedClusterTest {
     void put_noLeaderForMoreThanAnElection_isWrittenOnceTheMajorityIsBack() throws Exception {
         int old = cluster.awaitLeader();
         cluster.isolate(old);
-        await().atMost(PATIENCE).until(() -> cluster.node(old).leaderId() == 0);
+        await().atMost(TIMEOUT).until(() -> cluster.node(old).leaderId() == 0);
         CompletableFuture<Long> put =
                 CompletableFuture.supplyAsync(() -> Calls.put(cluster.channel(old), "patient", "1"));
         await().pollDelay(Duration.ofSeconds(1)).until(() -> !put.isDone());
@@ -230,7 +230,7 @@ class EmbeddedClusterTest {
         assertThatThrownBy(() -> Calls.get(cluster.channel(0), "twice")).hasMessageContaining("etcdserver: no leader");
 
         cluster.isolate(2); // replaces both cuts
-        cluster.awaitReady(PATIENCE);
+        cluster.awaitReady(TIMEOUT);
         assertThat(Calls.get(cluster.channel(0), "twice")).isEqualTo("kept");
     }
 
@@ -251,12 +251,12 @@ class EmbeddedClusterTest {
     void partition_minorityAndMajority_onlyTheMajorityWrites() {
         cluster.partition(Set.of(0), Set.of(1, 2));
         cluster.awaitLeader();
-        cluster.awaitReady(PATIENCE);
+        cluster.awaitReady(TIMEOUT);
         put(1, "part", "majority");
         assertThatThrownBy(() -> Calls.put(cluster.channel(0), "part", "minority"))
                 .isInstanceOf(StatusRuntimeException.class);
         cluster.heal();
-        cluster.awaitReady(PATIENCE);
+        cluster.awaitReady(TIMEOUT);
         assertThat(get(0, "part")).isEqualTo("majority");
     }
 
@@ -268,14 +268,14 @@ class EmbeddedClusterTest {
         CompletableFuture<String> asleep =
                 CompletableFuture.supplyAsync(() -> Calls.staleGet(cluster.channel(old), "pause"));
         int leader = awaitOtherLeader(old);
-        cluster.awaitReady(PATIENCE);
+        cluster.awaitReady(TIMEOUT);
         put(leader, "pause", "2");
         assertThat(asleep).as("a read of the paused node").isNotDone();
         cluster.resume(old);
-        await().atMost(PATIENCE).until(asleep::isDone);
-        cluster.awaitReady(PATIENCE);
+        await().atMost(TIMEOUT).until(asleep::isDone);
+        cluster.awaitReady(TIMEOUT);
         assertThat(get(old, "pause")).isEqualTo("2");
-        await().atMost(PATIENCE).until(() -> cluster.leader().isPresent());
+        await().atMost(TIMEOUT).until(() -> cluster.leader().isPresent());
     }
 
     @Test
@@ -297,19 +297,19 @@ class EmbeddedClusterTest {
             }
         });
         try {
-            await().atMost(PATIENCE).until(() -> acknowledged.size() > 50);
+            await().atMost(TIMEOUT).until(() -> acknowledged.size() > 50);
             cluster.kill(old);
             int atTheKill = acknowledged.size();
             assertThatThrownBy(() -> Calls.get(cluster.channel(old), "kill/0"))
                     .extracting(e -> Status.fromThrowable(e).getCode())
                     .isEqualTo(Status.Code.UNAVAILABLE);
-            await().atMost(PATIENCE).until(() -> acknowledged.size() > atTheKill + 10);
+            await().atMost(TIMEOUT).until(() -> acknowledged.size() > atTheKill + 10);
         } finally {
             writing.set(false);
         }
         puts.get(120, TimeUnit.SECONDS);
         cluster.restart(old);
-        cluster.awaitReady(PATIENCE);
+        cluster.awaitReady(TIMEOUT);
         for (String key : acknowledged) {
             assertThat(get(old, key)).isEqualTo("x");
         }
@@ -323,7 +323,7 @@ class EmbeddedClusterTest {
         cluster.stop(1);
         put(anotherThan(1), "stop", "2");
         cluster.restart(1);
-        cluster.awaitReady(PATIENCE);
+        cluster.awaitReady(TIMEOUT);
         assertThat(cluster.endpoints()).isEqualTo(before);
         assertThat(get(1, "stop")).isEqualTo("2");
     }

@@ -13,7 +13,7 @@ import java.util.concurrent.TimeUnit;
 
 /** One stream of keep-alives, with plain stubs. */
 final class KeepAliveStream implements AutoCloseable {
-    private static final long PATIENCE_SECONDS = 20;
+    private static final long TIMEOUT_SECONDS = 20;
     /** Behind the last answer: who waits for one need not wait longer. */
     private static final LeaseKeepAliveResponse NO_MORE = LeaseKeepAliveResponse.getDefaultInstance();
 
@@ -52,7 +52,7 @@ final class KeepAliveStream implements AutoCloseable {
 
     LeaseKeepAliveResponse next() {
         try {
-            LeaseKeepAliveResponse answer = answers.poll(PATIENCE_SECONDS, TimeUnit.SECONDS);
+            LeaseKeepAliveResponse answer = answers.poll(TIMEOUT_SECONDS, TimeUnit.SECONDS);
             if (answer == null || answer.equals(NO_MORE)) {
                 throw new AssertionError("no answer; the stream's end: " + end.getNow(Status.OK));
             }
@@ -69,7 +69,7 @@ final class KeepAliveStream implements AutoCloseable {
 
     /** How the stream ends. */
     Status failure() {
-        return end.orTimeout(PATIENCE_SECONDS, TimeUnit.SECONDS).join();
+        return end.orTimeout(TIMEOUT_SECONDS, TimeUnit.SECONDS).join();
     }
 
     @Override

@@ -29,7 +29,7 @@ import org.junit.jupiter.api.Test;
  */
 @Tag("cluster")
 class LeaderElectionOverJsonTest {
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final String KEY = base64("/service/db/leader");
 
     private static EmbeddedCluster cluster;
@@ -109,7 +109,7 @@ class LeaderElectionOverJsonTest {
         CompletableFuture<HttpResponse<Stream<String>>> stream =
                 HTTP.sendAsync(request, HttpResponse.BodyHandlers.ofLines());
         var unused = stream.thenAcceptAsync(answer -> answer.body().forEach(lines::add));
-        await().atMost(PATIENCE).until(() -> lines.stream().anyMatch(line -> line.contains("\"created\":true")));
+        await().atMost(TIMEOUT).until(() -> lines.stream().anyMatch(line -> line.contains("\"created\":true")));
         return lines;
     }
 
@@ -127,7 +127,7 @@ class LeaderElectionOverJsonTest {
         assertThat(take(1, "two", leaseOfTwo)).isFalse();
 
         long begun = System.nanoTime();
-        await().atMost(PATIENCE).pollInterval(Duration.ofMillis(500)).until(() -> {
+        await().atMost(TIMEOUT).pollInterval(Duration.ofMillis(500)).until(() -> {
             assertThat(keepAlive(0, leaseOfOne)).isTrue();
             assertThat(keepAlive(1, leaseOfTwo)).isTrue();
             return System.nanoTime() - begun > Duration.ofSeconds(6).toNanos();
@@ -136,7 +136,7 @@ class LeaderElectionOverJsonTest {
         assertThat(seenByTwo).noneMatch(line -> line.contains("DELETE"));
 
         // The first one is heard of no more.
-        await().atMost(PATIENCE).pollInterval(Duration.ofMillis(500)).until(() -> {
+        await().atMost(TIMEOUT).pollInterval(Duration.ofMillis(500)).until(() -> {
             assertThat(keepAlive(1, leaseOfTwo)).isTrue();
             return seenByTwo.stream().anyMatch(line -> line.contains("DELETE"));
         });
@@ -144,6 +144,6 @@ class LeaderElectionOverJsonTest {
         assertThat(primary(0)).isEqualTo("two");
         assertThat(keepAlive(0, leaseOfOne)).isFalse();
         assertThat(take(0, "one", grant(0))).isFalse();
-        await().atMost(PATIENCE).until(() -> seenByTwo.stream().anyMatch(line -> line.contains(base64("two"))));
+        await().atMost(TIMEOUT).until(() -> seenByTwo.stream().anyMatch(line -> line.contains(base64("two"))));
     }
 }

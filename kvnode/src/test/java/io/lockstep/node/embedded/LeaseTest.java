@@ -30,7 +30,7 @@ import org.junit.jupiter.api.Test;
 /** Leases on three real nodes. */
 @Tag("cluster")
 class LeaseTest {
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
     private static EmbeddedCluster cluster;
 
@@ -91,13 +91,13 @@ class LeaseTest {
         long ttl = granted.getTTL();
         long begun = System.nanoTime();
         try (KeepAliveStream stream = KeepAliveStream.open(cluster.channel(1))) {
-            await().atMost(PATIENCE).pollInterval(Duration.ofMillis(200)).until(() -> {
+            await().atMost(TIMEOUT).pollInterval(Duration.ofMillis(200)).until(() -> {
                 assertThat(stream.once(granted.getID()).getTTL()).isEqualTo(ttl);
                 return System.nanoTime() - begun > TimeUnit.SECONDS.toNanos(3 * ttl);
             });
         }
         assertThat(isThere(2, "alive")).isTrue();
-        await().atMost(PATIENCE).until(() -> !isThere(2, "alive"));
+        await().atMost(TIMEOUT).until(() -> !isThere(2, "alive"));
     }
 
     @Test
@@ -150,22 +150,22 @@ class LeaseTest {
         assertThat(keepAlive(old, granted.getID())).isPositive();
         cluster.pause(old);
         long begun = System.nanoTime();
-        await().atMost(PATIENCE)
+        await().atMost(TIMEOUT)
                 .pollInterval(Duration.ofMillis(20))
                 .until(() -> cluster.leader().orElse(old) != old);
-        await().atMost(PATIENCE).pollInterval(Duration.ofMillis(100)).until(() -> {
+        await().atMost(TIMEOUT).pollInterval(Duration.ofMillis(100)).until(() -> {
             assertThat(keepAlive(another, granted.getID())).isEqualTo(2);
             return System.nanoTime() - begun > TimeUnit.SECONDS.toNanos(4);
         });
         cluster.resume(old);
         long woken = System.nanoTime();
-        await().atMost(PATIENCE).pollInterval(Duration.ofMillis(100)).until(() -> {
+        await().atMost(TIMEOUT).pollInterval(Duration.ofMillis(100)).until(() -> {
             assertThat(keepAlive(another, granted.getID())).isEqualTo(2);
             return System.nanoTime() - woken > TimeUnit.SECONDS.toNanos(3);
         });
         assertThat(isThere(another, "stuck")).isTrue();
         // Its expiry takes a revision, which must not happen during another test.
-        await().atMost(PATIENCE).until(() -> !isThere(another, "stuck"));
+        await().atMost(TIMEOUT).until(() -> !isThere(another, "stuck"));
     }
 
     @Test
@@ -179,7 +179,7 @@ class LeaseTest {
             assertThat(stream.failure().getCode()).isEqualTo(Status.Code.UNAVAILABLE);
         }
         cluster.heal();
-        await().atMost(PATIENCE)
+        await().atMost(TIMEOUT)
                 .untilAsserted(() -> assertThat(keepAlive(left, lease)).isEqualTo(60));
     }
 
@@ -193,7 +193,7 @@ class LeaseTest {
         attach(1, "ends", granted.getID());
         assertThat(timeToLive(2, granted.getID()).getKeysList()).containsExactly(ByteString.copyFromUtf8("ends"));
         assertThat(timeToLive(1, granted.getID()).getGrantedTTL()).isEqualTo(granted.getTTL());
-        await().atMost(PATIENCE).until(() -> !isThere(2, "ends"));
+        await().atMost(TIMEOUT).until(() -> !isThere(2, "ends"));
         assertThat(Duration.ofNanos(System.nanoTime() - begun))
                 .isGreaterThan(Duration.ofSeconds(granted.getTTL()).minusMillis(500));
         LeaseTimeToLiveResponse gone = timeToLive(0, granted.getID());
@@ -239,16 +239,16 @@ class LeaseTest {
         long lease = grant(0, 12).getID();
         attach(0, "survives", lease);
         long begun = System.nanoTime();
-        await().atMost(PATIENCE).until(() -> timeToLive(0, lease).getTTL() <= 9);
+        await().atMost(TIMEOUT).until(() -> timeToLive(0, lease).getTTL() <= 9);
         int old = cluster.awaitLeader();
         cluster.kill(old);
         int another = (old + 1) % 3;
-        await().atMost(PATIENCE)
+        await().atMost(TIMEOUT)
                 .pollInterval(Duration.ofMillis(20))
                 .until(() -> cluster.leader().orElse(old) != old);
         long lived = TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - begun);
         assertThat(timeToLive(another, lease).getTTL()).isCloseTo(12 - lived, within(2L));
-        await().atMost(PATIENCE).until(() -> !isThere(another, "survives"));
+        await().atMost(TIMEOUT).until(() -> !isThere(another, "survives"));
         assertThat(Duration.ofNanos(System.nanoTime() - begun))
                 .isBetween(Duration.ofMillis(11_500), Duration.ofSeconds(17));
     }

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 /** What etcd's tools read of a cluster: the series of its alert rules and dashboard, and the fields of 3.6 and 3.7. */
 @Tag("cluster")
 class LikeEtcdTest {
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
     /** From etcd's {@code contrib/mixin}, and from other dashboards for etcd, with the labels that each selects or groups by. {@code up} is Prometheus' own. */
     private static final List<String> SERIES = List.of(
@@ -69,7 +69,7 @@ class LikeEtcdTest {
 
     private static String page(int node, String path) throws Exception {
         HttpRequest request = HttpRequest.newBuilder(URI.create(cluster.endpoint(node) + path))
-                .timeout(PATIENCE)
+                .timeout(TIMEOUT)
                 .build();
         return HTTP.send(request, HttpResponse.BodyHandlers.ofString()).body();
     }
@@ -88,7 +88,7 @@ class LikeEtcdTest {
     }
 
     private static MaintenanceGrpc.MaintenanceBlockingStub maintenance(int node) {
-        return MaintenanceGrpc.newBlockingStub(cluster.channel(node)).withDeadlineAfter(PATIENCE);
+        return MaintenanceGrpc.newBlockingStub(cluster.channel(node)).withDeadlineAfter(TIMEOUT);
     }
 
     @Test
@@ -99,7 +99,7 @@ class LikeEtcdTest {
 
     @Test
     void series_countWhatHappened() {
-        await().atMost(PATIENCE).untilAsserted(() -> {
+        await().atMost(TIMEOUT).untilAsserted(() -> {
             assertThat(sum("etcd_mvcc_put_total ", 0)).isEqualTo(3);
             assertThat(sum("etcd_debugging_mvcc_keys_total ", 0)).isEqualTo(2);
             assertThat(sum("grpc_server_handling_seconds_count{grpc_method=\"Put\"", 0))
@@ -126,10 +126,10 @@ class LikeEtcdTest {
         double before = sum(failures, 0);
         cluster.kill(2);
         try {
-            await().atMost(PATIENCE).until(() -> sum(failures, 0) > before + 10);
+            await().atMost(TIMEOUT).until(() -> sum(failures, 0) > before + 10);
         } finally {
             cluster.restart(2);
-            cluster.awaitReady(PATIENCE);
+            cluster.awaitReady(TIMEOUT);
         }
     }
 

@@ -24,15 +24,15 @@ class MaxLearnersTest {
                 .build();
         try (KvNode node = KvNode.start(config)) {
             // Refused until the first leader is there.
-            await().atMost(Newcomers.PATIENCE)
+            await().atMost(JoiningNodes.TIMEOUT)
                     .ignoreExceptions()
-                    .until(() -> Newcomers.add(node.channel(), "http://127.0.0.1:61001", true)
+                    .until(() -> JoiningNodes.add(node.channel(), "http://127.0.0.1:61001", true)
                             .getIsLearner());
-            Newcomers.add(node.channel(), "http://127.0.0.1:61002", true);
-            assertThatThrownBy(() -> Newcomers.add(node.channel(), "http://127.0.0.1:61003", true))
+            JoiningNodes.add(node.channel(), "http://127.0.0.1:61002", true);
+            assertThatThrownBy(() -> JoiningNodes.add(node.channel(), "http://127.0.0.1:61003", true))
                     .isInstanceOf(StatusRuntimeException.class)
                     .hasMessage("FAILED_PRECONDITION: etcdserver: too many learner members in cluster");
-            assertThat(Newcomers.list(node.channel()))
+            assertThat(JoiningNodes.list(node.channel()))
                     .extracting(Member::getIsLearner)
                     .containsExactlyInAnyOrder(false, true, true);
         }

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 @Tag("cluster")
 class MemberChangeTest {
     private EmbeddedCluster cluster;
-    private Newcomers newcomers;
+    private JoiningNodes joiningNodes;
 
     /** For a test that waits for elections. */
     private void start() {
@@ -37,13 +37,13 @@ class MemberChangeTest {
         cluster = EmbeddedCluster.builder(3)
                 .timing(Duration.ofMillis(100), electionTimeout)
                 .start();
-        newcomers = new Newcomers(cluster);
-        Newcomers.awaitAllStarted(channel());
+        joiningNodes = new JoiningNodes(cluster);
+        JoiningNodes.awaitAllStarted(channel());
     }
 
     @AfterEach
     void stop() {
-        newcomers.close();
+        joiningNodes.close();
         cluster.close();
     }
 
@@ -64,44 +64,45 @@ class MemberChangeTest {
         cluster.kill(dead);
         int leader = cluster.awaitLeader();
         Channel channel = cluster.channel(leader);
-        Newcomers.remove(channel, deadId);
-        assertThat(Newcomers.list(channel)).hasSize(2).noneMatch(member -> member.getID() == deadId);
+        JoiningNodes.remove(channel, deadId);
+        assertThat(JoiningNodes.list(channel)).hasSize(2).noneMatch(member -> member.getID() == deadId);
 
-        String url = newcomers.newPeerUrl("n4");
-        Member added = Newcomers.add(channel, url, false);
+        String url = joiningNodes.newPeerUrl("n4");
+        Member added = JoiningNodes.add(channel, url, false);
         assertThat(added.getName()).isEmpty();
         assertThat(added.getPeerURLsList()).containsExactly(url);
         assertThat(added.getIsLearner()).isFalse();
         // Not there yet: the majority is still that of the two.
         Calls.put(channel, "while", "2");
-        KvNode joined = newcomers.start("n4");
+        KvNode joined = joiningNodes.start("n4");
         assertThat(joined.memberId()).isEqualTo(added.getID());
-        newcomers.awaitSettled(leader);
-        await().atMost(Newcomers.PATIENCE)
-                .until(() -> !Newcomers.find(channel, added.getID()).getName().isEmpty());
+        joiningNodes.awaitSettled(leader);
+        await().atMost(JoiningNodes.TIMEOUT)
+                .until(() ->
+                        !JoiningNodes.find(channel, added.getID()).getName().isEmpty());
         assertThat(Calls.get(joined.channel(), "before")).isEqualTo("1");
         assertThat(Calls.get(joined.channel(), "while")).isEqualTo("2");
 
         cluster.kill(leader);
         int last = 3 - dead - leader;
-        await().atMost(Newcomers.PATIENCE).ignoreExceptions().until(() -> {
+        await().atMost(JoiningNodes.TIMEOUT).ignoreExceptions().until(() -> {
             Calls.put(joined.channel(), "after", "3");
             return Calls.get(cluster.channel(last), "after").equals("3");
         });
         assertThat(Calls.get(joined.channel(), "before")).isEqualTo("1");
 
-        KvNode wanderer = newcomers.restartFounder(dead);
-        await().atMost(Newcomers.PATIENCE).until(() -> !newcomers.fatals.isEmpty());
-        assertThat(newcomers.fatals)
+        KvNode wanderer = joiningNodes.restartFounder(dead);
+        await().atMost(JoiningNodes.TIMEOUT).until(() -> !joiningNodes.fatals.isEmpty());
+        assertThat(joiningNodes.fatals)
                 .singleElement()
                 .asString()
-                .startsWith("member " + ClusterPlan.name(dead) + " (" + Long.toHexString(wanderer.memberId())
+                .startsWith("member " + StoredClusterPorts.name(dead) + " (" + Long.toHexString(wanderer.memberId())
                         + ") was removed from the cluster " + clusterId(cluster.channel(last)))
                 .contains("kv member add", "may hold writes that the cluster lacks");
     }
 
     private static String clusterId(Channel channel) {
-        return Long.toHexString(Newcomers.members(channel)
+        return Long.toHexString(JoiningNodes.members(channel)
                 .memberList(io.lockstep.api.MemberListRequest.getDefaultInstance())
                 .getHeader()
                 .getClusterId());
@@ -114,20 +115,20 @@ class MemberChangeTest {
         Calls.put(cluster.channel(0), "k", "1");
         int leader = cluster.awaitLeader();
         Channel channel = cluster.channel(leader);
-        String url = newcomers.newPeerUrl("n4");
-        Member added = Newcomers.add(channel, url, true);
+        String url = joiningNodes.newPeerUrl("n4");
+        Member added = JoiningNodes.add(channel, url, true);
         assertThat(added.getIsLearner()).isTrue();
         MemberPromoteRequest promote =
                 MemberPromoteRequest.newBuilder().setID(added.getID()).build();
         assertRefused(
-                () -> Newcomers.members(channel).memberPromote(promote),
+                () -> JoiningNodes.members(channel).memberPromote(promote),
                 "FAILED_PRECONDITION: etcdserver: can only promote a learner member which is in sync with leader");
         assertRefused(
-                () -> Newcomers.add(channel, newcomers.newPeerUrl("n5"), true),
+                () -> JoiningNodes.add(channel, joiningNodes.newPeerUrl("n5"), true),
                 "FAILED_PRECONDITION: etcdserver: too many learner members in cluster");
 
-        KvNode learner = newcomers.start("n4");
-        await().atMost(Newcomers.PATIENCE)
+        KvNode learner = joiningNodes.start("n4");
+        await().atMost(JoiningNodes.TIMEOUT)
                 .until(() -> Calls.staleGet(learner.channel(), "k").equals("1"));
         String refused = "UNAVAILABLE: etcdserver: rpc not supported for learner";
         assertRefused(() -> Calls.get(learner.channel(), "k"), refused);
@@ -143,18 +144,18 @@ class MemberChangeTest {
                 "FAILED_PRECONDITION: etcdserver: bad leader transferee");
 
         int follower = after(leader);
-        await().atMost(Newcomers.PATIENCE).ignoreExceptions().until(() -> {
-            var unused = Newcomers.members(cluster.channel(follower)).memberPromote(promote);
+        await().atMost(JoiningNodes.TIMEOUT).ignoreExceptions().until(() -> {
+            var unused = JoiningNodes.members(cluster.channel(follower)).memberPromote(promote);
             return true;
         });
-        newcomers.awaitSettled(leader);
-        assertThat(Newcomers.find(channel, added.getID()).getIsLearner()).isFalse();
-        await().atMost(Newcomers.PATIENCE)
+        joiningNodes.awaitSettled(leader);
+        assertThat(JoiningNodes.find(channel, added.getID()).getIsLearner()).isFalse();
+        await().atMost(JoiningNodes.TIMEOUT)
                 .ignoreExceptions()
                 .until(() -> Calls.get(learner.channel(), "k").equals("1"));
         Calls.put(learner.channel(), "k", "2");
         assertRefused(
-                () -> Newcomers.members(channel).memberPromote(promote),
+                () -> JoiningNodes.members(channel).memberPromote(promote),
                 "FAILED_PRECONDITION: etcdserver: can only promote a learner member");
     }
 
@@ -165,18 +166,18 @@ class MemberChangeTest {
         int leader = cluster.awaitLeader();
         long id = cluster.node(leader).memberId();
         long term = cluster.node(after(leader)).term();
-        Newcomers.remove(cluster.channel(leader), id);
+        JoiningNodes.remove(cluster.channel(leader), id);
         int other = after(leader);
-        await().atMost(Newcomers.PATIENCE).ignoreExceptions().until(() -> {
+        await().atMost(JoiningNodes.TIMEOUT).ignoreExceptions().until(() -> {
             Calls.put(cluster.channel(other), "k", "1");
-            return Newcomers.list(cluster.channel(other)).size() == 2;
+            return JoiningNodes.list(cluster.channel(other)).size() == 2;
         });
-        newcomers.awaitSettled(other);
+        joiningNodes.awaitSettled(other);
         assertThat(cluster.node(other).term()).isLessThanOrEqualTo(term + 1);
         assertThat(cluster.node(other).leaderId()).isNotEqualTo(id);
         // Told by the others, it closes its ports.
-        await().atMost(Newcomers.PATIENCE)
-                .until(() -> Newcomers.page(cluster.endpoint(leader)).isEmpty());
+        await().atMost(JoiningNodes.TIMEOUT)
+                .until(() -> JoiningNodes.page(cluster.endpoint(leader)).isEmpty());
         assertThat(cluster.node(other).term()).isLessThanOrEqualTo(term + 1);
     }
 
@@ -184,50 +185,50 @@ class MemberChangeTest {
     void changes_thatWouldHurt_areRefusedInEtcdsWords() {
         start();
         Channel channel = channel();
-        List<Member> members = Newcomers.list(channel);
+        List<Member> members = JoiningNodes.list(channel);
         assertRefused(
-                () -> Newcomers.add(channel, "127.0.0.1:2380", false),
+                () -> JoiningNodes.add(channel, "127.0.0.1:2380", false),
                 "INVALID_ARGUMENT: etcdserver: given member URLs are invalid");
         assertRefused(
-                () -> Newcomers.add(channel, members.get(0).getPeerURLs(0), false),
+                () -> JoiningNodes.add(channel, members.get(0).getPeerURLs(0), false),
                 "FAILED_PRECONDITION: etcdserver: Peer URLs already exists");
         assertRefused(
-                () -> Newcomers.add(channel, members.get(0).getPeerURLs(0).replace("http:", "https:"), false),
+                () -> JoiningNodes.add(channel, members.get(0).getPeerURLs(0).replace("http:", "https:"), false),
                 "FAILED_PRECONDITION: etcdserver: Peer URLs already exists");
-        assertRefused(() -> Newcomers.remove(channel, 77), "NOT_FOUND: etcdserver: member not found");
+        assertRefused(() -> JoiningNodes.remove(channel, 77), "NOT_FOUND: etcdserver: member not found");
         assertRefused(
-                () -> Newcomers.members(channel)
+                () -> JoiningNodes.members(channel)
                         .memberPromote(
                                 MemberPromoteRequest.newBuilder().setID(77).build()),
                 "NOT_FOUND: etcdserver: member not found");
         MemberUpdateRequest.Builder update =
                 MemberUpdateRequest.newBuilder().setID(members.get(0).getID());
         assertRefused(
-                () -> Newcomers.members(channel)
+                () -> JoiningNodes.members(channel)
                         .memberUpdate(update.addPeerURLs("http://127.0.0.1:19").build()),
                 "FAILED_PRECONDITION: lockstep: the peer address of a member that has started is its identity:"
                         + " add a member under the new address, then remove this one");
-        var unused = Newcomers.members(channel)
+        var unused = JoiningNodes.members(channel)
                 .memberUpdate(update.clearPeerURLs()
                         .addPeerURLs(members.get(0).getPeerURLs(0))
                         .build());
 
-        Member first = Newcomers.add(channel, newcomers.newPeerUrl("n4"), false);
+        Member first = JoiningNodes.add(channel, joiningNodes.newPeerUrl("n4"), false);
         assertRefused(
-                () -> Newcomers.add(channel, newcomers.newPeerUrl("n5"), false),
+                () -> JoiningNodes.add(channel, joiningNodes.newPeerUrl("n5"), false),
                 "UNAVAILABLE: lockstep: voters change one at a time, and one is still joining or leaving:"
                         + " wait until it has caught up, or remove the one that joins");
-        Newcomers.remove(channel, first.getID());
-        assertThat(Newcomers.list(channel)).hasSize(3);
+        JoiningNodes.remove(channel, first.getID());
+        assertThat(JoiningNodes.list(channel)).hasSize(3);
 
         int leader = cluster.awaitLeader();
         cluster.kill(after(leader));
-        await().atMost(Newcomers.PATIENCE)
+        await().atMost(JoiningNodes.TIMEOUT)
                 .untilAsserted(() -> assertRefused(
-                        () -> Newcomers.add(cluster.channel(leader), newcomers.newPeerUrl("n5"), false),
+                        () -> JoiningNodes.add(cluster.channel(leader), joiningNodes.newPeerUrl("n5"), false),
                         "UNAVAILABLE: etcdserver: unhealthy cluster"));
         assertRefused(
-                () -> Newcomers.remove(
+                () -> JoiningNodes.remove(
                         cluster.channel(leader), cluster.node(leader).memberId()),
                 "UNAVAILABLE: etcdserver: unhealthy cluster");
     }
@@ -236,14 +237,14 @@ class MemberChangeTest {
     void stranger_orOneWhoseDiskWasWiped_isNotLetIn() {
         startWithStableLeader();
         Channel channel = channel();
-        String url = newcomers.newPeerUrl("n4");
-        assertThatThrownBy(() -> newcomers.start("n4"))
+        String url = joiningNodes.newPeerUrl("n4");
+        assertThatThrownBy(() -> joiningNodes.start("n4"))
                 .isInstanceOf(NodeStartException.class)
                 .hasMessageContaining("no member was added under " + url);
-        Newcomers.add(channel, url, false);
-        newcomers.start("n4").close();
-        EmbeddedCluster.delete(newcomers.directory("n4"));
-        assertThatThrownBy(() -> newcomers.start("n4"))
+        JoiningNodes.add(channel, url, false);
+        joiningNodes.start("n4").close();
+        EmbeddedCluster.delete(joiningNodes.directory("n4"));
+        assertThatThrownBy(() -> joiningNodes.start("n4"))
                 .isInstanceOf(NodeStartException.class)
                 .hasMessageContaining("the member has started before with another data directory");
     }
@@ -251,29 +252,29 @@ class MemberChangeTest {
     @Test
     void leaderLostRightAfterAChange_nextOneFinishesIt() {
         start();
-        Member added = Newcomers.add(channel(), newcomers.newPeerUrl("n4"), true);
-        KvNode joined = newcomers.start("n4");
+        Member added = JoiningNodes.add(channel(), joiningNodes.newPeerUrl("n4"), true);
+        KvNode joined = joiningNodes.start("n4");
         crashTheLeader();
-        retry(channel -> Newcomers.members(channel)
+        retry(channel -> JoiningNodes.members(channel)
                 .memberPromote(
                         MemberPromoteRequest.newBuilder().setID(added.getID()).build()));
         crashTheLeader();
-        newcomers.awaitSettled(0);
-        retry(channel -> assertThat(Newcomers.find(channel, added.getID()).getIsLearner())
+        joiningNodes.awaitSettled(0);
+        retry(channel -> assertThat(JoiningNodes.find(channel, added.getID()).getIsLearner())
                 .isFalse());
         // After a crash the others may not have heard of it yet, and it may be the one that leads them.
-        retry(channel -> Newcomers.remove(channel, added.getID()));
+        retry(channel -> JoiningNodes.remove(channel, added.getID()));
         crashTheLeader();
-        retry(channel -> assertThat(Newcomers.list(channel)).hasSize(3));
-        newcomers.awaitSettled(0);
-        await().atMost(Newcomers.PATIENCE).until(() -> !newcomers.fatals.isEmpty());
-        assertThat(newcomers.fatals.peek()).contains("was removed from the cluster");
+        retry(channel -> assertThat(JoiningNodes.list(channel)).hasSize(3));
+        joiningNodes.awaitSettled(0);
+        await().atMost(JoiningNodes.TIMEOUT).until(() -> !joiningNodes.fatals.isEmpty());
+        assertThat(joiningNodes.fatals.peek()).contains("was removed from the cluster");
         assertThat(joined.memberId()).isEqualTo(added.getID());
     }
 
     /** On any of the founders, and again if nobody led. */
     private void retry(Consumer<Channel> call) {
-        await().atMost(Newcomers.PATIENCE).untilAsserted(() -> {
+        await().atMost(JoiningNodes.TIMEOUT).untilAsserted(() -> {
             try {
                 call.accept(cluster.channel(0));
             } catch (StatusRuntimeException e) {
@@ -302,20 +303,20 @@ class MemberChangeTest {
         start();
         Channel channel = cluster.channel(0);
         Calls.put(channel, "k", "1");
-        Newcomers.remove(channel, cluster.node(1).memberId());
-        newcomers.awaitSettled(0);
+        JoiningNodes.remove(channel, cluster.node(1).memberId());
+        joiningNodes.awaitSettled(0);
         // The one that leaves is needed for the majority of its own removal.
-        Newcomers.remove(channel, cluster.node(2).memberId());
-        newcomers.awaitSettled(0);
-        assertThat(Newcomers.list(channel)).hasSize(1);
+        JoiningNodes.remove(channel, cluster.node(2).memberId());
+        joiningNodes.awaitSettled(0);
+        assertThat(JoiningNodes.list(channel)).hasSize(1);
         assertRefused(
-                () -> Newcomers.remove(channel, cluster.node(0).memberId()),
+                () -> JoiningNodes.remove(channel, cluster.node(0).memberId()),
                 "UNKNOWN: etcdserver: re-configuration failed due to not enough started members");
-        Newcomers.add(channel, newcomers.newPeerUrl("n4"), false);
+        JoiningNodes.add(channel, joiningNodes.newPeerUrl("n4"), false);
         Calls.put(channel, "k", "2");
-        KvNode joined = newcomers.start("n4");
-        newcomers.awaitSettled(0);
-        await().atMost(Newcomers.PATIENCE)
+        KvNode joined = joiningNodes.start("n4");
+        joiningNodes.awaitSettled(0);
+        await().atMost(JoiningNodes.TIMEOUT)
                 .ignoreExceptions()
                 .until(() -> Calls.get(joined.channel(), "k").equals("2"));
         Calls.put(joined.channel(), "k", "3");
@@ -329,13 +330,13 @@ class MemberChangeTest {
         int away = after(leader);
         int other = after(away);
         cluster.isolate(away);
-        await().atMost(Newcomers.PATIENCE).until(() -> cluster.node(away).leaderId() == 0);
-        Newcomers.remove(cluster.channel(leader), cluster.node(away).memberId());
-        newcomers.awaitSettled(leader);
+        await().atMost(JoiningNodes.TIMEOUT).until(() -> cluster.node(away).leaderId() == 0);
+        JoiningNodes.remove(cluster.channel(leader), cluster.node(away).memberId());
+        joiningNodes.awaitSettled(leader);
         long term = cluster.node(leader).term();
         cluster.heal();
-        await().atMost(Newcomers.PATIENCE)
-                .until(() -> Newcomers.page(cluster.endpoint(away)).isEmpty());
+        await().atMost(JoiningNodes.TIMEOUT)
+                .until(() -> JoiningNodes.page(cluster.endpoint(away)).isEmpty());
         assertThat(cluster.node(leader).isLeader()).isTrue();
         assertThat(cluster.node(leader).term()).isEqualTo(term);
         assertThat(cluster.node(other).term()).isEqualTo(term);
@@ -348,30 +349,30 @@ class MemberChangeTest {
         int leader = cluster.awaitLeader();
         int behind = after(leader);
         Channel channel = cluster.channel(leader);
-        Newcomers.remove(channel, cluster.node(after(behind)).memberId());
-        newcomers.awaitSettled(leader);
-        Member added = Newcomers.add(channel, newcomers.newPeerUrl("n4"), true);
-        KvNode learner = newcomers.start("n4");
-        newcomers.awaitSettled(leader);
+        JoiningNodes.remove(channel, cluster.node(after(behind)).memberId());
+        joiningNodes.awaitSettled(leader);
+        Member added = JoiningNodes.add(channel, joiningNodes.newPeerUrl("n4"), true);
+        KvNode learner = joiningNodes.start("n4");
+        joiningNodes.awaitSettled(leader);
         Calls.put(channel, "learnt", "1");
-        await().atMost(Newcomers.PATIENCE)
+        await().atMost(JoiningNodes.TIMEOUT)
                 .until(() -> Calls.staleGet(learner.channel(), "learnt").equals("1"));
         learner.close();
-        KvNode promoted = newcomers.start("n4");
-        await().atMost(Newcomers.PATIENCE).ignoreExceptions().until(() -> {
-            var unused = Newcomers.members(channel)
+        KvNode promoted = joiningNodes.start("n4");
+        await().atMost(JoiningNodes.TIMEOUT).ignoreExceptions().until(() -> {
+            var unused = JoiningNodes.members(channel)
                     .memberPromote(MemberPromoteRequest.newBuilder()
                             .setID(added.getID())
                             .build());
             return true;
         });
-        newcomers.awaitSettled(leader);
+        joiningNodes.awaitSettled(leader);
         // Only it and the leader have this: nobody else can be elected.
         cluster.isolate(behind);
         Calls.put(channel, "k", "1");
         cluster.kill(leader);
         cluster.heal();
-        await().atMost(Newcomers.PATIENCE)
+        await().atMost(JoiningNodes.TIMEOUT)
                 .ignoreExceptions()
                 .until(() -> Calls.get(cluster.channel(behind), "k").equals("1"));
         assertThat(promoted.isLeader()).isTrue();
@@ -383,18 +384,18 @@ class MemberChangeTest {
         try (EmbeddedCluster alone = EmbeddedCluster.builder(1)
                         .timing(Duration.ofMillis(100), Duration.ofMillis(1_000))
                         .start();
-                Newcomers later = new Newcomers(alone)) {
+                JoiningNodes later = new JoiningNodes(alone)) {
             Calls.put(alone.channel(0), "k", "1");
-            Newcomers.awaitAllStarted(alone.channel(0));
-            Newcomers.add(alone.channel(0), later.newPeerUrl("n4"), false);
+            JoiningNodes.awaitAllStarted(alone.channel(0));
+            JoiningNodes.add(alone.channel(0), later.newPeerUrl("n4"), false);
             KvNode joined = later.start("n4");
             later.awaitSettled(0);
             alone.kill(0);
-            EmbeddedCluster.delete(later.directory(ClusterPlan.name(0)));
+            EmbeddedCluster.delete(later.directory(StoredClusterPorts.name(0)));
 
             KvNode anew = later.startAsFounder(0);
 
-            await().atMost(Newcomers.PATIENCE).until(() -> !later.fatals.isEmpty());
+            await().atMost(JoiningNodes.TIMEOUT).until(() -> !later.fatals.isEmpty());
             assertThat(later.fatals.peek())
                     .contains("bootstrapped", "a second time", Long.toHexString(joined.memberId()));
             assertThat(anew.isLeader()).isFalse();

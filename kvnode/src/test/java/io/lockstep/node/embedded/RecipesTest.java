@@ -31,7 +31,7 @@ import org.junit.jupiter.api.Test;
 /** What queues for locks and elections do beyond what a real etcd can be compared in; on three nodes. */
 @Tag("cluster")
 class RecipesTest {
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
     private static EmbeddedCluster cluster;
 
@@ -102,7 +102,7 @@ class RecipesTest {
         long second = grant();
         var unused = done(campaign(0, "ends", first));
         ListenableFuture<CampaignResponse> waiting = campaign(1, "ends", second);
-        await().atMost(PATIENCE).until(() -> keysBelow("ends") == 2);
+        await().atMost(TIMEOUT).until(() -> keysBelow("ends") == 2);
         revoke(second);
         revoke(first);
         assertThatThrownBy(() -> done(waiting)).hasMessageContaining("UNKNOWN: mutex: session is expired");
@@ -116,7 +116,7 @@ class RecipesTest {
             leases.add(grant());
             waiting.add(lock(i % 3, "turns", leases.get(i)));
             int queued = i + 1;
-            await().atMost(PATIENCE).until(() -> keysBelow("turns") == queued);
+            await().atMost(TIMEOUT).until(() -> keysBelow("turns") == queued);
         }
         for (int i = 0; i < 9; i++) {
             var unused = done(waiting.get(i));
@@ -131,9 +131,9 @@ class RecipesTest {
         long second = grant();
         var unused = done(lock(0, "leaves", first));
         ListenableFuture<LockResponse> waiting = lock(1, "leaves", second);
-        await().atMost(PATIENCE).until(() -> keysBelow("leaves") == 2);
+        await().atMost(TIMEOUT).until(() -> keysBelow("leaves") == 2);
         waiting.cancel(true);
-        await().atMost(PATIENCE).until(() -> keysBelow("leaves") == 1);
+        await().atMost(TIMEOUT).until(() -> keysBelow("leaves") == 1);
     }
 
     @Test
@@ -143,14 +143,14 @@ class RecipesTest {
         long third = grant();
         var unused = done(lock(0, "again", first));
         ListenableFuture<LockResponse> abandoned = lock(1, "again", second);
-        await().atMost(PATIENCE).until(() -> keysBelow("again") == 2);
+        await().atMost(TIMEOUT).until(() -> keysBelow("again") == 2);
         ListenableFuture<LockResponse> behind = lock(0, "again", third);
-        await().atMost(PATIENCE).until(() -> keysBelow("again") == 3);
+        await().atMost(TIMEOUT).until(() -> keysBelow("again") == 3);
         long before = revision();
         ListenableFuture<LockResponse> repeated = lock(2, "again", second);
-        await().atMost(PATIENCE).until(() -> revision() > before);
+        await().atMost(TIMEOUT).until(() -> revision() > before);
         abandoned.cancel(true);
-        await().atMost(PATIENCE).during(Duration.ofMillis(500)).until(() -> keysBelow("again") == 3);
+        await().atMost(TIMEOUT).during(Duration.ofMillis(500)).until(() -> keysBelow("again") == 3);
         revoke(first);
         assertThat(done(repeated)).isNotNull();
         assertThat(behind).isNotDone();
@@ -166,8 +166,8 @@ class RecipesTest {
             TimeUnit.MILLISECONDS.sleep(i % 10); // at every stage
             late.cancel(true);
         }
-        await().atMost(PATIENCE).until(() -> revision() > before);
-        await().atMost(PATIENCE).during(Duration.ofMillis(300)).until(() -> keysBelow("held") == 1);
+        await().atMost(TIMEOUT).until(() -> revision() > before);
+        await().atMost(TIMEOUT).during(Duration.ofMillis(300)).until(() -> keysBelow("held") == 1);
     }
 
     private static long revision() {
@@ -197,7 +197,7 @@ class RecipesTest {
         LockResponse held = done(lock(0, "long", first));
         ListenableFuture<LockResponse> waiting = lock(1, "long", second);
         long begun = System.nanoTime();
-        await().atMost(PATIENCE).until(() -> System.nanoTime() - begun > TimeUnit.SECONDS.toNanos(9));
+        await().atMost(TIMEOUT).until(() -> System.nanoTime() - begun > TimeUnit.SECONDS.toNanos(9));
         assertThat(waiting).isNotDone();
         revoke(first);
         assertThat(done(waiting).getKey()).isNotEqualTo(held.getKey());

@@ -1,7 +1,7 @@
 package io.lockstep.node.embedded;
 
 import static com.google.protobuf.ByteString.copyFromUtf8;
-import static io.lockstep.node.embedded.SiteCalls.PATIENCE;
+import static io.lockstep.node.embedded.SiteCalls.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -81,7 +81,7 @@ class SharesAcrossSitesTest {
 
     /** Repeats a write until no site is missing, as a client does. */
     private void confirmed(Function<KVGrpc.KVBlockingStub, ResponseHeader> write) {
-        await().atMost(PATIENCE.multipliedBy(3))
+        await().atMost(TIMEOUT.multipliedBy(3))
                 .pollDelay(Duration.ZERO)
                 .until(() -> write.apply(Calls.kv(a.channel(0))).getAckMissingSitesCount() == 0);
     }
@@ -104,7 +104,7 @@ class SharesAcrossSitesTest {
 
         // The newest row of this site now comes from the peer, and is not sent back to it.
         Calls.put(b.channel(0), "carts/bob", "rice");
-        await().atMost(PATIENCE)
+        await().atMost(TIMEOUT)
                 .until(() -> !Calls.get(a.channel(0), "carts/bob").isEmpty());
         for (String key : List.of("carts/nobody", "carts/ada")) {
             confirmed(kv -> kv.deleteRange(DeleteRangeRequest.newBuilder()
@@ -125,7 +125,7 @@ class SharesAcrossSitesTest {
         next.setCursor(shares(a).nextConflicts(next.build()).getCursor()).setWaitMillis(3_000);
 
         cut(false);
-        NextConflictsResponse news = await().atMost(PATIENCE)
+        NextConflictsResponse news = await().atMost(TIMEOUT)
                 .pollDelay(Duration.ZERO)
                 .until(() -> shares(a).nextConflicts(next.build()), answer -> answer.getConflictsCount() > 0);
 
@@ -141,8 +141,7 @@ class SharesAcrossSitesTest {
         versions.forEach(
                 each -> resolve.addReplacesBuilder().setOrigin(each.getOrigin()).setNumber(each.getNumber()));
         assertThat(shares(a).resolve(resolve.build()).getSucceeded()).isTrue();
-        await().atMost(PATIENCE)
-                .until(() -> Calls.get(b.channel(0), "carts/ada").equals("both"));
+        await().atMost(TIMEOUT).until(() -> Calls.get(b.channel(0), "carts/ada").equals("both"));
         assertThat(shares(b)
                         .conflicts(ConflictsRequest.newBuilder().setKey(KEY).build())
                         .getConflictsList())

@@ -304,7 +304,7 @@ class SharesServiceTest {
 
             var unused = write.apply(Calls.kv(as("root", 0)));
 
-            Page page = await().atMost(SiteCalls.PATIENCE)
+            Page page = await().atMost(SiteCalls.TIMEOUT)
                     .until(() -> shares("root", 0).pull(next).getPage(), each -> each.getRowsCount() > 0);
             assertThat(page.getRows(0).getVersions(0).getClockMicros()).isGreaterThan(earlierMillis * 1_000 + 999);
         }

@@ -19,7 +19,7 @@ import java.util.concurrent.TimeUnit;
 
 /** What a person does with the sites of a test. */
 public final class SiteCalls {
-    static final Duration PATIENCE = Duration.ofSeconds(60);
+    static final Duration TIMEOUT = Duration.ofSeconds(60);
 
     private SiteCalls() {}
 
@@ -55,7 +55,7 @@ public final class SiteCalls {
     public static SiteRecord yieldTo(EmbeddedCluster site, EmbeddedCluster successor) {
         YieldSiteRequest request =
                 YieldSiteRequest.newBuilder().setTo(site(successor)).build();
-        return await().atMost(PATIENCE)
+        return await().atMost(TIMEOUT)
                 .pollDelay(Duration.ZERO)
                 .ignoreExceptionsMatching(
                         failure -> String.valueOf(failure.getMessage()).contains(KvError.SITE_NOT_READY.text()))
@@ -75,7 +75,7 @@ public final class SiteCalls {
     }
 
     public static void awaitRole(EmbeddedCluster site, Role role) {
-        await().atMost(PATIENCE)
+        await().atMost(TIMEOUT)
                 .pollInterval(Duration.ofMillis(10))
                 .until(() -> record(site).getRole() == role);
     }
@@ -83,7 +83,7 @@ public final class SiteCalls {
     /** The source knows the site that follows it. */
     static void awaitKnown(EmbeddedCluster source, EmbeddedCluster standby) {
         Site site = site(standby);
-        await().atMost(PATIENCE)
+        await().atMost(TIMEOUT)
                 .pollInterval(Duration.ofMillis(10))
                 .until(() -> record(source).getStandbysList().contains(site));
     }

@@ -1,6 +1,6 @@
 package io.lockstep.node.embedded;
 
-import static io.lockstep.node.embedded.SiteCalls.PATIENCE;
+import static io.lockstep.node.embedded.SiteCalls.TIMEOUT;
 import static io.lockstep.node.embedded.SiteCalls.follow;
 import static io.lockstep.node.embedded.SiteCalls.lead;
 import static io.lockstep.node.embedded.SiteCalls.yieldTo;
@@ -38,7 +38,7 @@ class SiteSwitchTest {
 
     private static void awaitMoreWrites(SiteWriters writers) {
         int before = writers.acknowledged().size();
-        await().atMost(PATIENCE)
+        await().atMost(TIMEOUT)
                 .pollInterval(Duration.ofMillis(5))
                 .until(() -> writers.acknowledged().size() > before + 200);
     }
@@ -67,7 +67,7 @@ class SiteSwitchTest {
             long last =
                     writers.acknowledged().keySet().stream().max(Long::compare).orElseThrow();
             for (RecordedWatch watch : List.of(atA, atB)) {
-                await().atMost(PATIENCE)
+                await().atMost(TIMEOUT)
                         .until(() -> watch.revision() >= last || !watch.end().isEmpty());
                 assertThat(watch.end()).isEmpty();
                 assertComplete(watch.events(), writers.acknowledged());

@@ -1,6 +1,6 @@
 package io.lockstep.node.embedded;
 
-import static io.lockstep.node.embedded.SiteCalls.PATIENCE;
+import static io.lockstep.node.embedded.SiteCalls.TIMEOUT;
 import static io.lockstep.node.embedded.SiteCalls.awaitKnown;
 import static io.lockstep.node.embedded.SiteCalls.awaitRole;
 import static io.lockstep.node.embedded.SiteCalls.follow;
@@ -99,7 +99,7 @@ class SitesTest {
         follow(b, a.endpoints(), false);
 
         await().pollInterval(Duration.ofMillis(5))
-                .atMost(PATIENCE)
+                .atMost(TIMEOUT)
                 .until(() -> Calls.staleGet(b.channel(0), "first").equals("1"));
         assertThat(record(a).getStandbysList()).containsExactly(site(b));
     }
@@ -139,7 +139,7 @@ class SitesTest {
         grant(a, 7, 1_000);
         putLeased(a, "leased", 7);
         follow(b, a.endpoints(), false);
-        await().atMost(PATIENCE).until(() -> status(b).getHeader().getRevision() == 2);
+        await().atMost(TIMEOUT).until(() -> status(b).getHeader().getRevision() == 2);
         a.kill(0);
 
         assertThat(grantedTtl(b, 7)).isEqualTo(1_000);
@@ -172,7 +172,7 @@ class SitesTest {
         awaitKnown(a, b);
         SiteWriters writers = new SiteWriters(List.of(a));
         try (writers) {
-            await().atMost(PATIENCE).until(() -> writers.acknowledged().size() > 300);
+            await().atMost(TIMEOUT).until(() -> writers.acknowledged().size() > 300);
             assertThatThrownBy(() -> promote(b, false)).hasMessageContaining("still answers (revision");
             a.kill(0);
         }
@@ -193,7 +193,7 @@ class SitesTest {
             assertThatThrownBy(() -> follow(a, b.endpoints(), false)).hasMessageContaining("has keys of its own");
         }
         assertThat(follow(a, b.endpoints(), hasLostWrites).getRole()).isEqualTo(Role.FOLLOWS);
-        await().atMost(PATIENCE).until(() -> Calls.staleGet(a.channel(0), "new").equals("1"));
+        await().atMost(TIMEOUT).until(() -> Calls.staleGet(a.channel(0), "new").equals("1"));
         assertThat(hash(a)).isEqualTo(hash(b));
     }
 
@@ -250,7 +250,7 @@ class SitesTest {
         promote(b, false);
         long newest = Calls.put(b.channel(0), "new", "1");
         follow(c, b.endpoints(), false);
-        await().atMost(PATIENCE).until(() -> status(c).getHeader().getRevision() == newest);
+        await().atMost(TIMEOUT).until(() -> status(c).getHeader().getRevision() == newest);
         yieldTo(b, c);
         lead(c);
     }
@@ -275,7 +275,7 @@ class SitesTest {
             awaitRole(b, Role.LEADS);
             awaitKnown(b, c);
             Calls.put(b.channel(0), "k", "2");
-            await().atMost(PATIENCE)
+            await().atMost(TIMEOUT)
                     .until(() -> Calls.staleGet(c.channel(0), "k").equals("2"));
             assertThat(status(c).getLink().getCopies()).isZero();
         }
@@ -293,7 +293,7 @@ class SitesTest {
 
             Calls.put(b.channel(0), "new", "1");
 
-            await().atMost(PATIENCE)
+            await().atMost(TIMEOUT)
                     .until(() -> Calls.staleGet(c.channel(0), "new").equals("1"));
         }
     }

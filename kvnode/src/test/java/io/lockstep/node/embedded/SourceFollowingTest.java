@@ -29,7 +29,7 @@ import org.junit.jupiter.api.Test;
 @Tag("cluster")
 @Tag("full")
 class SourceFollowingTest {
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
     private static KVGrpc.KVBlockingStub kv(EmbeddedCluster site, int node) {
         return KVGrpc.newBlockingStub(site.channel(node)).withDeadlineAfter(10, TimeUnit.SECONDS);
@@ -75,7 +75,7 @@ class SourceFollowingTest {
         int asked = source.awaitLeader();
         for (int node = 0; node < standby.size(); node++) {
             int member = node;
-            await().atMost(PATIENCE)
+            await().atMost(TIMEOUT)
                     .pollInterval(Duration.ofMillis(20))
                     .until(() -> newestRevision(standby, member) >= revision);
             assertThat(keysAt(standby, node, revision)).isEqualTo(keysAt(source, asked, revision));
@@ -150,7 +150,7 @@ class SourceFollowingTest {
             b.restart(0);
 
             awaitSame(a, b, last);
-            await().atMost(PATIENCE).until(() -> SiteCalls.status(b).getLink().getCopies() == 1);
+            await().atMost(TIMEOUT).until(() -> SiteCalls.status(b).getLink().getCopies() == 1);
             assertThat(SiteCalls.status(b).getLink().getReceivedBytes()).isLessThan(300_000);
             awaitSame(a, b, Calls.put(a.channel(0), "after", "1"));
         }
@@ -166,7 +166,7 @@ class SourceFollowingTest {
             compact(a, last - 2);
             b.restart(0); // a leader looks when it begins, then once a minute
 
-            await().atMost(PATIENCE)
+            await().atMost(TIMEOUT)
                     .pollInterval(Duration.ofMillis(20))
                     .until(() -> hash(b, 0, last).getCompactRevision() == last - 2);
             assertThat(hash(b, 0, last).getHash()).isEqualTo(hash(a, 0, last).getHash());
@@ -220,7 +220,7 @@ class SourceFollowingTest {
                     Calls.put(a.channel(asked), "k" + i, "after " + round);
                 }
                 hit.restart(killed);
-                hit.awaitReady(PATIENCE);
+                hit.awaitReady(TIMEOUT);
             }
             awaitSame(a, b, Calls.put(a.channel(a.awaitLeader()), "last", "1"));
         }

@@ -39,7 +39,7 @@ import org.junit.jupiter.api.Timeout;
 @Tag("cluster")
 @Tag("full")
 class SourceQuirksTest {
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final ByteString ALL = ByteString.copyFrom(new byte[1]);
 
     private final EmbeddedCluster a = EmbeddedCluster.start(1);
@@ -55,10 +55,10 @@ class SourceQuirksTest {
     void copy_sourceIsOverItsQuotaAndListsALearnerFirst_isComplete() throws IOException {
         fill("k", 200);
         compact();
-        try (EtcdFront learner = new EtcdFront(a.channel(0), request -> {
+        try (EtcdLikeProxy learner = new EtcdLikeProxy(a.channel(0), request -> {
                     throw refusal(Status.FAILED_PRECONDITION, KvError.LEARNER_NOT_SUPPORTED);
                 });
-                EtcdFront full = new EtcdFront(a.channel(0), request -> {
+                EtcdLikeProxy full = new EtcdLikeProxy(a.channel(0), request -> {
                     if (request instanceof TxnRequest) {
                         throw refusal(Status.RESOURCE_EXHAUSTED, KvError.NO_SPACE);
                     }
@@ -74,7 +74,7 @@ class SourceQuirksTest {
         fill("k", 12_000);
         compact();
         AtomicInteger pages = new AtomicInteger();
-        try (EtcdFront busy = new EtcdFront(a.channel(0), request -> {
+        try (EtcdLikeProxy busy = new EtcdLikeProxy(a.channel(0), request -> {
             if (request instanceof RangeRequest page && page.getLimit() > 100 && pages.incrementAndGet() % 2 == 0) {
                 // Keys change both behind the copy and ahead of it.
                 put("a" + pages, 0);
@@ -97,7 +97,7 @@ class SourceQuirksTest {
     void copy_sourceCompactsAndItsWatchFails_statusNamesTheProblem() throws IOException {
         fill("k", 200);
         compact();
-        try (EtcdFront busy = new EtcdFront(a.channel(0), request -> {
+        try (EtcdLikeProxy busy = new EtcdLikeProxy(a.channel(0), request -> {
             if (request instanceof RangeRequest page && page.getLimit() > 100) {
                 put("k", 0);
                 compact();
@@ -107,7 +107,7 @@ class SourceQuirksTest {
         })) {
             SiteCalls.follow(b, List.of(busy.endpoint()), false);
 
-            await().atMost(PATIENCE)
+            await().atMost(TIMEOUT)
                     .until(() -> SiteCalls.status(b).getLink().getProblem().contains("the copy keeps restarting"));
         }
     }
@@ -123,7 +123,7 @@ class SourceQuirksTest {
         delete("large/", "large0");
 
         awaitSame();
-        await().atMost(PATIENCE)
+        await().atMost(TIMEOUT)
                 .until(() ->
                         answers.stream().mapToInt(WatchResponse::getEventsCount).sum() == 900);
     }
@@ -139,7 +139,7 @@ class SourceQuirksTest {
 
         List<WatchResponse> answers = watchFrom(revision(b));
 
-        await().atMost(PATIENCE).until(() -> answers.stream().anyMatch(WatchResponse::getCanceled));
+        await().atMost(TIMEOUT).until(() -> answers.stream().anyMatch(WatchResponse::getCanceled));
         assertThat(answers).last().returns(revision(b) + 1, WatchResponse::getCompactRevision);
     }
 
@@ -157,7 +157,7 @@ class SourceQuirksTest {
         try (EmbeddedCluster c = EmbeddedCluster.start(1)) {
             SiteCalls.follow(c, b.endpoints(), false);
 
-            await().atMost(PATIENCE)
+            await().atMost(TIMEOUT)
                     .ignoreExceptions()
                     .until(() -> keys(c).getKvsList().equals(keys(a).getKvsList()));
         }
@@ -166,10 +166,10 @@ class SourceQuirksTest {
     @Test
     @Timeout(120)
     void switch_etcdHasJustWrittenALargeRevision_answers() throws IOException {
-        try (EtcdFront etcd = new EtcdFront(a.channel(0), request -> {})) {
+        try (EtcdLikeProxy etcd = new EtcdLikeProxy(a.channel(0), request -> {})) {
             SiteCalls.follow(b, List.of(etcd.endpoint()), false);
 
-            await().atMost(PATIENCE).untilAsserted(() -> {
+            await().atMost(TIMEOUT).untilAsserted(() -> {
                 Calls.put(a.channel(0), "large", "x".repeat(1_200_000));
                 put("second", 0);
                 put("third", 0);
@@ -238,7 +238,7 @@ class SourceQuirksTest {
     }
 
     private void awaitSame() {
-        await().atMost(PATIENCE).ignoreExceptions().until(() -> revision(b) == revision(a));
+        await().atMost(TIMEOUT).ignoreExceptions().until(() -> revision(b) == revision(a));
         assertThat(keys(b).getKvsList().equals(keys(a).getKvsList()))
                 .as("same keys")
                 .isTrue();
@@ -289,7 +289,7 @@ class SourceQuirksTest {
     }
 
     private static KVGrpc.KVBlockingStub kv(EmbeddedCluster site) {
-        return KVGrpc.newBlockingStub(site.channel(0)).withDeadlineAfter(PATIENCE.toSeconds(), TimeUnit.SECONDS);
+        return KVGrpc.newBlockingStub(site.channel(0)).withDeadlineAfter(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
     }
 
     private void fill(String prefix, int keys) {

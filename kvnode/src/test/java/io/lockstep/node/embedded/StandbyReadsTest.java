@@ -47,7 +47,7 @@ class StandbyReadsTest {
 
     /** The standby has this revision, and can prove how stale it is. */
     private static void awaitProof(Channel standby, long revision) {
-        await().atMost(SiteCalls.PATIENCE).pollInterval(Duration.ofMillis(20)).until(() -> {
+        await().atMost(SiteCalls.TIMEOUT).pollInterval(Duration.ofMillis(20)).until(() -> {
             var header = read(standby, Calls.range("a").setSerializable(true)).getHeader();
             return header.getRevision() >= revision && header.hasStalenessMillis();
         });
@@ -173,14 +173,14 @@ class StandbyReadsTest {
             assertThat(SiteCalls.record(b).getRole()).isEqualTo(Role.LEADS);
             assertThat(Calls.get(standby, "a")).as("no lease ends at a standby").isEqualTo("1");
             long skipped = SiteCalls.record(b).getSharedRevision() + 1_000_000_000;
-            await().atMost(SiteCalls.PATIENCE)
+            await().atMost(SiteCalls.TIMEOUT)
                     .pollInterval(Duration.ofMillis(20))
                     .until(() -> Calls.get(standby, "a").isEmpty());
             assertThat(System.nanoTime() - promotedNanos)
                     .as("the lease started again with its full time")
                     .isGreaterThanOrEqualTo(TimeUnit.SECONDS.toNanos(TTL_SECONDS));
             Calls.put(standby, "b", "1");
-            await().atMost(SiteCalls.PATIENCE)
+            await().atMost(SiteCalls.TIMEOUT)
                     .pollInterval(Duration.ofMillis(20))
                     .until(() -> compactRevision(standby) > skipped);
         }

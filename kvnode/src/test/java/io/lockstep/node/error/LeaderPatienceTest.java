@@ -9,7 +9,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class LeaderPatienceTest {
-    private final LeaderPatience patience = new LeaderPatience(Duration.ofSeconds(1), 0);
+    private final LeaderPatience timeout = new LeaderPatience(Duration.ofSeconds(1), 0);
 
     private static long millis(long millis) {
         return TimeUnit.MILLISECONDS.toNanos(millis);
@@ -26,19 +26,19 @@ class LeaderPatienceTest {
         long arrived = millis(100_000);
         long deadline = arrived + millis(timeMillis);
         long refused = arrived + millis(waitMillis);
-        assertThat(patience.isOver(arrived, deadline, refused - 1)).as(why).isFalse();
-        assertThat(patience.isOver(arrived, deadline, refused)).as(why).isTrue();
+        assertThat(timeout.isOver(arrived, deadline, refused - 1)).as(why).isFalse();
+        assertThat(timeout.isOver(arrived, deadline, refused)).as(why).isTrue();
     }
 
     @Test
     void isOver_leaderLostLateInTheCall_waitsForAnElection() {
-        patience.observe(true, millis(1));
-        assertThat(patience.isOver(0, millis(7_000), millis(4_000))).isFalse();
-        patience.observe(false, millis(5_000));
-        patience.observe(false, millis(6_000));
-        assertThat(patience.isOver(0, millis(7_000), millis(6_499))).isFalse();
-        assertThat(patience.isOver(0, millis(7_000), millis(6_500))).isTrue();
-        patience.observe(true, millis(6_500));
-        assertThat(patience.isOver(0, millis(7_000), millis(6_500))).isFalse();
+        timeout.observe(true, millis(1));
+        assertThat(timeout.isOver(0, millis(7_000), millis(4_000))).isFalse();
+        timeout.observe(false, millis(5_000));
+        timeout.observe(false, millis(6_000));
+        assertThat(timeout.isOver(0, millis(7_000), millis(6_499))).isFalse();
+        assertThat(timeout.isOver(0, millis(7_000), millis(6_500))).isTrue();
+        timeout.observe(true, millis(6_500));
+        assertThat(timeout.isOver(0, millis(7_000), millis(6_500))).isFalse();
     }
 }

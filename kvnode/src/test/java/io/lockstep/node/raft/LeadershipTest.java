@@ -14,7 +14,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** What the calls of clients are decided by: who leads, as each member is told. */
 @Tag("cluster")
 class LeadershipTest {
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
     @TempDir
     Path directory;
@@ -26,7 +26,7 @@ class LeadershipTest {
             Member leader = cluster.leader();
             cluster.commit("a");
             for (Member node : cluster.nodes) {
-                await().atMost(PATIENCE)
+                await().atMost(TIMEOUT)
                         .until(() -> node.group.leadership().isKnown()
                                 && node.group.leadership().term() == leader.leaderTerm);
                 RaftLeadership known = node.group.leadership();
@@ -43,7 +43,7 @@ class LeadershipTest {
             cluster.commit("a");
             Member leader = cluster.leader();
             cluster.nodes.stream().filter(node -> node != leader).forEach(Member::stop);
-            await().atMost(PATIENCE)
+            await().atMost(TIMEOUT)
                     .untilAsserted(() -> assertThat(leader.group.leadership())
                             .extracting(RaftLeadership::isKnown, RaftLeadership::self)
                             .isEqualTo(List.of(false, false)));
@@ -55,9 +55,9 @@ class LeadershipTest {
         try (TestCluster cluster = new TestCluster(directory, 3).startAll()) {
             cluster.commit("a");
             Member follower = cluster.follower();
-            await().atMost(PATIENCE).until(() -> follower.group.leadership().isKnown());
+            await().atMost(TIMEOUT).until(() -> follower.group.leadership().isKnown());
             cluster.nodes.stream().filter(node -> node != follower).forEach(Member::stop);
-            await().atMost(PATIENCE).until(() -> !follower.group.leadership().isKnown());
+            await().atMost(TIMEOUT).until(() -> !follower.group.leadership().isKnown());
             assertThat(follower.group.leadership().self()).isFalse();
         }
     }
@@ -79,7 +79,7 @@ class LeadershipTest {
                 new TestCluster(directory, 3).withStableLeader().startAll()) {
             cluster.commit("a", 50);
             for (Member node : cluster.nodes) {
-                await().atMost(PATIENCE)
+                await().atMost(TIMEOUT)
                         .untilAsserted(() -> assertThat(node.group.applyLag()).isZero());
             }
         }

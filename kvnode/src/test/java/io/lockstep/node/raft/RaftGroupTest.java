@@ -160,7 +160,7 @@ class RaftGroupTest {
                 }
             };
             follower.start();
-            await().atMost(TestCluster.PATIENCE).until(() -> follower.state.installs > 0);
+            await().atMost(TestCluster.TIMEOUT).until(() -> follower.state.installs > 0);
             cluster.commit("c");
             cluster.awaitSame();
             assertThat(follower.state.installs).isEqualTo(1);

@@ -56,7 +56,7 @@ final class ReadIndexTest {
         public void handle(String kind, Handler handler) {}
 
         @Override
-        public Executor loopHere() {
+        public Executor currentEventLoop() {
             return null;
         }
     }
@@ -123,7 +123,7 @@ final class ReadIndexTest {
     }
 
     @Test
-    void ask_fiveVote_needsTwoBesideItself() {
+    void ask_fiveVote_needsTwoNextToItself() {
         voters = addresses(1, 2, 3, 4, 5);
         ask();
         assertThat(asked.keySet()).as("a learner has no word").containsExactlyInAnyOrder(2L, 3L, 4L, 5L);

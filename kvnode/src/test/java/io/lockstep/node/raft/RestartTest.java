@@ -18,7 +18,7 @@ class RestartTest {
     Path directory;
 
     @Test
-    void memberRestartedTwentyTimes_besideAnotherClusterInTheSameJvm_losesNothing() throws Exception {
+    void memberRestartedTwentyTimes_nextToAnotherClusterInTheSameJvm_losesNothing() throws Exception {
         try (TestCluster one = new TestCluster(directory.resolve("one"), 3, 0x1).startAll();
                 TestCluster two = new TestCluster(directory.resolve("two"), 3, 0x2).startAll()) {
             one.commit("start");
@@ -44,8 +44,8 @@ class RestartTest {
             assertThat(two.nodes.get(0).state.values()).contains("other", "undisturbed");
             assertThat(one.nodes).allMatch(node -> node.fatals.isEmpty());
             assertThat(two.nodes).allMatch(node -> node.fatals.isEmpty());
-            assertThat(JvmRegistry.INSTANCE.users("lockstep-1")).isEqualTo(3);
+            assertThat(JvmRaftGroupRegistry.INSTANCE.users("lockstep-1")).isEqualTo(3);
         }
-        assertThat(JvmRegistry.INSTANCE.users("lockstep-1")).isZero();
+        assertThat(JvmRaftGroupRegistry.INSTANCE.users("lockstep-1")).isZero();
     }
 }

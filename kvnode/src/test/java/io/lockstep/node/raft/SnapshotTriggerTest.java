@@ -58,7 +58,7 @@ class SnapshotTriggerTest {
     @Test
     void check_memberThatTakesTooLong_isNotWaitedForAnyLonger() {
         someoneIsBehind = true;
-        apply(10 * SnapshotTrigger.PATIENCE - 1, 1);
+        apply(10 * SnapshotTrigger.MAX_DELAY_FACTOR - 1, 1);
         assertThat(requests).isZero();
         apply(1, 1);
         assertThat(requests).isEqualTo(1);

@@ -2,7 +2,7 @@ package io.lockstep.node.raft;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.lockstep.node.raft.Pace.Level;
+import io.lockstep.node.raft.ProgressMonitor.Level;
 import io.lockstep.node.raft.StallRules.Verdict;
 import io.lockstep.node.raft.StallRules.Voters;
 import io.lockstep.node.raft.StallRules.Work;
@@ -11,23 +11,23 @@ import org.junit.jupiter.api.Test;
 
 class StallRulesTest {
     private static Verdict judge(Work work, Level level, int voters, int sound) {
-        return StallRules.judge(Verdict.SOUND, Map.of(work, level), new Voters(voters, sound));
+        return StallRules.judge(Verdict.HEALTHY, Map.of(work, level), new Voters(voters, sound));
     }
 
     @Test
-    void work_overdueWhileAMajorityIsSound_standsAside() {
+    void work_overdueWhileAMajorityIsHealthy_abstains() {
         for (Work work : Work.values()) {
             assertThat(judge(work, Level.OVERDUE, 3, 2)).isEqualTo(new Verdict(work.trouble, true, true));
-            assertThat(judge(work, Level.SLOW, 3, 2)).isEqualTo(Verdict.SOUND);
+            assertThat(judge(work, Level.SLOW, 3, 2)).isEqualTo(Verdict.HEALTHY);
         }
     }
 
     @Test
     void log_overdueWhereNobodyCanDoBetter_changesNothing() {
-        assertThat(judge(Work.LOG, Level.OVERDUE, 1, 0)).isEqualTo(Verdict.SOUND);
-        assertThat(judge(Work.LOG, Level.OVERDUE, 3, 0)).isEqualTo(Verdict.SOUND);
-        assertThat(judge(Work.LOG, Level.OVERDUE, 3, 1)).isEqualTo(Verdict.SOUND);
-        assertThat(judge(Work.LOG, Level.OVERDUE, 5, 2)).isEqualTo(Verdict.SOUND);
+        assertThat(judge(Work.LOG, Level.OVERDUE, 1, 0)).isEqualTo(Verdict.HEALTHY);
+        assertThat(judge(Work.LOG, Level.OVERDUE, 3, 0)).isEqualTo(Verdict.HEALTHY);
+        assertThat(judge(Work.LOG, Level.OVERDUE, 3, 1)).isEqualTo(Verdict.HEALTHY);
+        assertThat(judge(Work.LOG, Level.OVERDUE, 5, 2)).isEqualTo(Verdict.HEALTHY);
     }
 
     @Test
@@ -43,7 +43,7 @@ class StallRulesTest {
     @Test
     void apply_waitingForTheLog_namesTheLog() {
         Map<Work, Level> both = Map.of(Work.APPLY, Level.HUNG, Work.LOG, Level.OVERDUE);
-        assertThat(StallRules.judge(Verdict.SOUND, both, new Voters(3, 2)).trouble())
+        assertThat(StallRules.judge(Verdict.HEALTHY, both, new Voters(3, 2)).trouble())
                 .isEqualTo(Work.LOG.trouble);
     }
 

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Three members, whose writes to the log or whose apply threads hang until the test releases them. */
 @Tag("cluster")
 class StalledMemberTest {
-    private static final Duration PATIENCE = Duration.ofSeconds(90);
+    private static final Duration TIMEOUT = Duration.ofSeconds(90);
 
     private final CompletableFuture<Void> release = new CompletableFuture<>();
     private final Map<Member, CompletableFuture<Void>> hungLogs = new ConcurrentHashMap<>();
@@ -35,7 +35,7 @@ class StalledMemberTest {
         cluster = new TestCluster(directory, 3, 0x57a11);
         for (Member member : cluster.nodes) {
             member.state = new FileState(member.directory.resolve("state"));
-            RaftOwner plain = member.owner();
+            RaftCallbacks plain = member.owner();
             RaftMetrics disk = new RaftMetrics() {
                 @Override
                 public void logWrite(long nanos, int entries) {
@@ -43,7 +43,8 @@ class StalledMemberTest {
                             .join();
                 }
             };
-            RaftOwner owner = new RaftOwner(plain.state(), new Stalls(member, plain.listener()), plain.fatal(), disk);
+            RaftCallbacks owner =
+                    new RaftCallbacks(plain.state(), new Stalls(member, plain.listener()), plain.fatal(), disk);
             member.group = RaftGroup.start(member.config(), TestLoops.CLIENTS, owner);
         }
         cluster.commit("before");
@@ -103,7 +104,7 @@ class StalledMemberTest {
         CompletableFuture<Void> write = leader.propose("waits");
         until(() -> Work.LOG.trouble.equals(stalls.get(leader)));
         release.complete(null);
-        write.get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
+        write.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
     }
 
     private List<Member> others(Member stuck) {
@@ -112,7 +113,7 @@ class StalledMemberTest {
 
     /** Returns the member that leads in place of the stuck one. */
     private Member commitWithout(Member stuck) {
-        return await().atMost(PATIENCE)
+        return await().atMost(TIMEOUT)
                 .ignoreExceptions()
                 .until(
                         () -> {
@@ -135,15 +136,15 @@ class StalledMemberTest {
     }
 
     private static void until(Callable<Boolean> condition) {
-        await().atMost(PATIENCE).until(condition);
+        await().atMost(TIMEOUT).until(condition);
     }
 
     /** Notes why a member is stalled. */
-    private final class Stalls implements RaftListener {
+    private final class Stalls implements LeadershipListener {
         private final Member member;
-        private final RaftListener rest;
+        private final LeadershipListener rest;
 
-        Stalls(Member member, RaftListener rest) {
+        Stalls(Member member, LeadershipListener rest) {
             this.member = member;
             this.rest = rest;
         }

@@ -102,7 +102,7 @@ class StartingPointTest {
                 member.start();
             }
             cluster.commit("last");
-            await().atMost(TestCluster.PATIENCE)
+            await().atMost(TestCluster.TIMEOUT)
                     .until(() -> SnapshotFiles.newestIn(member.config().snapshotDirectory())
                             .isPresent());
         }

@@ -24,7 +24,7 @@ final class SystemPropertiesTest {
     /** JRaft is loaded again, because another test may have made it read its properties already. */
     @Test
     void jraftsFileBuffer_holdsAWholeChunkOfASnapshot() throws Exception {
-        SystemProperties.apply();
+        JRaftSystemProperties.apply();
 
         try (URLClassLoader loader = new URLClassLoader(classPath(), ClassLoader.getPlatformClassLoader())) {
             Class<?> type = loader.loadClass(ByteBufferCollector.class.getName());

@@ -3,7 +3,7 @@ package io.lockstep.node.raft;
 import static org.awaitility.Awaitility.await;
 
 import io.lockstep.node.base.loops.TestLoops;
-import io.lockstep.node.boot.ports.SparePorts;
+import io.lockstep.node.boot.ports.TestPortAllocator;
 import io.lockstep.node.error.KvException;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Members of one cluster in this JVM, over the real transport. */
 final class TestCluster implements AutoCloseable {
-    static final Duration PATIENCE = Duration.ofSeconds(20);
+    static final Duration TIMEOUT = Duration.ofSeconds(20);
 
     final long clusterId;
     final Path directory;
@@ -66,7 +66,7 @@ final class TestCluster implements AutoCloseable {
                     RaftConfig.Cluster.of(clusterId, members),
                     directory,
                     new RaftConfig.Port(
-                            new InetSocketAddress("127.0.0.1", me.address().port()), tls, PeerLinkGate.OPEN),
+                            new InetSocketAddress("127.0.0.1", me.address().port()), tls, LinkFaultInjector.OPEN),
                     new RaftConfig.Timing(heartbeat, electionTimeout),
                     limits);
         }
@@ -78,12 +78,12 @@ final class TestCluster implements AutoCloseable {
             return this;
         }
 
-        RaftOwner owner() {
-            return new RaftOwner(state, listener(), (what, cause) -> fatals.add(what), RaftMetrics.NONE);
+        RaftCallbacks owner() {
+            return new RaftCallbacks(state, listener(), (what, cause) -> fatals.add(what), RaftMetrics.NONE);
         }
 
-        private RaftListener listener() {
-            return new RaftListener() {
+        private LeadershipListener listener() {
+            return new LeadershipListener() {
                 @Override
                 public void onLeaderStart(long term) {
                     leaderTerm = term;
@@ -155,7 +155,7 @@ final class TestCluster implements AutoCloseable {
         this.clusterId = clusterId;
         this.directory = directory;
         for (int number = 0; number < size; number++) {
-            members.add(new PeerMember(100 + number, new PeerAddress("127.0.0.1", SparePorts.take(), 0)));
+            members.add(new PeerMember(100 + number, new PeerAddress("127.0.0.1", TestPortAllocator.take(), 0)));
         }
         for (int number = 0; number < size; number++) {
             nodes.add(new Member(number));
@@ -176,7 +176,7 @@ final class TestCluster implements AutoCloseable {
     }
 
     Member leader() {
-        return await().atMost(PATIENCE)
+        return await().atMost(TIMEOUT)
                 .pollInterval(10, TimeUnit.MILLISECONDS)
                 .until(
                         () -> nodes.stream()
@@ -198,7 +198,7 @@ final class TestCluster implements AutoCloseable {
 
     /** Proposes to whoever leads until it is committed; a value may be there twice after an unknown outcome. */
     void commit(String value) {
-        long deadline = System.nanoTime() + PATIENCE.toNanos();
+        long deadline = System.nanoTime() + TIMEOUT.toNanos();
         while (true) {
             try {
                 leader().propose(value).get(5, TimeUnit.SECONDS);
@@ -219,11 +219,11 @@ final class TestCluster implements AutoCloseable {
         for (int i = 0; i < count; i++) {
             all.add(leader.propose(prefix + i));
         }
-        CompletableFuture.allOf(all.toArray(CompletableFuture[]::new)).get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
+        CompletableFuture.allOf(all.toArray(CompletableFuture[]::new)).get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
     }
 
     void awaitSame() {
-        await().atMost(PATIENCE).pollInterval(10, TimeUnit.MILLISECONDS).until(() -> {
+        await().atMost(TIMEOUT).pollInterval(10, TimeUnit.MILLISECONDS).until(() -> {
             List<List<String>> all = nodes.stream()
                     .filter(Member::isRunning)
                     .map(node -> node.state.values())

@@ -46,8 +46,8 @@ public final class EchoStream {
                 .build();
     }
 
-    public ServiceTable table() {
-        return new ServiceTable(List.of(
+    public RpcMethodTable table() {
+        return new RpcMethodTable(List.of(
                 new StreamRpc<>(
                         LeaseGrpc.getLeaseKeepAliveMethod(),
                         KEYS,
@@ -73,7 +73,7 @@ public final class EchoStream {
             }
             call.send(LeaseKeepAliveResponse.newBuilder().setID(request.getID()).build());
             if (!holdRequests) {
-                return StreamRpc.TAKEN;
+                return StreamRpc.DONE;
             }
             CompletableFuture<Void> taken = new CompletableFuture<>();
             inHand.add(taken);
@@ -106,7 +106,7 @@ public final class EchoStream {
         public CompletableFuture<?> onRequest(SnapshotRequest request) {
             asked = true;
             onReady();
-            return StreamRpc.TAKEN;
+            return StreamRpc.DONE;
         }
 
         @Override

@@ -19,27 +19,27 @@ import io.lockstep.api.mvcc.KeyValue;
 import io.lockstep.node.error.KvError;
 import io.lockstep.node.error.KvException;
 import io.lockstep.node.rpc.admin.HealthService;
-import io.lockstep.node.rpc.auth.LogIns;
-import io.lockstep.node.rpc.auth.Passwords;
+import io.lockstep.node.rpc.auth.AuthenticationMethods;
+import io.lockstep.node.rpc.auth.PasswordHasher;
 import io.lockstep.node.rpc.auth.SimpleTokens;
-import io.lockstep.node.rpc.kv.FencedWrites;
+import io.lockstep.node.rpc.kv.SiteFencedSubmitter;
 import io.lockstep.node.serve.read.ReadBarrier;
-import io.lockstep.node.serve.read.Staleness;
+import io.lockstep.node.serve.read.StalenessProvider;
 import io.lockstep.node.serve.watch.WatchHub;
 import io.lockstep.node.serve.watch.WatchLimits;
 import io.lockstep.node.state.apply.AppliedChanges;
-import io.lockstep.node.state.apply.ClusterLevel;
+import io.lockstep.node.state.apply.ClusterFeatureLevel;
 import io.lockstep.node.state.apply.CommandKind;
 import io.lockstep.node.state.apply.CommandResult;
 import io.lockstep.node.state.auth.Permissions;
 import io.lockstep.node.state.lease.LeaseReader;
-import io.lockstep.node.state.mvcc.AnswerFile;
 import io.lockstep.node.state.mvcc.ChangeChunk;
-import io.lockstep.node.state.mvcc.ChangeHistory.Wanted;
+import io.lockstep.node.state.mvcc.ChangeHistory.ChangeFilter;
 import io.lockstep.node.state.mvcc.KeyChange;
-import io.lockstep.node.state.mvcc.LongAnswer;
 import io.lockstep.node.state.mvcc.RangeResult;
 import io.lockstep.node.state.mvcc.ReadView;
+import io.lockstep.node.state.mvcc.ResponseSpillFile;
+import io.lockstep.node.state.mvcc.SpilledResponse;
 import io.lockstep.proto.history.RevisionAtRequest;
 import io.lockstep.proto.history.RevisionAtResponse;
 import io.lockstep.proto.log.Command;
@@ -68,15 +68,15 @@ import org.jspecify.annotations.Nullable;
 /** The node behind the port, in memory: enough of a store to tell answers apart, and switches for what can go wrong. */
 public final class FakeNode
         implements AutoCloseable,
-                Writes,
-                Leases,
+                CommandSubmitter,
+                LeaseRenewer,
                 ReadBarrier,
-                Views,
+                ReadViewProvider,
                 NodeStatus,
-                Staleness,
-                Space,
-                MemberCare,
-                Members {
+                StalenessProvider,
+                DiskQuota,
+                MemberMaintenance,
+                MembershipChangeSupport {
     public static final long CLUSTER_ID = 0xCAFEL << 48;
     public static final long MEMBER_ID = 0x8000_0000_0000_0001L;
 
@@ -88,7 +88,7 @@ public final class FakeNode
     public volatile SiteRecord site = SiteRecord.getDefaultInstance();
 
     /** No member that is older: all is allowed. */
-    public volatile ClusterLevel level = new ClusterLevel(1, List.of());
+    public volatile ClusterFeatureLevel level = new ClusterFeatureLevel(1, List.of());
 
     /** What the dearest write may cost. */
     public volatile long roomBytes = Long.MAX_VALUE;
@@ -136,21 +136,22 @@ public final class FakeNode
     /** Tokens that a test hands out, and passwords that cost little. */
     public final SimpleTokens tokens = new SimpleTokens(Duration.ofMinutes(5), System::nanoTime);
 
-    public volatile LogIns logIns = new LogIns(tokens, new Passwords(4), false);
+    public volatile AuthenticationMethods authentication =
+            new AuthenticationMethods(tokens, new PasswordHasher(4), false);
 
     public final WatchHub watches = new WatchHub(WatchLimits.of(1 << 20, Duration.ofMinutes(10)), this::acquire);
 
     public final FakeSites sites = new FakeSites();
 
-    public final ShareWaits shareWaits = new ShareWaits(Runnable::run, () -> Runnable::run);
+    public final SharedPrefixWaiters shareWaiters = new SharedPrefixWaiters(Runnable::run, () -> Runnable::run);
 
     /** Set: what backups are taken of. */
-    public volatile Backup backup;
+    public volatile BackupChunkSource backup;
 
     /** Set before the port is there: views of a real state, and where its long answers go. */
-    public Views views = this;
+    public ReadViewProvider views = this;
 
-    public LongAnswers longAnswers = noLongAnswers();
+    public LargeResponseSpooler spooler = noLongAnswers();
 
     /** What views carry. */
     public volatile Permissions permissions = Permissions.NONE;
@@ -177,16 +178,17 @@ public final class FakeNode
                 this,
                 this,
                 sites,
-                shareWaits,
+                shareWaiters,
                 prefix -> CompletableFuture.completedFuture(List.of()),
-                logIns,
-                longAnswers,
+                authentication,
+                spooler,
                 new PrometheusRegistry());
     }
 
-    private static LongAnswers noLongAnswers() {
+    private static LargeResponseSpooler noLongAnswers() {
         try {
-            return new LongAnswers(Path.of("target", "no-long-answers"), LongAnswers.Limits.defaults(0));
+            return new LargeResponseSpooler(
+                    Path.of("target", "no-long-answers"), LargeResponseSpooler.Limits.defaults(0));
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
@@ -198,11 +200,11 @@ public final class FakeNode
 
     @Override
     public void requireWritable(CommandKind kind) {
-        FencedWrites.requireWritable(kind, site);
+        SiteFencedSubmitter.requireWritable(kind, site);
     }
 
     @Override
-    public boolean allKnow(int featureLevel) {
+    public boolean allSupport(int featureLevel) {
         return level.allows(featureLevel);
     }
 
@@ -212,7 +214,7 @@ public final class FakeNode
     }
 
     @Override
-    public ClusterLevel level() {
+    public ClusterFeatureLevel level() {
         return level;
     }
 
@@ -272,7 +274,7 @@ public final class FakeNode
     }
 
     @Override
-    public boolean hasRoomFor(long costBytes) {
+    public boolean hasSpaceFor(long costBytes) {
         return costBytes <= roomBytes;
     }
 
@@ -291,8 +293,8 @@ public final class FakeNode
     }
 
     @Override
-    public CompletableFuture<Backup> openBackup() {
-        Backup taken = backup;
+    public CompletableFuture<BackupChunkSource> openBackup() {
+        BackupChunkSource taken = backup;
         return taken == null
                 ? CompletableFuture.failedFuture(new KvException.Failed(KvError.TOO_MANY_REQUESTS))
                 : CompletableFuture.completedFuture(taken);
@@ -526,7 +528,7 @@ public final class FakeNode
         }
 
         @Override
-        public ChangeChunk changes(long from, ChangeChunk.Limit limit, Wanted wanted) {
+        public ChangeChunk changes(long from, ChangeChunk.Limit limit, ChangeFilter filter) {
             return new ChangeChunk(
                     Math.max(from - 1, revision),
                     history.stream()
@@ -583,12 +585,12 @@ public final class FakeNode
         }
 
         @Override
-        public LongAnswer write(RangeRequest request, ResponseHeader header, AnswerFile file) {
+        public SpilledResponse write(RangeRequest request, ResponseHeader header, ResponseSpillFile file) {
             throw new UnsupportedOperationException();
         }
 
         @Override
-        public LongAnswer write(TxnRequest request, ResponseHeader header, AnswerFile file) {
+        public SpilledResponse write(TxnRequest request, ResponseHeader header, ResponseSpillFile file) {
             throw new UnsupportedOperationException();
         }
 
@@ -716,6 +718,6 @@ public final class FakeNode
     @Override
     public void close() {
         watches.close();
-        logIns.passwords().close();
+        authentication.passwords().close();
     }
 }

@@ -15,7 +15,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
 /** Other sites, as a test says that they are. */
-public final class FakeSites implements Sites {
+public final class FakeSites implements SiteRoleOperations {
     public volatile SourceLink link = SourceLink.getDefaultInstance();
     /** What the next requests become, in their order; after that nothing needs to be changed. */
     public final Queue<SetSite> changes = new ArrayDeque<>();

@@ -19,9 +19,9 @@ public final class DurableFiles {
     public static void write(Path file, byte[] content) throws IOException {
         Path temporary = file.resolveSibling(file.getFileName() + UNFINISHED);
         Files.write(temporary, content);
-        Posix.sync(temporary);
+        PosixFiles.sync(temporary);
         Files.move(temporary, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
-        Posix.syncName(file);
+        PosixFiles.syncName(file);
     }
 
     /** Deletes a file, or a directory with all that is in it, if it exists. Follows no link. */

@@ -50,7 +50,7 @@ final class LinkFaultsTest {
 
     @Test
     void file_isReadAsWritten_andRefusedIfDamaged(@TempDir Path folder) throws IOException {
-        FaultFiles files = new FaultFiles(folder, 5);
+        LinkFaultFiles files = new LinkFaultFiles(folder, 5);
         LinkFaults faults = FIVE.cut(Set.of(4)).slow(Set.of(1), LinkFaults.MAX_DELAY);
         files.write(faults);
         assertThat(files.read()).isEqualTo(faults);

@@ -14,7 +14,7 @@ import org.openjdk.jmh.infra.Blackhole;
 public class WatcherIndexBenchmark {
     private static final int KEYS = 10_000;
     private static final int RANGES = 1_000;
-    private static final WatchOutlet NOWHERE = new WatchOutlet() {
+    private static final WatchResponseSink NOWHERE = new WatchResponseSink() {
         @Override
         public boolean isReady() {
             return true;

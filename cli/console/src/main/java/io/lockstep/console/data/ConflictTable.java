@@ -1,8 +1,8 @@
 package io.lockstep.console.data;
 
 import com.google.protobuf.ByteString;
-import io.lockstep.cli.command.Waiting;
-import io.lockstep.cli.scan.KeyPages;
+import io.lockstep.cli.command.InterruptibleWait;
+import io.lockstep.cli.scan.PagedKeyReader;
 import io.lockstep.cli.usage.CommandFailed;
 import io.lockstep.client.KeyRange;
 import io.lockstep.client.KvClient;
@@ -28,14 +28,14 @@ public final class ConflictTable {
     public record Side(
             String site,
             double timeMillis,
-            @Nullable Blob value,
+            @Nullable DisplayBytes value,
             @Nullable String json) {}
 
     /**
      * @param versions names exactly these versions, for {@link #resolve}
      * @param sides the visible version comes first
      */
-    public record Row(Blob key, String versions, List<Side> sides) {}
+    public record Row(DisplayBytes key, String versions, List<Side> sides) {}
 
     /** @param next where the following page starts; null at the end */
     public record Listing(
@@ -45,15 +45,16 @@ public final class ConflictTable {
 
     /** Reads each shared prefix separately, because the user may lack permission for the keys between them. */
     public static Listing read(KvClient client, ByteString from) {
-        List<SharedPrefix> shares = Waiting.on(client.shares().status());
-        List<String> prefixes =
-                shares.stream().map(share -> Blob.key(share.prefix()).text()).toList();
+        List<SharedPrefix> shares = InterruptibleWait.await(client.shares().status());
+        List<String> prefixes = shares.stream()
+                .map(share -> DisplayBytes.key(share.prefix()).text())
+                .toList();
         List<Row> rows = new ArrayList<>();
         for (SharedPrefix share : shares) {
             KeyRange range = KeyRange.prefix(share.prefix());
             boolean isAhead = ByteString.unsignedLexicographicalComparator().compare(from, range.key()) <= 0;
             if (isAhead || from.startsWith(share.prefix())) {
-                ConflictsResponse page = Waiting.on(client.raw()
+                ConflictsResponse page = InterruptibleWait.await(client.raw()
                         .conflicts(ConflictsRequest.newBuilder()
                                 .setKey(isAhead ? range.key() : from)
                                 .setRangeEnd(range.end())
@@ -63,7 +64,7 @@ public final class ConflictTable {
                 if (page.getMore()) {
                     ByteString last =
                             page.getConflicts(page.getConflictsCount() - 1).getKey();
-                    return new Listing(prefixes, rows, Blob.base64(last.concat(KeyPages.ZERO)));
+                    return new Listing(prefixes, rows, DisplayBytes.base64(last.concat(PagedKeyReader.ZERO)));
                 }
             }
         }
@@ -77,8 +78,8 @@ public final class ConflictTable {
                     VersionId.newBuilder().setOrigin(version.getOrigin()).setNumber(version.getNumber()));
         }
         return new Row(
-                Blob.key(conflict.getKey()),
-                Blob.base64(versions.build().toByteString()),
+                DisplayBytes.key(conflict.getKey()),
+                DisplayBytes.base64(versions.build().toByteString()),
                 conflict.getVersionsList().stream().map(ConflictTable::side).toList());
     }
 
@@ -86,8 +87,8 @@ public final class ConflictTable {
         return new Side(
                 version.getSite(),
                 version.getClockMicros() / 1e3,
-                version.getDeleted() ? null : Blob.value(version.getValue()),
-                JsonLayout.of(version.getValue()).orElse(null));
+                version.getDeleted() ? null : DisplayBytes.value(version.getValue()),
+                JsonPrettyPrinter.of(version.getValue()).orElse(null));
     }
 
     /**
@@ -101,7 +102,7 @@ public final class ConflictTable {
                     .setDelete(value == null)
                     .setValue(value == null ? ByteString.EMPTY : value)
                     .build();
-            return Waiting.on(client.raw().resolve(request)).getSucceeded();
+            return InterruptibleWait.await(client.raw().resolve(request)).getSucceeded();
         } catch (IOException malformed) {
             throw CommandFailed.usage("the request names no versions of a conflict");
         }

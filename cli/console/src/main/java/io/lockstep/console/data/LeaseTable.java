@@ -1,7 +1,7 @@
 package io.lockstep.console.data;
 
 import io.lockstep.api.LeaseTimeToLiveResponse;
-import io.lockstep.cli.command.Waiting;
+import io.lockstep.cli.command.InterruptibleWait;
 import io.lockstep.client.KvClient;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -14,13 +14,14 @@ public final class LeaseTable {
 
     private LeaseTable() {}
 
-    public record Row(String id, double remainingSeconds, double grantedSeconds, int keyCount, List<Blob> keys) {}
+    public record Row(
+            String id, double remainingSeconds, double grantedSeconds, int keyCount, List<DisplayBytes> keys) {}
 
     /** @param next the position of the following page; null at the end */
     public record Listing(int total, @Nullable Integer next, List<Row> leases, List<LockTable.Row> locks) {}
 
     public static Listing read(KvClient client, long position) {
-        List<Long> ids = Waiting.on(client.leases().list()).getLeasesList().stream()
+        List<Long> ids = InterruptibleWait.await(client.leases().list()).getLeasesList().stream()
                 .map(lease -> lease.getID())
                 .sorted()
                 .toList();
@@ -30,7 +31,7 @@ public final class LeaseTable {
                 .map(id -> client.leases().timeToLive(id, true))
                 .toList();
         List<LeaseTimeToLiveResponse> leases = asked.stream()
-                .map(Waiting::on)
+                .map(InterruptibleWait::await)
                 .filter(lease -> lease.getTTL() >= 0)
                 .toList();
         return new Listing(
@@ -41,8 +42,10 @@ public final class LeaseTable {
     }
 
     private static Row row(LeaseTimeToLiveResponse lease) {
-        List<Blob> keys =
-                lease.getKeysList().stream().limit(SHOWN_KEYS).map(Blob::key).toList();
+        List<DisplayBytes> keys = lease.getKeysList().stream()
+                .limit(SHOWN_KEYS)
+                .map(DisplayBytes::key)
+                .toList();
         return new Row(
                 Long.toHexString(lease.getID()), lease.getTTL(), lease.getGrantedTTL(), lease.getKeysCount(), keys);
     }

@@ -30,9 +30,9 @@ public final class LockTable {
     private LockTable() {}
 
     /** @param kind {@code read}, {@code write} or {@code permit}; empty for a plain lock or an election */
-    public record Holder(String lease, String kind, Blob value, long sinceRevision) {}
+    public record Holder(String lease, String kind, DisplayBytes value, long sinceRevision) {}
 
-    public record Row(Blob name, List<Holder> holders, int waiting) {}
+    public record Row(DisplayBytes name, List<Holder> holders, int waiting) {}
 
     private record Place(ByteString name, String kind) {}
 
@@ -79,13 +79,13 @@ public final class LockTable {
                             holders.add(new Holder(
                                     Long.toHexString(pair.getLease()),
                                     place.kind(),
-                                    Blob.preview(pair.getValue()),
+                                    DisplayBytes.preview(pair.getValue()),
                                     pair.getCreateRevision()));
                         }
                         ahead.add(group);
                     });
         }
-        return new Row(Blob.key(name), holders, ahead.size() - holders.size());
+        return new Row(DisplayBytes.key(name), holders, ahead.size() - holders.size());
     }
 
     /** Returns how many callers of a group hold together. The group of a permit ends with the number of permits. */

@@ -2,7 +2,7 @@ package io.lockstep.console.data;
 
 import io.lockstep.api.RangeRequest;
 import io.lockstep.api.RangeResponse;
-import io.lockstep.cli.command.Waiting;
+import io.lockstep.cli.command.InterruptibleWait;
 import io.lockstep.client.KeyRange;
 import io.lockstep.client.KvClient;
 
@@ -21,6 +21,6 @@ final class StaleReads {
     }
 
     static RangeResponse send(KvClient client, RangeRequest.Builder request) {
-        return Waiting.on(client.raw().range(request.build()));
+        return InterruptibleWait.await(client.raw().range(request.build()));
     }
 }

@@ -4,7 +4,7 @@ import com.google.protobuf.ByteString;
 import io.grpc.Channel;
 import io.lockstep.api.KVGrpc;
 import io.lockstep.api.PutRequest;
-import io.lockstep.cli.command.Waiting;
+import io.lockstep.cli.command.InterruptibleWait;
 import io.lockstep.client.Keyspace;
 import io.lockstep.client.KvClient;
 import io.lockstep.client.Op;
@@ -33,7 +33,8 @@ final class SampleData {
                 Op.put("prices/milk", "1.20"),
                 Op.put("carts/guest", "bread")));
         keys.put("config/shop", SHOP.formatted(35, "\"card\",\"invoice\""));
-        long session = Waiting.on(client.leases().grant(Duration.ofMinutes(30).toSeconds(), 0))
+        long session = InterruptibleWait.await(
+                        client.leases().grant(Duration.ofMinutes(30).toSeconds(), 0))
                 .getID();
         keys.put("sessions/guest", "logged in", PutOptions.DEFAULT.lease(session));
         // The client renews this lease, and so keeps the leadership, until it is closed.

@@ -3,7 +3,7 @@ package io.lockstep.console.tour;
 import io.grpc.Channel;
 import io.lockstep.client.Endpoint;
 import io.lockstep.client.KvClient;
-import io.lockstep.console.fault.Faults.Action;
+import io.lockstep.console.fault.FaultInjector.Action;
 import io.lockstep.node.embedded.EmbeddedCluster;
 import java.time.Duration;
 import java.util.List;

@@ -12,18 +12,18 @@ import org.junit.jupiter.api.Test;
 final class ValuesTest {
     @Test
     void text_thatABrowserWouldChangeOrHide_isEscapedAndNotPlain() {
-        assertThat(Blob.value(copyFromUtf8("grüß\n\t$1 \\")).plain()).isTrue();
-        assertThat(Blob.value(copyFromUtf8("a\r\n"))).isEqualTo(new Blob("YQ0K", "a\\x0d\n", 3, false));
-        assertThat(Blob.key(copyFromUtf8("a b ")).text()).isEqualTo("a b\\x20");
-        assertThat(Blob.key(ByteString.fromHex("61e280ae0a")).text()).isEqualTo("a\\xe2\\x80\\xae\\x0a");
+        assertThat(DisplayBytes.value(copyFromUtf8("grüß\n\t$1 \\")).plain()).isTrue();
+        assertThat(DisplayBytes.value(copyFromUtf8("a\r\n"))).isEqualTo(new DisplayBytes("YQ0K", "a\\x0d\n", 3, false));
+        assertThat(DisplayBytes.key(copyFromUtf8("a b ")).text()).isEqualTo("a b\\x20");
+        assertThat(DisplayBytes.key(ByteString.fromHex("61e280ae0a")).text()).isEqualTo("a\\xe2\\x80\\xae\\x0a");
     }
 
     @Test
     void json_keepsItsNumbersAndRepeatedNames_andNothingElseCountsAsJson() {
-        assertThat(JsonLayout.of(copyFromUtf8("{\"a\":1.10,\"a\":null}")))
+        assertThat(JsonPrettyPrinter.of(copyFromUtf8("{\"a\":1.10,\"a\":null}")))
                 .contains("{\n  \"a\": 1.10,\n  \"a\": null\n}");
         for (String other : List.of("{a:1}", "{} {}", "[1,", "[section]", "[".repeat(100_000))) {
-            assertThat(JsonLayout.of(copyFromUtf8(other))).isEmpty();
+            assertThat(JsonPrettyPrinter.of(copyFromUtf8(other))).isEmpty();
         }
     }
 
@@ -31,20 +31,19 @@ final class ValuesTest {
     void difference_deepInALongValue_isShownWithItsContext() {
         String lines = IntStream.range(0, 100_000).mapToObj(Integer::toString).collect(Collectors.joining("\n"));
 
-        assertThat(Difference.between(copyFromUtf8(lines), copyFromUtf8(lines.replace("50000", "new"))))
+        assertThat(LineDiff.between(copyFromUtf8(lines), copyFromUtf8(lines.replace("50000", "new"))))
                 .containsExactly("  49998", "  49999", "- 50000", "+ new", "  50001", "  50002");
     }
 
     @Test
     void difference_thatIsTooLong_saysSo() {
-        assertThat(Difference.between(copyFromUtf8("a\n".repeat(100_000)), copyFromUtf8("b\n".repeat(100_000))))
+        assertThat(LineDiff.between(copyFromUtf8("a\n".repeat(100_000)), copyFromUtf8("b\n".repeat(100_000))))
                 .hasSize(201)
                 .endsWith("… further differences are not shown");
     }
 
     @Test
     void difference_onlyInTheLayoutOfJson_isShown() {
-        assertThat(Difference.between(copyFromUtf8("[1]"), copyFromUtf8("[ 1 ]")))
-                .containsExactly("- [1]", "+ [ 1 ]");
+        assertThat(LineDiff.between(copyFromUtf8("[1]"), copyFromUtf8("[ 1 ]"))).containsExactly("- [1]", "+ [ 1 ]");
     }
 }

@@ -1,7 +1,7 @@
 package io.lockstep.jepsen.check.append;
 
 import io.lockstep.jepsen.check.CheckResult;
-import io.lockstep.jepsen.check.Findings;
+import io.lockstep.jepsen.check.ViolationCollector;
 import io.lockstep.jepsen.history.Outcome;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -24,8 +24,8 @@ import java.util.TreeMap;
 public final class AppendChecker {
     private static final String NAME = "transactions";
 
-    private final Findings findings = new Findings();
-    private final Map<String, ListOrder> lists = new TreeMap<>();
+    private final ViolationCollector findings = new ViolationCollector();
+    private final Map<String, ListVersionOrder> lists = new TreeMap<>();
 
     private AppendChecker() {}
 
@@ -43,19 +43,19 @@ public final class AppendChecker {
                 noteReads(transaction);
             }
         }
-        lists.values().forEach(ListOrder::arrange);
+        lists.values().forEach(ListVersionOrder::arrange);
         lists.values().forEach(list -> happened.addAll(list.seenWriters()));
         happened.removeIf(transaction -> transaction.outcome() == Outcome.FAIL);
-        Dependencies graph = new Dependencies(
+        DependencyGraph graph = new DependencyGraph(
                 transactions.stream().filter(happened::contains).toList());
         lists.values().forEach(list -> list.dependencies(happened, graph));
         graph.addRealTime();
-        Cycles.find(graph).forEach((name, cycle) -> findings.violation("%s: %s", name, inWords(cycle, graph)));
+        CycleFinder.find(graph).forEach((name, cycle) -> findings.violation("%s: %s", name, inWords(cycle, graph)));
         return findings.result(NAME, transactions.size() + " transactions on " + lists.size() + " lists");
     }
 
-    private ListOrder list(String name) {
-        return lists.computeIfAbsent(name, unused -> new ListOrder(name, findings));
+    private ListVersionOrder list(String name) {
+        return lists.computeIfAbsent(name, unused -> new ListVersionOrder(name, findings));
     }
 
     private void noteAppends(Transaction transaction) {
@@ -89,14 +89,14 @@ public final class AppendChecker {
                         "internal: %s was read as %s, against what this transaction had read and appended: %s",
                         step.list(), elements, transaction.label());
             } else if (earlier == null) {
-                list(step.list()).read(new ListOrder.Seen(transaction, external, elements));
+                list(step.list()).read(new ListVersionOrder.Seen(transaction, external, elements));
             }
         }
     }
 
-    private static String inWords(List<Dependencies.Edge> cycle, Dependencies graph) {
+    private static String inWords(List<DependencyGraph.Edge> cycle, DependencyGraph graph) {
         StringBuilder words = new StringBuilder("each of these must come before the next:");
-        for (Dependencies.Edge edge : cycle) {
+        for (DependencyGraph.Edge edge : cycle) {
             words.append("\n      ")
                     .append(graph.node(edge.from()).label())
                     .append("\n        ")

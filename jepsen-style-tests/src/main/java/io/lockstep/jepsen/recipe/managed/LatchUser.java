@@ -4,11 +4,11 @@ import io.lockstep.client.Compare;
 import io.lockstep.client.LeaderLatch;
 import io.lockstep.client.Op;
 import io.lockstep.client.Txn;
-import io.lockstep.harness.network.Uplink;
-import io.lockstep.harness.process.Pause;
-import io.lockstep.jepsen.recipe.Fenced;
-import io.lockstep.jepsen.recipe.Hold;
-import io.lockstep.jepsen.recipe.Workplace;
+import io.lockstep.harness.network.FlakyClientProxy;
+import io.lockstep.harness.process.Wait;
+import io.lockstep.jepsen.recipe.FencedWriteOutcome;
+import io.lockstep.jepsen.recipe.LockOrPermitHold;
+import io.lockstep.jepsen.recipe.RecipeUserContext;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -28,26 +28,27 @@ final class LatchUser implements Runnable {
     /** The random extra length of a partition, so that some partitions outlast a call's timeout and some do not. */
     private static final int MAX_EXTRA_CUT_MILLIS = 2_000;
 
-    private static final Duration MIN_CUT = Workplace.TTL.plusMillis(1_500);
+    private static final Duration MIN_CUT = RecipeUserContext.TTL.plusMillis(1_500);
 
-    private final Workplace place;
-    private final Uplink uplink;
+    private final RecipeUserContext context;
+    private final FlakyClientProxy proxy;
     private final LeaderLatch latch;
-    private final List<Hold> terms = new CopyOnWriteArrayList<>(); // written by this thread, read by the owner
+    private final List<LockOrPermitHold> terms =
+            new CopyOnWriteArrayList<>(); // written by this thread, read by the owner
 
     private volatile boolean ledAgain; // written by this thread, read by the owner
 
-    LatchUser(Workplace place, Uplink uplink) {
-        this.place = place;
-        this.uplink = uplink;
-        this.latch = place.keys().latch(NAME);
+    LatchUser(RecipeUserContext context, FlakyClientProxy proxy) {
+        this.context = context;
+        this.proxy = proxy;
+        this.latch = context.keys().latch(NAME);
     }
 
     String name() {
-        return place.name();
+        return context.name();
     }
 
-    List<Hold> terms() {
+    List<LockOrPermitHold> terms() {
         return terms;
     }
 
@@ -60,13 +61,14 @@ final class LatchUser implements Runnable {
     public void run() {
         try (LeaderLatch running = latch.start()) {
             while (!ledAgain && running.isRunning()) {
-                Pause.millis(POLL_MILLIS);
+                Wait.millis(POLL_MILLIS);
                 Compare leads = latch.leads();
                 if (stillLeads(leads)) {
-                    boolean isHealed = !place.keepGoing().getAsBoolean();
-                    Hold term = lead(leads, isHealed ? 0 : place.random().nextInt(MAX_TERM_MILLIS));
+                    boolean isHealed = !context.keepGoing().getAsBoolean();
+                    LockOrPermitHold term =
+                            lead(leads, isHealed ? 0 : context.random().nextInt(MAX_TERM_MILLIS));
                     terms.add(term);
-                    ledAgain = isHealed && term.marks().get(0).outcome() == Fenced.DONE;
+                    ledAgain = isHealed && term.marks().get(0).outcome() == FencedWriteOutcome.DONE;
                 }
             }
         }
@@ -85,40 +87,52 @@ final class LatchUser implements Runnable {
      * Runs one term as the leader. It never blocks on a write, so it notices every moment at which the latch claims to
      * lead.
      */
-    private Hold lead(Compare leads, int millis) {
+    private LockOrPermitHold lead(Compare leads, int millis) {
         long acquiredNanos = System.nanoTime();
         long heldNanos = acquiredNanos - 1;
-        String holder = place.name() + "-" + terms.size();
-        List<CompletableFuture<Hold.Mark>> marks = new ArrayList<>(List.of(mark(leads, holder + ".0")));
+        String holder = context.name() + "-" + terms.size();
+        List<CompletableFuture<LockOrPermitHold.FencedWrite>> marks =
+                new ArrayList<>(List.of(writeFenced(leads, holder + ".0")));
         boolean getsCutOff = terms.size() % EVERY_SO_MANY_TERMS_IS_CUT_OFF == 0;
         for (long nowNanos = acquiredNanos; stillLeads(leads); nowNanos = System.nanoTime()) {
             heldNanos = nowNanos;
             boolean isAnswered = marks.get(marks.size() - 1).isDone();
             boolean isOver =
                     nowNanos - acquiredNanos > Duration.ofMillis(millis).toNanos();
-            if (isOver && getsCutOff && place.keepGoing().getAsBoolean()) {
-                uplink.cutFor(MIN_CUT.plusMillis(place.random().nextInt(MAX_EXTRA_CUT_MILLIS)));
+            if (isOver && getsCutOff && context.keepGoing().getAsBoolean()) {
+                proxy.cutFor(MIN_CUT.plusMillis(context.random().nextInt(MAX_EXTRA_CUT_MILLIS)));
                 getsCutOff = false;
-            } else if (isOver && isAnswered && !uplink.isCut()) {
+            } else if (isOver && isAnswered && !proxy.isCut()) {
                 latch.stop();
                 latch.start();
-            } else if (isAnswered && place.oneIn(ONE_IN_SO_MANY_POLLS_WRITES)) {
-                marks.add(mark(leads, holder + "." + marks.size()));
+            } else if (isAnswered && context.oneIn(ONE_IN_SO_MANY_POLLS_WRITES)) {
+                marks.add(writeFenced(leads, holder + "." + marks.size()));
             }
-            Pause.millis(POLL_MILLIS);
+            Wait.millis(POLL_MILLIS);
         }
-        marks.add(mark(leads, holder + ".late"));
-        List<Hold.Mark> answered = marks.stream().map(CompletableFuture::join).toList();
-        return new Hold(place.prefix() + NAME, holder, 1, 1, Hold.UNKNOWN_REVISION, acquiredNanos, heldNanos, answered);
+        marks.add(writeFenced(leads, holder + ".late"));
+        List<LockOrPermitHold.FencedWrite> answered =
+                marks.stream().map(CompletableFuture::join).toList();
+        return new LockOrPermitHold(
+                context.prefix() + NAME,
+                holder,
+                1,
+                1,
+                LockOrPermitHold.UNKNOWN_REVISION,
+                acquiredNanos,
+                heldNanos,
+                answered);
     }
 
-    private CompletableFuture<Hold.Mark> mark(Compare leads, String value) {
-        return place.keys()
+    private CompletableFuture<LockOrPermitHold.FencedWrite> writeFenced(Compare leads, String value) {
+        return context.keys()
                 .async()
-                .commit(Txn.when(leads).then(Op.put(Hold.marksOf(NAME), value)))
-                .handle((result, failure) -> new Hold.Mark(
+                .commit(Txn.when(leads).then(Op.put(LockOrPermitHold.fencedKeyOf(NAME), value)))
+                .handle((result, failure) -> new LockOrPermitHold.FencedWrite(
                         value,
-                        result == null ? Fenced.UNKNOWN : result.succeeded() ? Fenced.DONE : Fenced.REFUSED,
+                        result == null
+                                ? FencedWriteOutcome.UNKNOWN
+                                : result.succeeded() ? FencedWriteOutcome.DONE : FencedWriteOutcome.REFUSED,
                         System.nanoTime()));
     }
 }

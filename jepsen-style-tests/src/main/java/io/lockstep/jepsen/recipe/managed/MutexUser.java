@@ -7,10 +7,10 @@ import io.lockstep.client.Mutex;
 import io.lockstep.client.Op;
 import io.lockstep.client.Txn;
 import io.lockstep.jepsen.history.Outcome;
-import io.lockstep.jepsen.recipe.Addition;
-import io.lockstep.jepsen.recipe.Fenced;
-import io.lockstep.jepsen.recipe.Hold;
-import io.lockstep.jepsen.recipe.Workplace;
+import io.lockstep.jepsen.recipe.CounterCall;
+import io.lockstep.jepsen.recipe.FencedWriteOutcome;
+import io.lockstep.jepsen.recipe.LockOrPermitHold;
+import io.lockstep.jepsen.recipe.RecipeUserContext;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -26,29 +26,29 @@ final class MutexUser implements Runnable {
     private static final int MAX_INCREMENTS = 3;
     private static final int PAUSE_MILLIS = 20;
 
-    private final Workplace place;
+    private final RecipeUserContext context;
     private final Mutex mutex;
-    private final List<Hold> holds =
+    private final List<LockOrPermitHold> holds =
             new CopyOnWriteArrayList<>(); // both lists: written by this thread, read by the owner
-    private final List<Addition> increments = new CopyOnWriteArrayList<>();
+    private final List<CounterCall> increments = new CopyOnWriteArrayList<>();
 
     /** @param mutex may be shared with other users */
-    MutexUser(Workplace place, Mutex mutex) {
-        this.place = place;
+    MutexUser(RecipeUserContext context, Mutex mutex) {
+        this.context = context;
         this.mutex = mutex;
     }
 
-    List<Hold> holds() {
+    List<LockOrPermitHold> holds() {
         return holds;
     }
 
-    List<Addition> increments() {
+    List<CounterCall> increments() {
         return increments;
     }
 
     @Override
     public void run() {
-        place.repeat(() -> {
+        context.repeat(() -> {
             if (tryLock()) {
                 try {
                     use(mutex.held());
@@ -56,13 +56,13 @@ final class MutexUser implements Runnable {
                     unlock();
                 }
             }
-            place.pauseUpTo(PAUSE_MILLIS);
+            context.pauseUpTo(PAUSE_MILLIS);
         });
     }
 
     private boolean tryLock() {
         try {
-            return mutex.tryLock(Workplace.TIMEOUT);
+            return mutex.tryLock(RecipeUserContext.TIMEOUT);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new IllegalStateException("interrupted", e);
@@ -81,43 +81,45 @@ final class MutexUser implements Runnable {
         long acquiredNanos = System.nanoTime();
         long heldNanos = acquiredNanos - 1; // the lease may have ended before the answer arrived
         long revision = mutex.revision();
-        String holder = place.name() + "-" + holds.size();
-        List<Hold.Mark> marks = new ArrayList<>();
-        for (int left = 1 + place.random().nextInt(MAX_INCREMENTS); left > 0; left--) {
+        String holder = context.name() + "-" + holds.size();
+        List<LockOrPermitHold.FencedWrite> marks = new ArrayList<>();
+        for (int left = 1 + context.random().nextInt(MAX_INCREMENTS); left > 0; left--) {
             String value = holder + "." + marks.size();
-            Fenced outcome = increment(held, value);
+            FencedWriteOutcome outcome = increment(held, value);
             long nowNanos = System.nanoTime();
-            marks.add(new Hold.Mark(value, outcome, nowNanos));
+            marks.add(new LockOrPermitHold.FencedWrite(value, outcome, nowNanos));
             heldNanos = mutex.isHeld() ? nowNanos : heldNanos;
-            if (outcome != Fenced.DONE) {
+            if (outcome != FencedWriteOutcome.DONE) {
                 break; // Stop after this write: it may still be in flight, and could overwrite the next increment.
             }
         }
-        holds.add(new Hold(place.prefix() + NAME, holder, 1, 1, revision, acquiredNanos, heldNanos, marks));
+        holds.add(
+                new LockOrPermitHold(context.prefix() + NAME, holder, 1, 1, revision, acquiredNanos, heldNanos, marks));
     }
 
-    private Fenced increment(Compare held, String mark) {
+    private FencedWriteOutcome increment(Compare held, String mark) {
         long sentNanos = System.nanoTime();
         try {
             long next = number() + 1;
-            place.pauseUpTo(PAUSE_MILLIS);
-            Txn write = Txn.when(held).then(Op.put(NUMBER, Long.toString(next)), Op.put(Hold.marksOf(NAME), mark));
-            boolean done = place.keys().commit(write).succeeded();
-            increments.add(
-                    new Addition(1, sentNanos, System.nanoTime(), done ? Outcome.OK : Outcome.FAIL, done ? next : 0));
-            return done ? Fenced.DONE : Fenced.REFUSED;
+            context.pauseUpTo(PAUSE_MILLIS);
+            Txn write = Txn.when(held)
+                    .then(Op.put(NUMBER, Long.toString(next)), Op.put(LockOrPermitHold.fencedKeyOf(NAME), mark));
+            boolean done = context.keys().commit(write).succeeded();
+            increments.add(new CounterCall(
+                    1, sentNanos, System.nanoTime(), done ? Outcome.OK : Outcome.FAIL, done ? next : 0));
+            return done ? FencedWriteOutcome.DONE : FencedWriteOutcome.REFUSED;
         } catch (ClientException e) {
-            increments.add(new Addition(1, sentNanos, System.nanoTime(), Workplace.outcomeOf(e), 0));
-            return Fenced.UNKNOWN;
+            increments.add(new CounterCall(1, sentNanos, System.nanoTime(), RecipeUserContext.outcomeOf(e), 0));
+            return FencedWriteOutcome.UNKNOWN;
         }
     }
 
     /** Records a read of the number. After the last increment, a read must show the sum of all. */
     void read() {
-        increments.add(Addition.of(0, this::number));
+        increments.add(CounterCall.of(0, this::number));
     }
 
     private long number() {
-        return place.keys().get(NUMBER).map(Long::parseLong).orElse(0L);
+        return context.keys().get(NUMBER).map(Long::parseLong).orElse(0L);
     }
 }

@@ -1,8 +1,8 @@
 package io.lockstep.jepsen.recipe.managed;
 
-import io.lockstep.jepsen.recipe.Added;
-import io.lockstep.jepsen.recipe.Addition;
-import io.lockstep.jepsen.recipe.Workplace;
+import io.lockstep.jepsen.recipe.CounterCall;
+import io.lockstep.jepsen.recipe.EnqueueAttempt;
+import io.lockstep.jepsen.recipe.RecipeUserContext;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -17,42 +17,42 @@ final class UpdateUser implements Runnable {
     private static final int MAX_AMOUNT = 9;
     private static final int PAUSE_MILLIS = 100;
 
-    private final Workplace place;
-    private final List<Addition> additions =
+    private final RecipeUserContext context;
+    private final List<CounterCall> additions =
             new CopyOnWriteArrayList<>(); // both lists: written by this thread, read by the owner
-    private final List<Added> calls = new CopyOnWriteArrayList<>();
+    private final List<EnqueueAttempt> calls = new CopyOnWriteArrayList<>();
 
-    UpdateUser(Workplace place) {
-        this.place = place;
+    UpdateUser(RecipeUserContext context) {
+        this.context = context;
     }
 
-    List<Addition> additions() {
+    List<CounterCall> additions() {
         return additions;
     }
 
-    List<Added> calls() {
+    List<EnqueueAttempt> calls() {
         return calls;
     }
 
     @Override
     public void run() {
-        place.repeat(() -> {
-            place.pauseUpTo(PAUSE_MILLIS);
-            int amount = 1 + place.random().nextInt(MAX_AMOUNT);
-            String call = place.name() + "-" + calls.size();
-            Addition addition = Addition.of(amount, () -> add(amount, call));
+        context.repeat(() -> {
+            context.pauseUpTo(PAUSE_MILLIS);
+            int amount = 1 + context.random().nextInt(MAX_AMOUNT);
+            String call = context.name() + "-" + calls.size();
+            CounterCall addition = CounterCall.of(amount, () -> add(amount, call));
             additions.add(addition);
-            calls.add(new Added(call, addition.sentNanos(), addition.answeredNanos(), addition.outcome()));
+            calls.add(new EnqueueAttempt(call, addition.sentNanos(), addition.answeredNanos(), addition.outcome()));
         });
     }
 
     private long add(int amount, String call) {
-        return numberIn(place.keys().update(KEY, before -> Optional.of((numberIn(before) + amount) + " " + call)));
+        return numberIn(context.keys().update(KEY, before -> Optional.of((numberIn(before) + amount) + " " + call)));
     }
 
     /** Records a read of the number. After the last addition, a read must show the sum of all. */
     void read() {
-        additions.add(Addition.of(0, () -> numberIn(place.keys().get(KEY))));
+        additions.add(CounterCall.of(0, () -> numberIn(context.keys().get(KEY))));
     }
 
     private static long numberIn(Optional<String> value) {

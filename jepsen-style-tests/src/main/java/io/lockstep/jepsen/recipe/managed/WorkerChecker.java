@@ -1,10 +1,10 @@
 package io.lockstep.jepsen.recipe.managed;
 
 import io.lockstep.jepsen.check.CheckResult;
-import io.lockstep.jepsen.check.Findings;
+import io.lockstep.jepsen.check.ViolationCollector;
 import io.lockstep.jepsen.history.Outcome;
-import io.lockstep.jepsen.recipe.Added;
-import io.lockstep.jepsen.recipe.Fenced;
+import io.lockstep.jepsen.recipe.EnqueueAttempt;
+import io.lockstep.jepsen.recipe.FencedWriteOutcome;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -20,17 +20,17 @@ import java.util.stream.Collectors;
 final class WorkerChecker {
     private static final String NAME = "worker";
 
-    private final Findings findings = new Findings();
-    private final ManagedHistory.OfQueue queue;
+    private final ViolationCollector findings = new ViolationCollector();
+    private final ManagedRecipeHistory.OfQueue queue;
     private final Map<String, List<String>> finished;
 
-    private WorkerChecker(ManagedHistory.OfQueue queue, Map<String, List<String>> finished) {
+    private WorkerChecker(ManagedRecipeHistory.OfQueue queue, Map<String, List<String>> finished) {
         this.queue = queue;
         this.finished = finished;
     }
 
     /** @param finished which attempts finished each item, by its value */
-    static CheckResult check(ManagedHistory.OfQueue queue, Map<String, List<String>> finished) {
+    static CheckResult check(ManagedRecipeHistory.OfQueue queue, Map<String, List<String>> finished) {
         WorkerChecker checker = new WorkerChecker(queue, finished);
         checker.checkEnds();
         checker.checkAttempts();
@@ -51,7 +51,7 @@ final class WorkerChecker {
         queue.deadLetters().forEach(letter -> ends.add(letter.value()));
         Set<String> known = queue.added().stream()
                 .filter(item -> item.outcome() != Outcome.FAIL)
-                .map(Added::value)
+                .map(EnqueueAttempt::value)
                 .collect(Collectors.toSet());
         Set<String> ended = new HashSet<>();
         for (String value : ends) {
@@ -63,7 +63,7 @@ final class WorkerChecker {
             }
         }
         if (!queue.emptied()) {
-            findings.doubt("the workers did not empty the queue in time");
+            findings.inconclusive("the workers did not empty the queue in time");
             return;
         }
         queue.added().stream()
@@ -73,13 +73,15 @@ final class WorkerChecker {
 
     private void checkAttempts() {
         Set<String> made = new HashSet<>();
-        for (Attempt attempt : queue.attempts()) {
+        for (HandlerAttempt attempt : queue.attempts()) {
             boolean isInLog = finished.getOrDefault(attempt.value(), List.of()).contains(attempt.name());
-            if (isInLog ? attempt.finished() == Fenced.REFUSED : attempt.finished() == Fenced.DONE) {
+            if (isInLog
+                    ? attempt.finished() == FencedWriteOutcome.REFUSED
+                    : attempt.finished() == FencedWriteOutcome.DONE) {
                 findings.violation("the log says otherwise: %s", attempt);
             }
-            if (attempt.number() < 1 || attempt.number() > Handler.ATTEMPTS) {
-                findings.violation("an item has %d attempts: %s", Handler.ATTEMPTS, attempt);
+            if (attempt.number() < 1 || attempt.number() > QueueJobHandler.ATTEMPTS) {
+                findings.violation("an item has %d attempts: %s", QueueJobHandler.ATTEMPTS, attempt);
             }
             if (!made.add(attempt.value() + " " + attempt.number())) {
                 findings.violation("an attempt was made twice: %s", attempt);
@@ -90,15 +92,15 @@ final class WorkerChecker {
     /** Checks the dead letters. Returns how many of them were passed to a handler in each of their attempts. */
     private long checkDeadLetters() {
         Map<String, Long> runs =
-                queue.attempts().stream().collect(Collectors.groupingBy(Attempt::value, Collectors.counting()));
+                queue.attempts().stream().collect(Collectors.groupingBy(HandlerAttempt::value, Collectors.counting()));
         queue.deadLetters().stream()
-                .filter(letter -> letter.attempts() != Handler.ATTEMPTS)
-                .forEach(letter -> findings.violation("an item has %d attempts: %s", Handler.ATTEMPTS, letter));
+                .filter(letter -> letter.attempts() != QueueJobHandler.ATTEMPTS)
+                .forEach(letter -> findings.violation("an item has %d attempts: %s", QueueJobHandler.ATTEMPTS, letter));
         long whole = queue.deadLetters().stream()
-                .filter(letter -> runs.getOrDefault(letter.value(), 0L) == Handler.ATTEMPTS)
+                .filter(letter -> runs.getOrDefault(letter.value(), 0L) == QueueJobHandler.ATTEMPTS)
                 .count();
         if (whole == 0) {
-            findings.doubt("no dead letter reached a handler at each of its attempts");
+            findings.inconclusive("no dead letter reached a handler at each of its attempts");
         }
         return whole;
     }

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lockstep.jepsen.check.CheckResult;
 import io.lockstep.jepsen.check.EdnReader;
-import io.lockstep.jepsen.check.Vectors;
+import io.lockstep.jepsen.check.PublishedHistoryFiles;
 import io.lockstep.jepsen.check.Verdict;
 import io.lockstep.jepsen.history.Outcome;
 import java.io.IOException;
@@ -31,7 +31,7 @@ final class ElleHistoriesTest {
 
     @Test
     void checker_microHistories_sameNames() throws IOException {
-        try (FileSystem own = Vectors.own()) {
+        try (FileSystem own = PublishedHistoryFiles.own()) {
             Path folder = own.getPath("elle-micro");
             List<String> lines = Files.readAllLines(folder.resolve("expected.tsv"));
             assertThat(lines).hasSize(21);
@@ -55,31 +55,34 @@ final class ElleHistoriesTest {
     }
 
     @Test
-    @Tag(Vectors.PUBLISHED)
+    @Tag(PublishedHistoryFiles.PUBLISHED)
     void checker_largerHistories_sameVerdicts() throws IOException {
-        assertThat(judge(Vectors.published("elle/huge-scc.edn")).verdict()).isEqualTo(Verdict.INVALID);
-        assertThat(judge(Vectors.published("elle/si-without-g-single.edn")).problems())
+        assertThat(judge(PublishedHistoryFiles.published("elle/huge-scc.edn")).verdict())
+                .isEqualTo(Verdict.INVALID);
+        assertThat(judge(PublishedHistoryFiles.published("elle/si-without-g-single.edn"))
+                        .problems())
                 .anyMatch(problem -> problem.startsWith("G2-item"));
-        assertThat(judge(Vectors.published("elle-cli/elle/paper-example.edn")).problems())
+        assertThat(judge(PublishedHistoryFiles.published("elle-cli/elle/paper-example.edn"))
+                        .problems())
                 .anyMatch(problem -> problem.startsWith("G-single-item"));
-        assertThat(judge(Vectors.published("elle-cli/elle/list-append-gh-30.edn"))
+        assertThat(judge(PublishedHistoryFiles.published("elle-cli/elle/list-append-gh-30.edn"))
                         .problems())
                 .anyMatch(problem -> problem.startsWith("G2-item"));
     }
 
     /** Registers that are written once each are lists with one element: who wrote them is not in these histories. */
     @Test
-    @Tag(Vectors.PUBLISHED)
+    @Tag(PublishedHistoryFiles.PUBLISHED)
     void checker_registersWrittenOnce_sameVerdicts() throws IOException {
         List<Transaction> longFork = new ArrayList<>();
         for (String register : List.of("0", "1", "2")) {
             List<Transaction.Step> write = List.of(new Transaction.Append(register, "1"));
             longFork.add(new Transaction(0, 0, Outcome.UNKNOWN, write, "writer of " + register));
         }
-        longFork.addAll(transactions(Vectors.published("elle-cli/jepsen/long-fork.edn")));
+        longFork.addAll(transactions(PublishedHistoryFiles.published("elle-cli/jepsen/long-fork.edn")));
         assertThat(AppendChecker.check(longFork).problems())
                 .anyMatch(problem -> problem.startsWith("G-nonadjacent-item"));
-        assertThat(AppendChecker.check(transactions(Vectors.published("elle-cli/elle/rw-register.edn")))
+        assertThat(AppendChecker.check(transactions(PublishedHistoryFiles.published("elle-cli/elle/rw-register.edn")))
                         .verdict())
                 .isEqualTo(Verdict.INVALID);
     }

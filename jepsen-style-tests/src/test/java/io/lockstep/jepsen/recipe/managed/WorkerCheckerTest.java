@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.lockstep.jepsen.check.CheckResult;
 import io.lockstep.jepsen.check.Verdict;
 import io.lockstep.jepsen.history.Outcome;
-import io.lockstep.jepsen.recipe.Added;
-import io.lockstep.jepsen.recipe.Fenced;
+import io.lockstep.jepsen.recipe.EnqueueAttempt;
+import io.lockstep.jepsen.recipe.FencedWriteOutcome;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -16,8 +16,8 @@ import org.junit.jupiter.api.Test;
 
 /** Each test starts with the item "good", which was finished at its second attempt, and "bad", which is a dead letter. */
 final class WorkerCheckerTest {
-    private final List<Added> added = new ArrayList<>();
-    private final List<Attempt> attempts = new ArrayList<>();
+    private final List<EnqueueAttempt> added = new ArrayList<>();
+    private final List<HandlerAttempt> attempts = new ArrayList<>();
     private final List<DeadLetter> dead = new ArrayList<>();
     private final Map<String, List<String>> finished = new HashMap<>();
     private boolean emptied = true;
@@ -26,29 +26,29 @@ final class WorkerCheckerTest {
     void work() {
         add("good", Outcome.OK);
         fail("good", 1);
-        finish("good", 2, Fenced.DONE);
+        finish("good", 2, FencedWriteOutcome.DONE);
         add("bad", Outcome.OK);
         List.of(1, 2, 3).forEach(number -> fail("bad", number));
         dead.add(new DeadLetter("bad", 3));
     }
 
     private void add(String value, Outcome outcome) {
-        added.add(new Added(value, 1, 2, outcome));
+        added.add(new EnqueueAttempt(value, 1, 2, outcome));
     }
 
     private void fail(String value, int number) {
-        attempts.add(new Attempt(value, number, "run" + attempts.size(), Fenced.REFUSED));
+        attempts.add(new HandlerAttempt(value, number, "run" + attempts.size(), FencedWriteOutcome.REFUSED));
     }
 
     /** The log shows it, whatever the handler learned. */
-    private void finish(String value, int number, Fenced learned) {
+    private void finish(String value, int number, FencedWriteOutcome learned) {
         String name = "run" + attempts.size();
-        attempts.add(new Attempt(value, number, name, learned));
+        attempts.add(new HandlerAttempt(value, number, name, learned));
         finished.computeIfAbsent(value, none -> new ArrayList<>()).add(name);
     }
 
     private CheckResult check() {
-        return WorkerChecker.check(new ManagedHistory.OfQueue(added, attempts, dead, emptied), finished);
+        return WorkerChecker.check(new ManagedRecipeHistory.OfQueue(added, attempts, dead, emptied), finished);
     }
 
     private void assertViolation(String words) {
@@ -60,7 +60,7 @@ final class WorkerCheckerTest {
     void check_unknownOutcomesAndAMissedAttempt_areValid() {
         add("never arrived", Outcome.UNKNOWN);
         add("arrived", Outcome.UNKNOWN);
-        finish("arrived", 2, Fenced.UNKNOWN);
+        finish("arrived", 2, FencedWriteOutcome.UNKNOWN);
         assertThat(check().problems()).isEmpty();
     }
 
@@ -74,7 +74,7 @@ final class WorkerCheckerTest {
 
     @Test
     void check_itemFinishedTwice_isInvalid() {
-        finish("good", 3, Fenced.DONE);
+        finish("good", 3, FencedWriteOutcome.DONE);
         assertViolation("more than once");
     }
 
@@ -87,7 +87,7 @@ final class WorkerCheckerTest {
     @Test
     void check_itemOfAFailedTransaction_isInvalid() {
         add("a", Outcome.FAIL);
-        finish("a", 1, Fenced.DONE);
+        finish("a", 1, FencedWriteOutcome.DONE);
         assertViolation("nobody added it");
     }
 
@@ -113,13 +113,13 @@ final class WorkerCheckerTest {
     @Test
     void check_refusedButInTheLog_isInvalid() {
         add("a", Outcome.OK);
-        finish("a", 1, Fenced.REFUSED);
+        finish("a", 1, FencedWriteOutcome.REFUSED);
         assertViolation("the log says otherwise");
     }
 
     @Test
     void check_finishedButNotInTheLog_isInvalid() {
-        attempts.add(new Attempt("good", 3, "other", Fenced.DONE));
+        attempts.add(new HandlerAttempt("good", 3, "other", FencedWriteOutcome.DONE));
         assertViolation("the log says otherwise");
     }
 

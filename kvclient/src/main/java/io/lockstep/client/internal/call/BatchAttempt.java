@@ -4,8 +4,8 @@ import io.grpc.Context;
 import io.grpc.Metadata;
 import io.grpc.Status;
 import io.lockstep.client.Endpoint;
-import io.lockstep.client.internal.batch.WriteSequence;
-import io.lockstep.proto.batch.Batches;
+import io.lockstep.client.internal.batch.WriteBatchSequencer;
+import io.lockstep.proto.batch.BatchMessages;
 import io.lockstep.proto.write.BatchRequest;
 import io.lockstep.proto.write.BatchResponse;
 import io.lockstep.proto.write.TicketRequest;
@@ -20,33 +20,38 @@ import org.jspecify.annotations.Nullable;
  * One attempt of a batch, or of the request for its ticket. The first write that still waits chooses the endpoint and
  * provides the headers.
  */
-final class BatchAttempt<Q, A> implements Attempt.Owner<Q, A> {
+final class BatchAttempt<Q, A> implements CallAttempt.Owner<Q, A> {
     /** How long a write waits past its deadline for the attempt to end, which may show that the failure is definite. */
     private static final long GRACE_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
 
-    private final Writer writer;
+    private final WriteBatchSender writer;
     private final List<NumberedWrite> writes;
-    private final Call.Order<Q, A> order;
-    private final Call<?, ?> first;
-    private final Attempt<Q, A> attempt;
+    private final RetryingCall.Spec<Q, A> spec;
+    private final RetryingCall<?, ?> first;
+    private final CallAttempt<Q, A> attempt;
     private final long endNanos;
 
-    private BatchAttempt(Writer writer, List<NumberedWrite> writes, Call.Order<Q, A> order, @Nullable Endpoint silent) {
+    private BatchAttempt(
+            WriteBatchSender writer,
+            List<NumberedWrite> writes,
+            RetryingCall.Spec<Q, A> spec,
+            @Nullable Endpoint silent) {
         this.writer = writer;
         this.writes = writes;
-        this.order = order;
+        this.spec = spec;
         this.first = writes.stream()
                 .filter(write -> !write.isDone())
                 .findFirst()
                 .orElse(writes.get(0))
                 .call();
-        this.endNanos = System.nanoTime() + order.timeoutNanos();
-        this.attempt = new Attempt<>(this, first.nextSlot(silent));
+        this.endNanos = System.nanoTime() + spec.timeoutNanos();
+        this.attempt = new CallAttempt<>(this, first.nextSlot(silent));
         writes.forEach(write -> write.call().attemptsAt(attempt.slot()));
     }
 
     /** @param silent an endpoint to avoid */
-    static BatchAttempt<?, ?> of(Writer writer, WriteSequence.Batch<NumberedWrite> batch, @Nullable Endpoint silent) {
+    static BatchAttempt<?, ?> of(
+            WriteBatchSender writer, WriteBatchSequencer.Batch<NumberedWrite> batch, @Nullable Endpoint silent) {
         List<NumberedWrite> writes = batch.writes();
         long nowNanos = System.nanoTime();
         LongSummaryStatistics times = writes.stream()
@@ -60,16 +65,22 @@ final class BatchAttempt<Q, A> implements Attempt.Owner<Q, A> {
             return new BatchAttempt<>(
                     writer,
                     writes,
-                    new Call.Order<>(
-                            WritesGrpc.getTicketMethod(), TicketRequest.getDefaultInstance(), Call.Kind.READ, nanos),
+                    new RetryingCall.Spec<>(
+                            WritesGrpc.getTicketMethod(),
+                            TicketRequest.getDefaultInstance(),
+                            RetryingCall.Kind.READ,
+                            nanos),
                     silent);
         }
         // A member waits for other members or sites until the attempt's deadline, so such a write gets all its time.
-        long nanos = Batches.mustBeAlone(writes.get(0).write())
+        long nanos = BatchMessages.mustBeAlone(writes.get(0).write())
                 ? writes.get(0).call().attemptNanos()
                 : Math.max(1, times.getMax());
         return new BatchAttempt<>(
-                writer, writes, new Call.Order<>(WritesGrpc.getBatchMethod(), request, Call.Kind.WRITE, nanos), silent);
+                writer,
+                writes,
+                new RetryingCall.Spec<>(WritesGrpc.getBatchMethod(), request, RetryingCall.Kind.WRITE, nanos),
+                silent);
     }
 
     void start() {
@@ -80,18 +91,18 @@ final class BatchAttempt<Q, A> implements Attempt.Owner<Q, A> {
     /** Whether the write's deadline comes before this attempt's. */
     boolean outlasts(NumberedWrite write) {
         return endNanos - write.call().deadlineNanos() > GRACE_NANOS
-                && write.need() != Writers.Need.OUTCOME
+                && write.need() != NumberedWriteRouter.Need.OUTCOME
                 && !write.isDone();
     }
 
     @Override
-    public Call.Order<Q, A> order() {
-        return order;
+    public RetryingCall.Spec<Q, A> spec() {
+        return spec;
     }
 
     @Override
-    public Channels channels() {
-        return first.channels();
+    public EndpointBalancer balancer() {
+        return first.balancer();
     }
 
     @Override
@@ -105,8 +116,8 @@ final class BatchAttempt<Q, A> implements Attempt.Owner<Q, A> {
     }
 
     @Override
-    public boolean insistsOnLeader() {
-        return first.insistsOnLeader();
+    public boolean requiresLeader() {
+        return first.requiresLeader();
     }
 
     @Override
@@ -116,7 +127,7 @@ final class BatchAttempt<Q, A> implements Attempt.Owner<Q, A> {
 
     @Override
     public void cancelIfUnwanted() {
-        if (channels().isClosed()) {
+        if (balancer().isClosed()) {
             attempt.cancel("the client was closed");
         } else if (isDone()) {
             attempt.cancel("cancelled by the caller");
@@ -124,8 +135,8 @@ final class BatchAttempt<Q, A> implements Attempt.Owner<Q, A> {
     }
 
     @Override
-    public void answered(Slot slot, A answer) {
-        channels().answered(slot, answer);
+    public void answered(EndpointChannel slot, A answer) {
+        balancer().answered(slot, answer);
         if (answer instanceof BatchResponse results) {
             writer.answered(results.getNext(), results);
         } else {
@@ -134,13 +145,13 @@ final class BatchAttempt<Q, A> implements Attempt.Owner<Q, A> {
     }
 
     @Override
-    public void failed(Slot slot, RetryPlan.Failed failed) {
-        Failure failure = failed.failure();
+    public void failed(EndpointChannel slot, RetryPlan.Failed failed) {
+        AttemptFailure failure = failed.failure();
         // A proxy may refuse a method that it does not know with any code.
-        boolean ofProxy = order.kind() == Call.Kind.READ
-                && failure.retry() == Failure.Retry.NEVER
-                && failure.evidence() == Failure.Evidence.SERVER
-                && !failure.isServersOwn();
+        boolean ofProxy = spec.kind() == RetryingCall.Kind.READ
+                && failure.retry() == AttemptFailure.Retry.NEVER
+                && failure.evidence() == AttemptFailure.Evidence.SERVER
+                && !failure.isFromServer();
         writer.failed(slot, failed, ofProxy || failure.code() == Status.Code.UNIMPLEMENTED);
     }
 }

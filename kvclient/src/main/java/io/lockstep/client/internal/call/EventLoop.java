@@ -2,8 +2,8 @@ package io.lockstep.client.internal.call;
 
 import io.grpc.netty.NettyChannelBuilder;
 import io.lockstep.client.Endpoint;
+import io.lockstep.proto.host.GrpcChannelBuilders;
 import io.lockstep.proto.host.GrpcProviders;
-import io.lockstep.proto.host.HostChannels;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.epoll.Epoll;
@@ -71,7 +71,7 @@ public record EventLoop(EventLoopGroup group, Class<? extends SocketChannel> cha
 
     NettyChannelBuilder channelTo(Endpoint endpoint) {
         if (!endpoint.isUnixSocket()) {
-            return HostChannels.to(endpoint.host(), endpoint.port(), NettyChannelBuilder::forAddress)
+            return GrpcChannelBuilders.to(endpoint.host(), endpoint.port(), NettyChannelBuilder::forAddress)
                     .eventLoopGroup(group)
                     .channelType(channelType);
         }

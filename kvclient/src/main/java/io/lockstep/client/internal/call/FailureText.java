@@ -20,7 +20,7 @@ public final class FailureText {
     private FailureText() {}
 
     /** Returns the server's text, or one line about the endpoints that did not answer. */
-    public static String message(Failure failure, ClientException.Attempts made, @Nullable Asked asked) {
+    public static String message(AttemptFailure failure, ClientException.Attempts made, @Nullable Asked asked) {
         return switch (failure.evidence()) {
             case SERVER -> failure.text();
             case NO_ANSWER -> noAnswer(failure, made.endpoint(), asked);
@@ -28,8 +28,8 @@ public final class FailureText {
         };
     }
 
-    private static String noAnswer(Failure failure, String endpoint, @Nullable Asked asked) {
-        if (failure.text().equals(Failure.NOT_IN_TIME) && asked != null) {
+    private static String noAnswer(AttemptFailure failure, String endpoint, @Nullable Asked asked) {
+        if (failure.text().equals(AttemptFailure.NOT_IN_TIME) && asked != null) {
             return failure.text() + " of " + time(asked.deadline()) + " (" + endpoint + ")";
         }
         // A failure with a Java cause arose in this process. Without a cause, the text may come from a server or a
@@ -38,8 +38,8 @@ public final class FailureText {
         return lost ? "lost the connection to " + endpoint + ": " + failure.text() : failure.text();
     }
 
-    private static String noConnection(Failure failure, ClientException.Attempts made) {
-        if (!WITHOUT_CONNECTION.contains(failure.code()) || failure.text().startsWith(Failure.NOT_SENT)) {
+    private static String noConnection(AttemptFailure failure, ClientException.Attempts made) {
+        if (!WITHOUT_CONNECTION.contains(failure.code()) || failure.text().startsWith(AttemptFailure.NOT_SENT)) {
             return failure.text();
         }
         String text = "cannot connect to " + made.endpoint() + ": " + failure.text();
@@ -70,7 +70,7 @@ public final class FailureText {
     public static String advice(String reason, @Nullable Asked asked) {
         boolean isRead =
                 asked != null && asked.method().equals(KVGrpc.getRangeMethod().getFullMethodName());
-        return isRead && reason.equals(Failure.NO_LEADER)
+        return isRead && reason.equals(AttemptFailure.NO_LEADER)
                 ? ": the member reaches no majority, so it can't rule out newer writes; with Consistency.stale() it"
                         + " answers from its own copy, which may be old"
                 : "";

@@ -16,31 +16,33 @@ import java.util.concurrent.TimeUnit;
 public final class LeaderProbe {
     private static final long TIMEOUT_MILLIS = 1500;
     private static final RangeRequest REQUEST =
-            Probe.REQUEST.toBuilder().setSerializable(false).build();
+            LatencyProbe.REQUEST.toBuilder().setSerializable(false).build();
 
     private LeaderProbe() {}
 
     /** Sends the probe. The future completes on the event loop, and never fails. */
-    public static CompletableFuture<ConnectionState> send(Channels channels, Slot slot) {
-        HandOverMark mark = new HandOverMark();
+    public static CompletableFuture<ConnectionState> send(EndpointBalancer balancer, EndpointChannel slot) {
+        RequestSentTracer mark = new RequestSentTracer();
         CallOptions options = CallOptions.DEFAULT
                 .withDeadlineAfter(TIMEOUT_MILLIS, TimeUnit.MILLISECONDS)
                 .withStreamTracerFactory(mark);
         Metadata headers = new Metadata();
-        headers.put(Attempt.HAS_LEADER, "true");
-        return Probe.status(() -> slot.channel().newCall(KVGrpc.getRangeMethod(), options), headers, REQUEST)
+        headers.put(CallAttempt.HAS_LEADER, "true");
+        return LatencyProbe.status(() -> slot.channel().newCall(KVGrpc.getRangeMethod(), options), headers, REQUEST)
                 .thenApply(status -> {
-                    channels.dropsToken(status.getDescription()); // or etcd logs the invalid token at each probe
-                    return status.isOk() ? ConnectionState.CONNECTED : judge(Failure.of(status, false, mark.isSet()));
+                    balancer.dropsToken(status.getDescription()); // or etcd logs the invalid token at each probe
+                    return status.isOk()
+                            ? ConnectionState.CONNECTED
+                            : judge(AttemptFailure.of(status, false, mark.isSet()));
                 });
     }
 
-    private static ConnectionState judge(Failure failure) {
-        if (failure.evidence() != Failure.Evidence.SERVER) {
+    private static ConnectionState judge(AttemptFailure failure) {
+        if (failure.evidence() != AttemptFailure.Evidence.SERVER) {
             return ConnectionState.DISCONNECTED;
         }
         boolean unavailable =
-                failure.code() == Status.Code.UNAVAILABLE || failure.retry() == Failure.Retry.NEXT_ENDPOINT;
+                failure.code() == Status.Code.UNAVAILABLE || failure.retry() == AttemptFailure.Retry.NEXT_ENDPOINT;
         return unavailable ? ConnectionState.NO_LEADER : ConnectionState.CONNECTED;
     }
 }

@@ -43,7 +43,7 @@ final class RetryPlan {
 
     private final RetryPolicy policy;
     private final int endpoints;
-    private final Call.Kind kind;
+    private final RetryingCall.Kind kind;
     private final long timeoutNanos;
 
     private int attempts;
@@ -75,8 +75,8 @@ final class RetryPlan {
      * @param handedOver whether the attempt was handed to a live connection
      * @param tokenRefused whether the attempt may succeed with a new token
      */
-    record Failed(Endpoint endpoint, Failure failure, boolean handedOver, boolean tokenRefused) {
-        Failed with(Failure other) {
+    record Failed(Endpoint endpoint, AttemptFailure failure, boolean handedOver, boolean tokenRefused) {
+        Failed with(AttemptFailure other) {
             return new Failed(endpoint, other, handedOver, tokenRefused);
         }
     }
@@ -90,7 +90,7 @@ final class RetryPlan {
     /** Fail the call with the failure of this attempt. */
     record GiveUp(Failed as) implements Next {}
 
-    RetryPlan(RetryPolicy policy, int endpoints, Call.Kind kind, long timeoutNanos) {
+    RetryPlan(RetryPolicy policy, int endpoints, RetryingCall.Kind kind, long timeoutNanos) {
         this.policy = policy;
         this.insists = policy.maxAttempts() > 1;
         this.endpoints = endpoints;
@@ -111,26 +111,26 @@ final class RetryPlan {
             return new TryAgain(0);
         }
         note(attempt);
-        Failure failure = attempt.failure();
-        boolean inDoubt = failure.effect() == Failure.Effect.UNKNOWN;
+        AttemptFailure failure = attempt.failure();
+        boolean inDoubt = failure.effect() == AttemptFailure.Effect.UNKNOWN;
         boolean exhausted = attempts >= policy.maxAttempts() || unreachedInARow >= policy.maxUnreached();
         if (failure.isTimeout()) {
             repeatableNanos = 2 * Math.min(repeatableNanos, timeoutNanos);
         }
-        if (failure.retry() == Failure.Retry.NEVER || refusedByAll || (exhausted && !(inDoubt && insists))) {
+        if (failure.retry() == AttemptFailure.Retry.NEVER || refusedByAll || (exhausted && !(inDoubt && insists))) {
             return giveUp(attempt);
         }
-        boolean atOnce = firstRound && failure.retry() == Failure.Retry.NEXT_ENDPOINT;
+        boolean atOnce = firstRound && failure.retry() == AttemptFailure.Retry.NEXT_ENDPOINT;
         long wait = atOnce ? 0 : backoffNanos(waits++, jitter);
         return leftNanos - wait > reserveNanos(failure) ? new TryAgain(wait) : giveUp(attempt);
     }
 
     /** Returns the last part of the timeout, in which no attempt starts after this failure. */
-    private long reserveNanos(Failure failure) {
-        if (kind == Call.Kind.WRITE) {
-            return failure.effect() == Failure.Effect.UNKNOWN ? 0 : timeoutNanos / WRITE_RESERVE_DIVISOR;
+    private long reserveNanos(AttemptFailure failure) {
+        if (kind == RetryingCall.Kind.WRITE) {
+            return failure.effect() == AttemptFailure.Effect.UNKNOWN ? 0 : timeoutNanos / WRITE_RESERVE_DIVISOR;
         }
-        boolean isCutOff = endpoints == 1 && failure.text().equals(Failure.NO_LEADER);
+        boolean isCutOff = endpoints == 1 && failure.text().equals(AttemptFailure.NO_LEADER);
         return isCutOff ? Math.min(CUT_OFF_RESERVE_NANOS, timeoutNanos / 3 * 2) : 0;
     }
 
@@ -155,7 +155,7 @@ final class RetryPlan {
         addOnce(asked, attempt.endpoint());
         String text = attempt.failure().text();
         boolean likeAll = attempts == 1 || text.equals(refusedBecause);
-        refusedBecause = likeAll && Failure.isOfStandby(text) ? text : null;
+        refusedBecause = likeAll && AttemptFailure.isStandbyRefusal(text) ? text : null;
         if (asked.size() >= endpoints) {
             refusedByAll = refusedBecause != null;
             asked.clear();
@@ -180,7 +180,7 @@ final class RetryPlan {
      * leader" from the surviving member rather than "connection refused" from a dead member.
      */
     private GiveUp giveUp(Failed attempt) {
-        boolean unknown = attempt.failure().effect() == Failure.Effect.UNKNOWN;
+        boolean unknown = attempt.failure().effect() == AttemptFailure.Effect.UNKNOWN;
         return new GiveUp(unknown || mostInformative == null ? attempt : mostInformative);
     }
 
@@ -195,7 +195,7 @@ final class RetryPlan {
     }
 
     /** Whether a member without a leader should refuse the next attempt at once, instead of waiting for a leader. */
-    boolean insistsOnLeader() {
+    boolean requiresLeader() {
         return firstRound && kind.needsLeader() && mayGoElsewhere();
     }
 
@@ -205,7 +205,7 @@ final class RetryPlan {
      */
     long attemptNanos(long leftNanos) {
         long left = Math.max(1, leftNanos);
-        return kind != Call.Kind.WRITE && mayGoElsewhere() ? halfOf(left) : left;
+        return kind != RetryingCall.Kind.WRITE && mayGoElsewhere() ? halfOf(left) : left;
     }
 
     /**
@@ -227,7 +227,7 @@ final class RetryPlan {
 
     /** Returns the most informative failure so far, or null if no attempt has failed. */
     @Nullable
-    Failure mostInformative() {
+    AttemptFailure mostInformative() {
         return mostInformative == null ? null : mostInformative.failure();
     }
 
@@ -247,8 +247,8 @@ final class RetryPlan {
      */
     private long backoffNanos(int waitsBefore, double jitter) {
         double middle = Math.min(
-                Durations.nanos(policy.maxBackoff()),
-                Durations.nanos(policy.firstBackoff()) * Math.pow(2, waitsBefore));
+                DurationClamp.nanos(policy.maxBackoff()),
+                DurationClamp.nanos(policy.firstBackoff()) * Math.pow(2, waitsBefore));
         return (long) (middle * jitter);
     }
 }

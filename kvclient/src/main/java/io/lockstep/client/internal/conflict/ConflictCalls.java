@@ -3,9 +3,9 @@ package io.lockstep.client.internal.conflict;
 import com.google.protobuf.ByteString;
 import io.lockstep.client.Conflict;
 import io.lockstep.client.KeyRange;
-import io.lockstep.client.internal.call.Caller;
+import io.lockstep.client.internal.backend.KeyspaceBackend;
 import io.lockstep.client.internal.call.Futures;
-import io.lockstep.client.internal.port.Port;
+import io.lockstep.client.internal.call.RpcCaller;
 import io.lockstep.proto.share.ConflictsRequest;
 import io.lockstep.proto.share.NextConflictsRequest;
 import io.lockstep.proto.share.ResolveRequest;
@@ -24,14 +24,14 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** The calls for the conflicts of one keyspace. They add and remove its prefix, and complete on the event loop. */
-public record ConflictCalls(Caller caller, Port port) {
+public record ConflictCalls(RpcCaller caller, KeyspaceBackend backend) {
     /** Appended to a key, this gives the next possible key. */
     private static final ByteString ZERO = ByteString.copyFrom(new byte[1]);
 
     private static final int RESOLVED_AT_ONCE = 64;
 
     /** The conflicts that have appeared or changed, and the cursor from which to continue. */
-    record News(List<Conflict> conflicts, ByteString cursor) {}
+    record ConflictUpdates(List<Conflict> conflicts, ByteString cursor) {}
 
     /** Reads all conflicts of the range, page by page. */
     public CompletableFuture<List<Conflict>> list(KeyRange range) {
@@ -45,7 +45,7 @@ public record ConflictCalls(Caller caller, Port port) {
     private interface PageWork extends Function<List<Conflict>, CompletableFuture<?>> {}
 
     private CompletableFuture<Boolean> eachPage(KeyRange range, int limit, PageWork work) {
-        KeyRange stored = port.prefix().added(range);
+        KeyRange stored = backend.prefix().addTo(range);
         CompletableFuture<Boolean> all = new CompletableFuture<>();
         ConflictsRequest first = ConflictsRequest.newBuilder()
                 .setKey(stored.key())
@@ -61,7 +61,7 @@ public record ConflictCalls(Caller caller, Port port) {
         var unused = Futures.cancelling(call, all);
         call.thenCompose(page -> work.apply(shown(page.getConflictsList())).thenApply(done -> page))
                 .thenAccept(page -> {
-                    port.saw(page.getHeader().getRevision());
+                    backend.observeRevision(page.getHeader().getRevision());
                     if (page.getMore()) {
                         ByteString last =
                                 page.getConflicts(page.getConflictsCount() - 1).getKey();
@@ -81,8 +81,8 @@ public record ConflictCalls(Caller caller, Port port) {
     }
 
     /** @param wait how long the member may hold the call if there is nothing new */
-    CompletableFuture<News> next(KeyRange range, ByteString cursor, Duration wait) {
-        KeyRange stored = port.prefix().added(range);
+    CompletableFuture<ConflictUpdates> next(KeyRange range, ByteString cursor, Duration wait) {
+        KeyRange stored = backend.prefix().addTo(range);
         NextConflictsRequest request = NextConflictsRequest.newBuilder()
                 .setKey(stored.key())
                 .setRangeEnd(stored.end())
@@ -90,10 +90,10 @@ public record ConflictCalls(Caller caller, Port port) {
                 .setWaitMillis(wait.toMillis())
                 .build();
         // The first attempt of a read gets only half of the timeout, and that half must cover the wait.
-        Caller longPoll = caller.withTimeout(caller.timeout().plus(wait.multipliedBy(2)));
+        RpcCaller longPoll = caller.withTimeout(caller.timeout().plus(wait.multipliedBy(2)));
         return Futures.map(longPoll.read(SharesGrpc.getNextConflictsMethod(), request), answer -> {
-            port.saw(answer.getHeader().getRevision());
-            return new News(shown(answer.getConflictsList()), answer.getCursor());
+            backend.observeRevision(answer.getHeader().getRevision());
+            return new ConflictUpdates(shown(answer.getConflictsList()), answer.getCursor());
         });
     }
 
@@ -104,14 +104,14 @@ public record ConflictCalls(Caller caller, Port port) {
      */
     public CompletableFuture<Boolean> resolve(Conflict conflict, @Nullable ByteString value) {
         ResolveRequest.Builder request = ResolveRequest.newBuilder()
-                .setKey(port.prefix().added(conflict.keyBytes()))
+                .setKey(backend.prefix().addTo(conflict.keyBytes()))
                 .setDelete(value == null)
                 .setValue(value == null ? ByteString.EMPTY : value);
         for (Conflict.Version version : conflict.versions()) {
             request.addReplacesBuilder().setOrigin(version.origin()).setNumber(version.number());
         }
-        return Futures.map(Resolutions.send(caller, request.build()), answer -> {
-            port.saw(answer.getHeader().getRevision());
+        return Futures.map(ResolveRequestSender.send(caller, request.build()), answer -> {
+            backend.observeRevision(answer.getHeader().getRevision());
             return answer.getSucceeded();
         });
     }
@@ -136,7 +136,7 @@ public record ConflictCalls(Caller caller, Port port) {
     private List<Conflict> shown(List<io.lockstep.proto.share.Conflict> stored) {
         return stored.stream()
                 .map(conflict -> new Conflict(
-                        port.prefix().removed(conflict.getKey()),
+                        backend.prefix().removeFrom(conflict.getKey()),
                         conflict.getVersionsList().stream()
                                 .map(ConflictCalls::shown)
                                 .toList()))

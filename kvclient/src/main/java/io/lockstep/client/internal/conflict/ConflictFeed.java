@@ -4,11 +4,11 @@ import com.google.protobuf.ByteString;
 import io.lockstep.client.Conflict;
 import io.lockstep.client.KeyRange;
 import io.lockstep.client.Registration;
-import io.lockstep.client.internal.call.Channels;
+import io.lockstep.client.internal.call.EndpointBalancer;
 import io.lockstep.client.internal.call.Futures;
-import io.lockstep.client.internal.call.RepeatedTxn;
-import io.lockstep.client.internal.call.Wait;
-import io.lockstep.client.internal.stream.WatchEvents;
+import io.lockstep.client.internal.call.IdempotentTxnRetrier;
+import io.lockstep.client.internal.call.PendingOperation;
+import io.lockstep.client.internal.stream.WatchEventDispatcher;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CancellationException;
@@ -31,7 +31,7 @@ public final class ConflictFeed implements Registration {
 
     private final ConflictCalls calls;
     private final KeyRange range;
-    private final Wait<Void> open;
+    private final PendingOperation<Void> open;
 
     /** The latest call or pause. The feed's thread writes it, and the thread that closes the feed cancels it. */
     private volatile @Nullable CompletableFuture<?> awaited;
@@ -42,7 +42,7 @@ public final class ConflictFeed implements Registration {
     ConflictFeed(ConflictCalls calls, KeyRange range) {
         this.calls = calls;
         this.range = range;
-        this.open = Wait.start(calls.caller());
+        this.open = PendingOperation.start(calls.caller());
         open.result().whenComplete((done, failure) -> cancelAwaited());
     }
 
@@ -58,13 +58,13 @@ public final class ConflictFeed implements Registration {
                 listener.accept(conflict);
             }
         } catch (Throwable ofTheUser) { // Kotlin's functions throw checked exceptions too.
-            WatchEvents.report(ofTheUser);
+            WatchEventDispatcher.report(ofTheUser);
         }
     }
 
     /** Starts the feed's thread, which runs the step again and again. */
     Registration repeat(Runnable step) {
-        calls.caller().listening().execute(() -> {
+        calls.caller().listenerExecutor().execute(() -> {
             while (isOpen()) {
                 step.run();
             }
@@ -75,10 +75,10 @@ public final class ConflictFeed implements Registration {
     /** Waits for the next conflicts. After a failure it pauses and returns none. */
     List<Conflict> next(Duration wait) {
         try {
-            ConflictCalls.News news = await(calls.next(range, cursor, wait));
-            cursor = news.cursor();
+            ConflictCalls.ConflictUpdates updates = await(calls.next(range, cursor, wait));
+            cursor = updates.cursor();
             refused = false;
-            return news.conflicts();
+            return updates.conflicts();
         } catch (CompletionException | CancellationException failure) {
             pauseAfter(Futures.cause(failure));
             return List.of();
@@ -90,11 +90,12 @@ public final class ConflictFeed implements Registration {
         boolean refusal = needsReport(failure);
         if (refusal && !refused) {
             refused = true;
-            WatchEvents.report(failure);
+            WatchEventDispatcher.report(failure);
         }
         CompletableFuture<Void> pause = new CompletableFuture<>();
         Runnable end = () -> pause.complete(null);
-        var unused = calls.caller().channels().later(refusal ? REFUSED_PAUSE_NANOS : Channels.PAUSE_NANOS, end);
+        var unused =
+                calls.caller().balancer().schedule(refusal ? REFUSED_PAUSE_NANOS : EndpointBalancer.PAUSE_NANOS, end);
         try {
             await(pause);
         } catch (CancellationException closed) {
@@ -105,8 +106,8 @@ public final class ConflictFeed implements Registration {
     /** Whether to report a call's failure to the user, because neither an outage nor the feed's end explains it. */
     boolean needsReport(Throwable failure) {
         return isOpen()
-                && !calls.caller().channels().isClosed()
-                && !new RepeatedTxn(calls.caller()).isTransient(failure);
+                && !calls.caller().balancer().isClosed()
+                && !new IdempotentTxnRetrier(calls.caller()).isTransient(failure);
     }
 
     private <A> A await(CompletableFuture<A> step) {

@@ -10,11 +10,11 @@ import io.lockstep.api.LeaseRevokeRequest;
 import io.lockstep.api.LeaseRevokeResponse;
 import io.lockstep.api.LeaseTimeToLiveRequest;
 import io.lockstep.api.LeaseTimeToLiveResponse;
-import io.lockstep.client.internal.call.Caller;
+import io.lockstep.client.internal.call.RpcCaller;
 import java.util.concurrent.CompletableFuture;
 
 /** The calls of etcd's lease service. */
-public record LeaseCalls(Caller caller) {
+public record LeaseCalls(RpcCaller caller) {
     public CompletableFuture<LeaseGrantResponse> grant(long ttlSeconds, long id) {
         return caller.write(
                 LeaseGrpc.getLeaseGrantMethod(),
@@ -38,6 +38,6 @@ public record LeaseCalls(Caller caller) {
     }
 
     public CompletableFuture<LeaseKeepAliveResponse> keepAliveOnce(long id) {
-        return caller.read(KeepAliver.ONCE, KeepAliver.request(id));
+        return caller.read(LeaseKeepAliveLoop.ONCE, LeaseKeepAliveLoop.request(id));
     }
 }

@@ -1,7 +1,7 @@
 package io.lockstep.client.internal.lock;
 
-import io.lockstep.client.internal.call.Caller;
 import io.lockstep.client.internal.call.Futures;
+import io.lockstep.client.internal.call.RpcCaller;
 import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -14,17 +14,17 @@ import org.jspecify.annotations.Nullable;
  * loss. Thread safe; no call is started under the lock.
  */
 public final class ManagedLease {
-    private final Caller caller;
-    private final KeepAliver keepAliver;
+    private final RpcCaller caller;
+    private final LeaseKeepAliveLoop keepAliveLoop;
     private final Duration ttl;
 
     private final Set<Supplier<CompletableFuture<?>>> users = ConcurrentHashMap.newKeySet();
-    private @Nullable KeptLease latest;
-    private @Nullable CompletableFuture<KeptLease> opening;
+    private @Nullable KeptAliveLease latest;
+    private @Nullable CompletableFuture<KeptAliveLease> opening;
 
-    public ManagedLease(Caller caller, KeepAliver keepAliver, Duration ttl) {
+    public ManagedLease(RpcCaller caller, LeaseKeepAliveLoop keepAliveLoop, Duration ttl) {
         this.caller = caller;
-        this.keepAliver = keepAliver;
+        this.keepAliveLoop = keepAliveLoop;
         this.ttl = ttl;
     }
 
@@ -33,8 +33,8 @@ public final class ManagedLease {
      * fails with a {@code DefiniteFailure}, and the next call tries again. Callers must not revoke the lease, but may
      * cancel the future.
      */
-    public CompletableFuture<KeptLease> get() {
-        CompletableFuture<KeptLease> shared;
+    public CompletableFuture<KeptAliveLease> get() {
+        CompletableFuture<KeptAliveLease> shared;
         boolean opens;
         synchronized (this) {
             if (latest != null && latest.isAlive()) {
@@ -45,12 +45,12 @@ public final class ManagedLease {
             opening = shared;
         }
         if (opens) {
-            KeptLease.open(caller, keepAliver, ttl).whenComplete((lease, failure) -> {
+            KeptAliveLease.open(caller, keepAliveLoop, ttl).whenComplete((lease, failure) -> {
                 opened(lease);
                 complete(shared, lease, failure);
             });
         }
-        CompletableFuture<KeptLease> own = new CompletableFuture<>();
+        CompletableFuture<KeptAliveLease> own = new CompletableFuture<>();
         shared.whenComplete((lease, failure) -> complete(own, lease, failure));
         return own;
     }
@@ -73,10 +73,11 @@ public final class ManagedLease {
 
     /** Whether the client is closed, or is being closed. */
     boolean isClosed() {
-        return keepAliver.isClosed();
+        return keepAliveLoop.isClosed();
     }
 
-    private static void complete(CompletableFuture<KeptLease> future, KeptLease lease, @Nullable Throwable failure) {
+    private static void complete(
+            CompletableFuture<KeptAliveLease> future, KeptAliveLease lease, @Nullable Throwable failure) {
         if (failure == null) {
             future.complete(lease);
         } else {
@@ -84,8 +85,8 @@ public final class ManagedLease {
         }
     }
 
-    private void opened(@Nullable KeptLease lease) {
-        KeptLease before;
+    private void opened(@Nullable KeptAliveLease lease) {
+        KeptAliveLease before;
         synchronized (this) {
             opening = null;
             if (lease == null) {

@@ -7,11 +7,11 @@ import io.lockstep.api.TxnRequest;
 import io.lockstep.api.TxnResponse;
 import io.lockstep.client.DefiniteFailure;
 import io.lockstep.client.Txn;
-import io.lockstep.client.internal.call.Caller;
-import io.lockstep.client.internal.call.Channels;
+import io.lockstep.client.internal.call.EndpointBalancer;
 import io.lockstep.client.internal.call.Futures;
-import io.lockstep.client.internal.call.RepeatedTxn;
-import io.lockstep.client.internal.call.Writers;
+import io.lockstep.client.internal.call.IdempotentTxnRetrier;
+import io.lockstep.client.internal.call.NumberedWriteRouter;
+import io.lockstep.client.internal.call.RpcCaller;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Runs the transaction of a recipe as a numbered write, so that it needs no idempotency key. The recipe builds it with
- * the placeholder {@link Mark#NONE}. This class removes the placeholder's condition and puts, and derives from the
+ * the placeholder {@link IdempotencyKey#NONE}. This class removes the placeholder's condition and puts, and derives from the
  * branches that ran which note would have been written.
  */
 final class NumberedTxn {
@@ -29,26 +29,27 @@ final class NumberedTxn {
             .setRequestTxn(TxnRequest.getDefaultInstance())
             .build();
 
-    private final Caller caller;
-    private final TxnRequest marked;
+    private final RpcCaller caller;
+    private final TxnRequest withPlaceholder;
     private final BooleanSupplier isNeeded;
-    private final CompletableFuture<Optional<Outcome>> outcome = new CompletableFuture<>();
+    private final CompletableFuture<Optional<TxnOutcome>> outcome = new CompletableFuture<>();
 
-    private NumberedTxn(Caller caller, TxnRequest marked, BooleanSupplier isNeeded) {
+    private NumberedTxn(RpcCaller caller, TxnRequest withPlaceholder, BooleanSupplier isNeeded) {
         this.caller = caller;
-        this.marked = marked;
+        this.withPlaceholder = withPlaceholder;
         this.isNeeded = isNeeded;
     }
 
     /** Completes with empty if nothing has happened, because this cluster needs idempotency keys. */
-    static CompletableFuture<Optional<Outcome>> run(Caller caller, Txn marked, BooleanSupplier isNeeded) {
-        NumberedTxn txn = new NumberedTxn(caller, marked.toRequest(), isNeeded);
+    static CompletableFuture<Optional<TxnOutcome>> run(
+            RpcCaller caller, Txn withPlaceholder, BooleanSupplier isNeeded) {
+        NumberedTxn txn = new NumberedTxn(caller, withPlaceholder.toRequest(), isNeeded);
         txn.send();
         return txn.outcome;
     }
 
     private void send() {
-        caller.numbered(KVGrpc.getTxnMethod(), unmarked(marked), Writers.Need.OUTCOME)
+        caller.numbered(KVGrpc.getTxnMethod(), withoutPlaceholder(withPlaceholder), NumberedWriteRouter.Need.OUTCOME)
                 .whenComplete((answer, wrapped) -> {
                     if (wrapped == null) {
                         outcome.complete(answer.map(this::outcomeOf));
@@ -56,43 +57,45 @@ final class NumberedTxn {
                     }
                     Throwable failure = Futures.cause(wrapped);
                     boolean again = failure instanceof DefiniteFailure
-                            && new RepeatedTxn(caller).isTransient(failure)
+                            && new IdempotentTxnRetrier(caller).isTransient(failure)
                             && isNeeded.getAsBoolean();
-                    if (!again || caller.channels().later(Channels.PAUSE_NANOS, this::send) == null) {
+                    if (!again || caller.balancer().schedule(EndpointBalancer.PAUSE_NANOS, this::send) == null) {
                         outcome.completeExceptionally(failure);
                     }
                 });
     }
 
-    private static TxnRequest unmarked(TxnRequest txn) {
+    private static TxnRequest withoutPlaceholder(TxnRequest txn) {
         return txn.toBuilder()
                 .clearCompare()
                 .clearSuccess()
                 .clearFailure()
                 .addAllCompare(txn.getCompareList().stream()
-                        .filter(condition -> !Mark.NONE.hasKey(condition.getKey()))
+                        .filter(condition -> !IdempotencyKey.NONE.hasKey(condition.getKey()))
                         .toList())
-                .addAllSuccess(
-                        txn.getSuccessList().stream().map(NumberedTxn::unmarked).toList())
-                .addAllFailure(
-                        txn.getFailureList().stream().map(NumberedTxn::unmarked).toList())
+                .addAllSuccess(txn.getSuccessList().stream()
+                        .map(NumberedTxn::withoutPlaceholder)
+                        .toList())
+                .addAllFailure(txn.getFailureList().stream()
+                        .map(NumberedTxn::withoutPlaceholder)
+                        .toList())
                 .build();
     }
 
-    private static RequestOp unmarked(RequestOp step) {
+    private static RequestOp withoutPlaceholder(RequestOp step) {
         if (step.hasRequestTxn()) {
             return RequestOp.newBuilder()
-                    .setRequestTxn(unmarked(step.getRequestTxn()))
+                    .setRequestTxn(withoutPlaceholder(step.getRequestTxn()))
                     .build();
         }
-        return Mark.NONE.hasKey(step.getRequestPut().getKey()) ? NOTHING : step;
+        return IdempotencyKey.NONE.hasKey(step.getRequestPut().getKey()) ? NOTHING : step;
     }
 
-    private Outcome outcomeOf(TxnResponse answer) {
-        ByteString note = note(marked, answer);
+    private TxnOutcome outcomeOf(TxnResponse answer) {
+        ByteString note = note(withPlaceholder, answer);
         return note == null
-                ? Outcome.nothing(answer)
-                : new Outcome(note, answer.getHeader().getRevision(), answer);
+                ? TxnOutcome.nothing(answer)
+                : new TxnOutcome(note, answer.getHeader().getRevision(), answer);
     }
 
     private static @Nullable ByteString note(TxnRequest txn, TxnResponse answer) {
@@ -102,7 +105,7 @@ final class NumberedTxn {
             RequestOp step = steps.get(at);
             if (step.hasRequestTxn()) {
                 note = note(step.getRequestTxn(), answer.getResponses(at).getResponseTxn());
-            } else if (Mark.NONE.hasKey(step.getRequestPut().getKey())) {
+            } else if (IdempotencyKey.NONE.hasKey(step.getRequestPut().getKey())) {
                 note = step.getRequestPut().getValue();
             }
         }

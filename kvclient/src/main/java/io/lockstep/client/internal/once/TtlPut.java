@@ -3,9 +3,9 @@ package io.lockstep.client.internal.once;
 import io.lockstep.api.KVGrpc;
 import io.lockstep.api.PutRequest;
 import io.lockstep.api.PutResponse;
-import io.lockstep.client.internal.call.Caller;
 import io.lockstep.client.internal.call.Futures;
-import io.lockstep.client.internal.call.Writers;
+import io.lockstep.client.internal.call.NumberedWriteRouter;
+import io.lockstep.client.internal.call.RpcCaller;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 
@@ -13,7 +13,7 @@ import java.util.concurrent.CompletableFuture;
 public final class TtlPut {
     private TtlPut() {}
 
-    public static CompletableFuture<PutResponse> send(Caller caller, PutRequest request) {
+    public static CompletableFuture<PutResponse> send(RpcCaller caller, PutRequest request) {
         if (request.getTtl() == 0) {
             return caller.put(request);
         }
@@ -22,12 +22,12 @@ public final class TtlPut {
                     + " s; it must be above 0, and a put with a TTL can neither name nor keep a lease");
         }
         return Futures.orElse(
-                caller.numbered(KVGrpc.getPutMethod(), request, Writers.Need.NUMBERS),
+                caller.numbered(KVGrpc.getPutMethod(), request, NumberedWriteRouter.Need.NUMBERS),
                 () -> withLease(caller, request));
     }
 
-    private static CompletableFuture<PutResponse> withLease(Caller caller, PutRequest request) {
-        return TimerLease.grant(caller, Duration.ofSeconds(request.getTtl()))
+    private static CompletableFuture<PutResponse> withLease(RpcCaller caller, PutRequest request) {
+        return ExpiryTimerLease.grant(caller, Duration.ofSeconds(request.getTtl()))
                 .thenCompose(lease -> caller.put(
                                 request.toBuilder().clearTtl().setLease(lease).build())
                         .thenApply(answer -> answer.toBuilder().setLease(lease).build()));

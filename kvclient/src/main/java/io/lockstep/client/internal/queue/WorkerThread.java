@@ -2,8 +2,8 @@ package io.lockstep.client.internal.queue;
 
 import io.grpc.Status;
 import io.lockstep.client.ClientException;
-import io.lockstep.client.internal.call.Blocking;
-import io.lockstep.client.internal.lock.KeptLease;
+import io.lockstep.client.internal.call.BlockingCallAdapter;
+import io.lockstep.client.internal.lock.KeptAliveLease;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CancellationException;
@@ -26,22 +26,22 @@ final class WorkerThread {
     private static final long LONGEST_PAUSE_MILLIS = 2000;
     private static final CompletableFuture<?> NOTHING_TO_DO = CompletableFuture.completedFuture(null);
 
-    private final Worker.Job job;
-    private final WorkerLog log;
+    private final WorkerPool.Job job;
+    private final RateLimitedWorkerLog log;
     private final Thread thread = new Thread(this::run, "lockstep-queue-worker");
 
     private boolean retired;
 
     /** The lease whose loss interrupts the thread. */
-    private @Nullable KeptLease watched;
+    private @Nullable KeptAliveLease watched;
 
     /** The item that is being handled, or whose outcome is being written. */
-    private @Nullable Taken current;
+    private @Nullable ClaimedItem current;
 
     /** Whether the handler of the current item is running, and its result is still wanted. */
     private boolean handling;
 
-    WorkerThread(Worker.Job job, WorkerLog log) {
+    WorkerThread(WorkerPool.Job job, RateLimitedWorkerLog log) {
         this.job = job;
         this.log = log;
     }
@@ -69,7 +69,7 @@ final class WorkerThread {
 
     /** Interrupts a handler that is still running, and releases its item without counting the attempt. */
     CompletableFuture<?> abandon() {
-        Taken item;
+        ClaimedItem item;
         synchronized (this) {
             item = handling ? current : null;
             if (item == null) {
@@ -77,10 +77,10 @@ final class WorkerThread {
             }
             interrupt();
         }
-        return item.hold().refund();
+        return item.itemClaim().refund();
     }
 
-    private synchronized void lost(KeptLease lease) {
+    private synchronized void lost(KeptAliveLease lease) {
         if (lease.equals(watched)) {
             interrupt();
         }
@@ -95,7 +95,7 @@ final class WorkerThread {
         long pauseMillis = FIRST_PAUSE_MILLIS;
         while (continues()) {
             try {
-                KeptLease lease = Blocking.await(job.lease()::get);
+                KeptAliveLease lease = BlockingCallAdapter.await(job.lease()::get);
                 watch(lease);
                 take(lease).ifPresent(this::work);
                 pauseMillis = FIRST_PAUSE_MILLIS;
@@ -113,9 +113,9 @@ final class WorkerThread {
      * Takes an item, and ignores a failure if the lease has ended meanwhile: either the client is closing, or opening
      * the next lease will report the problem.
      */
-    private Optional<Taken> take(KeptLease lease) {
+    private Optional<ClaimedItem> take(KeptAliveLease lease) {
         try {
-            return Blocking.await(() -> Taking.start(job.source(), lease, TAKE_TIMEOUT));
+            return BlockingCallAdapter.await(() -> DequeueCall.start(job.source(), lease, TAKE_TIMEOUT));
         } catch (ClientException failure) {
             if (lease.isAlive()) {
                 throw failure;
@@ -130,7 +130,7 @@ final class WorkerThread {
         return !retired;
     }
 
-    private void watch(KeptLease lease) {
+    private void watch(KeptAliveLease lease) {
         synchronized (this) {
             if (lease.equals(watched)) {
                 return;
@@ -146,7 +146,10 @@ final class WorkerThread {
         }
         boolean closing = failure instanceof ClientException known && known.code() == Status.Code.CANCELLED;
         if (!closing) {
-            log.warn(WorkerLog.Kind.CLUSTER, "a call failed, and the worker will try again: " + failure, null);
+            log.warn(
+                    RateLimitedWorkerLog.Kind.CLUSTER,
+                    "a call failed, and the worker will try again: " + failure,
+                    null);
         }
         try {
             Thread.sleep(ThreadLocalRandom.current().nextLong(millis / 2, millis));
@@ -155,25 +158,25 @@ final class WorkerThread {
         }
     }
 
-    private void work(Taken item) {
-        Settlement settlement = new Settlement(item, job.rules(), log);
-        if (!begin(item, !settlement.isExhausted())) {
-            Blocking.awaitRelease(item.hold().refund());
-        } else if (settlement.isExhausted()) {
-            await(settlement.exhausted());
+    private void work(ClaimedItem item) {
+        AttemptOutcomeHandler attemptOutcomeHandler = new AttemptOutcomeHandler(item, job.rules(), log);
+        if (!begin(item, !attemptOutcomeHandler.isExhausted())) {
+            BlockingCallAdapter.awaitRelease(item.itemClaim().refund());
+        } else if (attemptOutcomeHandler.isExhausted()) {
+            await(attemptOutcomeHandler.exhausted());
         } else {
             Throwable thrown = handle(item);
             if (end()) {
-                await(settlement.handled(thrown));
-            } else if (!item.hold().lease().isAlive() && continues()) {
-                log.warn(WorkerLog.Kind.CLUSTER, "the lease was lost, so a handler was interrupted", null);
+                await(attemptOutcomeHandler.handled(thrown));
+            } else if (!item.itemClaim().lease().isAlive() && continues()) {
+                log.warn(RateLimitedWorkerLog.Kind.CLUSTER, "the lease was lost, so a handler was interrupted", null);
             }
         }
     }
 
-    private synchronized boolean begin(Taken item, boolean handles) {
+    private synchronized boolean begin(ClaimedItem item, boolean handles) {
         var unused = Thread.interrupted();
-        if (retired || !item.hold().lease().isAlive()) {
+        if (retired || !item.itemClaim().lease().isAlive()) {
             return false;
         }
         current = item;
@@ -184,7 +187,7 @@ final class WorkerThread {
     /**
      * Runs the handler, and returns what it threw, or null. Errors count too, since an item can cause a stack overflow.
      */
-    private @Nullable Throwable handle(Taken item) {
+    private @Nullable Throwable handle(ClaimedItem item) {
         try {
             job.handler().handle(item);
             return null;
@@ -205,6 +208,6 @@ final class WorkerThread {
 
     /** Waits for a copy of the future, so that an interrupt does not cancel the write of the item's outcome. */
     private static void await(CompletableFuture<?> settlement) {
-        var unused = Blocking.await(settlement::copy);
+        var unused = BlockingCallAdapter.await(settlement::copy);
     }
 }

@@ -1,5 +1,5 @@
 /**
- * Sets up a shared prefix at all of its sites. {@code MeshPlan} decides, and {@code ShareSetup} makes the calls, on a
+ * Sets up a shared prefix at all of its sites. {@code ShareSetupPlanner} decides, and {@code SharedPrefixSetup} makes the calls, on a
  * thread of its own.
  */
 @NullMarked

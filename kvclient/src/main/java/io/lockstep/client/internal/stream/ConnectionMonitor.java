@@ -2,10 +2,10 @@ package io.lockstep.client.internal.stream;
 
 import io.lockstep.client.ConnectionState;
 import io.lockstep.client.Registration;
-import io.lockstep.client.internal.call.Caller;
-import io.lockstep.client.internal.call.Channels;
+import io.lockstep.client.internal.call.EndpointBalancer;
+import io.lockstep.client.internal.call.EndpointChannel;
 import io.lockstep.client.internal.call.LeaderProbe;
-import io.lockstep.client.internal.call.Slot;
+import io.lockstep.client.internal.call.RpcCaller;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Determines the state of the connection with one round of probes a second, as long as there is a listener or a waiting
  * caller. A round probes the endpoint that succeeded in the previous round or, if none did, all endpoints at once.
- * {@link RecentRounds} derives the state from the results.
+ * {@link ProbeResultWindow} derives the state from the results.
  *
  * <p>The lock is shared by the event loop and the user's threads.
  */
@@ -28,9 +28,9 @@ public final class ConnectionMonitor {
     /** Listeners that are this many notifications behind skip states until they have caught up. */
     private static final int MAX_QUEUED = 64;
 
-    private final Channels channels;
-    private final Listeners<ConnectionState> listeners;
-    private final RecentRounds rounds = new RecentRounds();
+    private final EndpointBalancer balancer;
+    private final ListenerDispatcher<ConnectionState> listeners;
+    private final ProbeResultWindow rounds = new ProbeResultWindow();
 
     /** Completes when the state is known; null while no probes are running. */
     private @Nullable CompletableFuture<ConnectionState> known;
@@ -38,12 +38,12 @@ public final class ConnectionMonitor {
     private @Nullable ConnectionState published;
     private boolean closed;
 
-    private record Result(ConnectionState state, List<Slot> askNext) {}
+    private record Result(ConnectionState state, List<EndpointChannel> askNext) {}
 
-    public ConnectionMonitor(Caller caller) {
-        this.channels = caller.channels();
-        this.listeners = new Listeners<>(caller.listening(), state -> 1, MAX_QUEUED);
-        channels.register(this::close);
+    public ConnectionMonitor(RpcCaller caller) {
+        this.balancer = caller.balancer();
+        this.listeners = new ListenerDispatcher<>(caller.listenerExecutor(), state -> 1, MAX_QUEUED);
+        balancer.register(this::close);
     }
 
     public synchronized Registration add(Consumer<ConnectionState> listener) {
@@ -62,27 +62,27 @@ public final class ConnectionMonitor {
         }
         if (known == null) {
             known = new CompletableFuture<>();
-            var unused = channels.later(0, () -> round(channels.slots()));
+            var unused = balancer.schedule(0, () -> round(balancer.slots()));
         }
         return known.copy();
     }
 
-    private void round(List<Slot> slots) {
+    private void round(List<EndpointChannel> slots) {
         long start = System.nanoTime();
         var unused = ask(slots).thenAccept(result -> {
             if (note(result.state())) {
                 long pause = PERIOD_NANOS - (System.nanoTime() - start);
-                var unusedTimer = channels.later(Math.max(0, pause), () -> round(result.askNext()));
+                var unusedTimer = balancer.schedule(Math.max(0, pause), () -> round(result.askNext()));
             }
         });
     }
 
     /** Probes the endpoints, and completes when the first probe succeeds or all have failed. */
-    private CompletableFuture<Result> ask(List<Slot> slots) {
+    private CompletableFuture<Result> ask(List<EndpointChannel> slots) {
         CompletableFuture<Result> result = new CompletableFuture<>();
         List<ConnectionState> failed = new ArrayList<>();
-        for (Slot slot : slots) {
-            var unused = LeaderProbe.send(channels, slot).thenAccept(state -> {
+        for (EndpointChannel slot : slots) {
+            var unused = LeaderProbe.send(balancer, slot).thenAccept(state -> {
                 if (state == ConnectionState.CONNECTED) {
                     result.complete(new Result(state, List.of(slot)));
                     return;
@@ -90,7 +90,7 @@ public final class ConnectionMonitor {
                 synchronized (this) {
                     failed.add(state);
                     if (failed.size() == slots.size()) {
-                        result.complete(new Result(Collections.min(failed), channels.slots()));
+                        result.complete(new Result(Collections.min(failed), balancer.slots()));
                     }
                 }
             });

@@ -2,7 +2,7 @@ package io.lockstep.client.internal.stream;
 
 import io.lockstep.client.ClientException;
 import io.lockstep.client.WatchEvent;
-import io.lockstep.client.internal.call.Channels;
+import io.lockstep.client.internal.call.EndpointBalancer;
 import java.util.Objects;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Flow;
@@ -13,12 +13,12 @@ import java.util.function.Consumer;
  *
  * @param waits whether {@link #subscribe} blocks until the watch has started
  */
-public record WatchPublisher(Source source, Channels channels, Executor executor, boolean waits)
+public record WatchPublisher(Source source, EndpointBalancer balancer, Executor executor, boolean waits)
         implements Flow.Publisher<WatchEvent> {
     /** Starts a watch. */
     @FunctionalInterface
     public interface Source {
-        WatchStream watch(Consumer<WatchEvent> listener, Consumer<ClientException> ended);
+        ResumableWatch watch(Consumer<WatchEvent> listener, Consumer<ClientException> ended);
     }
 
     @Override

@@ -26,7 +26,7 @@ final class WatchSubscription implements Flow.Subscription {
     private boolean over;
 
     private @Nullable Last last;
-    private @Nullable WatchStream watch;
+    private @Nullable ResumableWatch watch;
 
     /** The final signal: {@code onComplete} or {@code onError}. */
     private interface Last {
@@ -39,8 +39,8 @@ final class WatchSubscription implements Flow.Subscription {
     }
 
     void start() {
-        publisher.channels().register(clientCloses);
-        WatchStream started;
+        publisher.balancer().register(clientCloses);
+        ResumableWatch started;
         try {
             started = publisher.source().watch(this::next, failure -> end(to -> to.onError(failure)));
         } catch (RuntimeException ofAnInterceptor) {
@@ -165,8 +165,8 @@ final class WatchSubscription implements Flow.Subscription {
     }
 
     private void closeWatch() {
-        publisher.channels().unregister(clientCloses);
-        WatchStream closed;
+        publisher.balancer().unregister(clientCloses);
+        ResumableWatch closed;
         synchronized (this) {
             closed = watch;
         }

@@ -1,7 +1,7 @@
 package io.lockstep.client.internal.batch;
 
-import io.lockstep.node.rpc.batch.RepeatedResult;
-import io.lockstep.node.rpc.batch.RequestIds;
+import io.lockstep.node.rpc.batch.DuplicateResultRebuilder;
+import io.lockstep.node.rpc.batch.RequestIdCodec;
 import io.lockstep.node.state.apply.ApplyListener;
 import io.lockstep.node.state.apply.CommandResult;
 import io.lockstep.node.state.apply.ReplicatedState;
@@ -9,8 +9,8 @@ import io.lockstep.node.state.apply.StateConfig;
 import io.lockstep.node.state.apply.StateLimits;
 import io.lockstep.node.state.auth.AuthEvent;
 import io.lockstep.node.state.mvcc.ReadView;
-import io.lockstep.node.state.writer.WriterLimits;
-import io.lockstep.node.state.writer.WriterSummary;
+import io.lockstep.node.state.writer.DeduplicationLimits;
+import io.lockstep.node.state.writer.DeduplicationSummary;
 import io.lockstep.proto.log.Command;
 import io.lockstep.proto.log.CommandBatch;
 import io.lockstep.proto.log.NumberedBatch;
@@ -18,7 +18,7 @@ import io.lockstep.proto.log.Origin;
 import io.lockstep.proto.log.SetSite;
 import io.lockstep.proto.log.WriterRecord;
 import io.lockstep.proto.site.Timeline;
-import io.lockstep.proto.timeline.Timelines;
+import io.lockstep.proto.timeline.TimelineLists;
 import io.lockstep.proto.write.BatchRequest;
 import io.lockstep.proto.write.BatchResponse;
 import io.lockstep.proto.write.Write;
@@ -29,7 +29,7 @@ import java.util.List;
 
 /** A real replicated state with a tiny table of writers, whose log is a method call. */
 final class SimulatedStore implements ApplyListener, AutoCloseable {
-    static final WriterLimits LIMITS = new WriterLimits(3, 300, 1_000);
+    static final DeduplicationLimits LIMITS = new DeduplicationLimits(3, 300, 1_000);
 
     private final Path folder;
     private final List<CommandResult> results = new ArrayList<>();
@@ -40,13 +40,13 @@ final class SimulatedStore implements ApplyListener, AutoCloseable {
     SimulatedStore(Path folder) {
         this.folder = folder;
         StateLimits usual = StateLimits.defaults();
-        StateLimits limits = new StateLimits(usual.batch(), usual.flush(), usual.memory(), usual.upkeep(), LIMITS);
+        StateLimits limits = new StateLimits(usual.batch(), usual.flush(), usual.memory(), usual.maintenance(), LIMITS);
         state = ReplicatedState.open(new StateConfig(folder.resolve("state"), 1, 1, 1, List.of(), limits), this);
         run(Command.newBuilder()
                         .setSetSite(SetSite.newBuilder()
                                 .setBegin(Timeline.newBuilder().setId(7))))
                 .requireAccepted();
-        timeline = Timelines.newestId(state.site().getTimelinesList());
+        timeline = TimelineLists.newestId(state.site().getTimelinesList());
     }
 
     CommandResult run(Command.Builder command) {
@@ -65,10 +65,10 @@ final class SimulatedStore implements ApplyListener, AutoCloseable {
     }
 
     String ticket() {
-        return RequestIds.ticket(timeline, writers().position());
+        return RequestIdCodec.ticket(timeline, writers().position());
     }
 
-    WriterSummary writers() {
+    DeduplicationSummary writers() {
         return state.writers();
     }
 
@@ -78,7 +78,7 @@ final class SimulatedStore implements ApplyListener, AutoCloseable {
 
     /** @throws KvException if the whole batch is refused */
     BatchResponse execute(BatchRequest request, String user) {
-        NumberedBatch.Builder batch = RequestIds.numbered(request);
+        NumberedBatch.Builder batch = RequestIdCodec.numbered(request);
         request.getWritesList().forEach(write -> batch.addWritesBuilder().setCommand(command(write)));
         CommandResult result = run(Command.newBuilder().setUser(user).setBatch(batch));
         result.requireAccepted();
@@ -88,7 +88,7 @@ final class SimulatedStore implements ApplyListener, AutoCloseable {
         BatchResponse.Builder again = BatchResponse.newBuilder().setRepeated(true);
         try (ReadView view = state.acquireView()) {
             for (int at = 0; at < known.getOutcomesCount(); at++) {
-                again.addResults(RepeatedResult.of(
+                again.addResults(DuplicateResultRebuilder.of(
                         request.getWrites(at),
                         known.getOutcomes(at),
                         range -> view.range(range).toResponse()));

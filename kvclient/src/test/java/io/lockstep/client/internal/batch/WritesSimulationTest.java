@@ -3,7 +3,7 @@ package io.lockstep.client.internal.batch;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lockstep.node.error.KvException;
-import io.lockstep.node.rpc.batch.RequestIds;
+import io.lockstep.node.rpc.batch.RequestIdCodec;
 import io.lockstep.proto.log.Command;
 import io.lockstep.proto.write.BatchRequest;
 import io.lockstep.proto.write.BatchResponse;
@@ -30,7 +30,7 @@ class WritesSimulationTest {
     private static final String USER = "ann";
 
     private final Map<String, Integer> counts = new TreeMap<>();
-    private final List<WriteSequence.Batch<Call>> network = new ArrayList<>();
+    private final List<WriteBatchSequencer.Batch<Call>> network = new ArrayList<>();
     private SimulatedStore store;
     private SplittableRandom random;
     private long nowNanos;
@@ -38,7 +38,7 @@ class WritesSimulationTest {
     /** Counts the commands that made the table forget. */
     private long expiries;
 
-    private static final class Call implements WriteSequence.Entry {
+    private static final class Call implements WriteBatchSequencer.Entry {
         private final Client client;
         private final int number;
         private final Write write;
@@ -64,7 +64,8 @@ class WritesSimulationTest {
     }
 
     private final class Client {
-        private final WriteSequence<Call> sequence = new WriteSequence<>(() -> "writer-" + random.nextLong());
+        private final WriteBatchSequencer<Call> sequence =
+                new WriteBatchSequencer<>(() -> "writer-" + random.nextLong());
         private int started;
         private int newestExecuted;
         private long lossesAtTicket;
@@ -131,7 +132,7 @@ class WritesSimulationTest {
     }
 
     private void attempt(Client client) {
-        WriteSequence.Batch<Call> batch = client.sequence.next(nowNanos);
+        WriteBatchSequencer.Batch<Call> batch = client.sequence.next(nowNanos);
         int percent = random.nextInt(100);
         if (batch == null || percent < 10) {
             return; // refused before the log
@@ -142,7 +143,7 @@ class WritesSimulationTest {
         }
         network.add(batch);
         if (percent < 50) {
-            client.sequence.doubt();
+            client.sequence.markInDoubt();
             if (percent < 30) {
                 deliverLate(batch);
             }
@@ -182,7 +183,7 @@ class WritesSimulationTest {
         }
     }
 
-    private void deliverLate(WriteSequence.Batch<Call> batch) {
+    private void deliverLate(WriteBatchSequencer.Batch<Call> batch) {
         try {
             deliver(batch);
             BatchRequest.Builder forged = batch.request().toBuilder();
@@ -192,7 +193,7 @@ class WritesSimulationTest {
             }
             forged.getIdBuilder()
                     .setWriter("at-another-site")
-                    .setTicket(RequestIds.ticket(99, store.writers().position()));
+                    .setTicket(RequestIdCodec.ticket(99, store.writers().position()));
             store.execute(forged.build(), USER);
             throw new AssertionError("W1: a batch of another timeline was executed");
         } catch (KvException refused) {
@@ -200,7 +201,7 @@ class WritesSimulationTest {
         }
     }
 
-    private BatchResponse deliver(WriteSequence.Batch<Call> batch) {
+    private BatchResponse deliver(WriteBatchSequencer.Batch<Call> batch) {
         long revision = store.revision();
         BatchResponse response = store.execute(batch.request(), USER);
         for (int at = 0; at < response.getResultsCount(); at++) {

@@ -63,7 +63,8 @@ final class RetryPlanTest {
         WRITE      | 8000    | token@a token@a token@a token@a                | fails as a:1, DEFINITE: etcdserver: invalid auth token
         WRITE      | 0       | token@a                                        | fails as a:1, DEFINITE: etcdserver: invalid auth token
         """)
-    void attempt_hasFailed_decidesWhatFollows(Call.Kind kind, long leftMillis, String attempts, String follows) {
+    void attempt_hasFailed_decidesWhatFollows(
+            RetryingCall.Kind kind, long leftMillis, String attempts, String follows) {
         RetryPlan plan = new RetryPlan(POLICY, ENDPOINTS, kind, TimeUnit.MILLISECONDS.toNanos(TIMEOUT_MILLIS));
         RetryPlan.Next next = null;
         for (String attempt : attempts.split(" ")) {
@@ -73,7 +74,7 @@ final class RetryPlanTest {
         assertThat(text(plan, next)).isEqualTo(follows);
     }
 
-    private static RetryPlan.Failed failed(String attempt, Call.Kind kind) {
+    private static RetryPlan.Failed failed(String attempt, RetryingCall.Kind kind) {
         String[] parts = attempt.split("@");
         Status status = switch (parts[0]) {
             case "no-leader" -> Status.UNAVAILABLE.withDescription("etcdserver: no leader");
@@ -88,33 +89,34 @@ final class RetryPlanTest {
             default -> throw new IllegalArgumentException(attempt);
         };
         boolean handedOver = !parts[0].equals("unreached");
-        Failure failure = Failure.of(status, kind == Call.Kind.WRITE, handedOver);
+        AttemptFailure failure = AttemptFailure.of(status, kind == RetryingCall.Kind.WRITE, handedOver);
         return new RetryPlan.Failed(new Endpoint(parts[1], 1, false), failure, handedOver, parts[0].equals("token"));
     }
 
     private static String text(RetryPlan plan, RetryPlan.Next next) {
         if (next instanceof RetryPlan.GiveUp end) {
-            Failure failure = end.as().failure();
+            AttemptFailure failure = end.as().failure();
             return "fails as " + end.as().endpoint() + ", " + failure.effect() + ": " + failure.text();
         }
         long wait = TimeUnit.NANOSECONDS.toMillis(((RetryPlan.TryAgain) next).waitNanos());
         return (wait == 0 ? "at once" : "after " + wait + " ms")
                 + (plan.asked().isEmpty() ? "" : ", not at " + plan.asked())
-                + (plan.insistsOnLeader() ? ", insisting on a leader" : "");
+                + (plan.requiresLeader() ? ", insisting on a leader" : "");
     }
 
     @Test
     void lastAttempt_thatThePolicyAllows_waitsForALeader() {
-        RetryPlan plan =
-                new RetryPlan(new RetryPolicy(2, 2, POLICY.firstBackoff(), POLICY.maxBackoff()), 3, Call.Kind.READ, 8);
-        assertThat(plan.insistsOnLeader()).isTrue();
+        RetryPlan plan = new RetryPlan(
+                new RetryPolicy(2, 2, POLICY.firstBackoff(), POLICY.maxBackoff()), 3, RetryingCall.Kind.READ, 8);
+        assertThat(plan.requiresLeader()).isTrue();
         assertThat(plan.attemptNanos(1_000_000_000)).isEqualTo(500_000_000);
 
-        plan.failed(failed("no-leader@a", Call.Kind.READ), 8, 1);
+        plan.failed(failed("no-leader@a", RetryingCall.Kind.READ), 8, 1);
 
-        assertThat(plan.insistsOnLeader()).isFalse();
+        assertThat(plan.requiresLeader()).isFalse();
         assertThat(plan.attemptNanos(1_000_000_000)).isEqualTo(1_000_000_000);
-        assertThat(plan.failed(failed("no-leader@b", Call.Kind.READ), 8, 1)).isInstanceOf(RetryPlan.GiveUp.class);
+        assertThat(plan.failed(failed("no-leader@b", RetryingCall.Kind.READ), 8, 1))
+                .isInstanceOf(RetryPlan.GiveUp.class);
     }
 
     @ParameterizedTest
@@ -126,7 +128,7 @@ final class RetryPlanTest {
         "READ, 1, 1000, 1000"
     })
     void attempt_ofARead_keepsTimeForOtherEndpoints(
-            Call.Kind kind, int endpoints, long leftMillis, long attemptMillis) {
+            RetryingCall.Kind kind, int endpoints, long leftMillis, long attemptMillis) {
         RetryPlan plan = new RetryPlan(POLICY, endpoints, kind, TimeUnit.MILLISECONDS.toNanos(TIMEOUT_MILLIS));
 
         assertThat(plan.attemptNanos(TimeUnit.MILLISECONDS.toNanos(leftMillis)))
@@ -136,15 +138,15 @@ final class RetryPlanTest {
     @ParameterizedTest
     @CsvSource({"5000, 4900, true", "5000, 2500, false", "60000, 4000, true", "1000, 900, true"})
     void read_refusedByItsOnlyEndpoint_isNotRetriedLate(long timeoutMillis, long leftMillis, boolean retried) {
-        RetryPlan plan = new RetryPlan(POLICY, 1, Call.Kind.READ, TimeUnit.MILLISECONDS.toNanos(timeoutMillis));
-        RetryPlan.Next next =
-                plan.failed(failed("no-leader@a", Call.Kind.READ), TimeUnit.MILLISECONDS.toNanos(leftMillis), 1);
+        RetryPlan plan = new RetryPlan(POLICY, 1, RetryingCall.Kind.READ, TimeUnit.MILLISECONDS.toNanos(timeoutMillis));
+        RetryPlan.Next next = plan.failed(
+                failed("no-leader@a", RetryingCall.Kind.READ), TimeUnit.MILLISECONDS.toNanos(leftMillis), 1);
         assertThat(next instanceof RetryPlan.TryAgain).isEqualTo(retried);
     }
 
     @Test
     void client_withOneEndpoint_neverInsistsOnALeader() {
-        assertThat(new RetryPlan(POLICY, 1, Call.Kind.WRITE, 8).insistsOnLeader())
+        assertThat(new RetryPlan(POLICY, 1, RetryingCall.Kind.WRITE, 8).requiresLeader())
                 .isFalse();
     }
 }

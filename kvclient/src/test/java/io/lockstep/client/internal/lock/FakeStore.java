@@ -17,7 +17,7 @@ import java.util.NavigableMap;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
-/** The keys of one revision after the other, with as much of the server's transactions as a {@link Turn} needs. */
+/** The keys of one revision after the other, with as much of the server's transactions as a {@link AcquireRule} needs. */
 final class FakeStore {
     private final NavigableMap<ByteString, KeyValue> keys =
             new TreeMap<>(ByteString.unsignedLexicographicalComparator());
@@ -91,12 +91,12 @@ final class FakeStore {
         return keys.isEmpty();
     }
 
-    Turn.Look look(Turn turn, long created) {
+    AcquireRule.QueueState look(AcquireRule rule, long created) {
         List<RangeResponse> reads = new ArrayList<>();
-        for (Op read : turn.question(created)) {
+        for (Op read : rule.queueReads(created)) {
             reads.add(range(Txn.of(read).toRequest().getSuccess(0).getRequestRange()));
         }
-        return new Turn.Look(revision, reads);
+        return new AcquireRule.QueueState(revision, reads);
     }
 
     private RangeResponse range(RangeRequest request) {

@@ -1,16 +1,16 @@
 package io.lockstep.node.archive.read;
 
-import io.lockstep.node.archive.Branch;
-import io.lockstep.node.archive.Name;
-import io.lockstep.node.archive.plan.Excerpt;
-import io.lockstep.node.datadir.backup.ReadListener;
+import io.lockstep.node.archive.LogBranch;
+import io.lockstep.node.archive.ObjectName;
+import io.lockstep.node.archive.plan.LogExcerpt;
+import io.lockstep.node.datadir.backup.ReadProgressListener;
 import io.lockstep.node.state.apply.ApplyException;
-import io.lockstep.node.state.apply.Author;
-import io.lockstep.node.state.apply.LogEntry;
+import io.lockstep.node.state.apply.CommandAuthor;
+import io.lockstep.node.state.apply.LogEntryDecoder;
 import io.lockstep.proto.archive.ArchivedEntry;
-import io.lockstep.proto.failure.Reason;
+import io.lockstep.proto.failure.ExceptionMessages;
 import io.lockstep.proto.log.CommandBatch;
-import io.lockstep.proto.time.Times;
+import io.lockstep.proto.time.TimestampFormat;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -22,26 +22,30 @@ public final class AuditTrail {
     private AuditTrail() {}
 
     /** Passes on the requests of some excerpts, and warns between two of them. */
-    public static void read(Archive archive, List<Excerpt> excerpts, Consumer<Request> reader, ReadListener listener)
+    public static void read(
+            ArchiveReader archive,
+            List<LogExcerpt> excerpts,
+            Consumer<AuditRecord> reader,
+            ReadProgressListener listener)
             throws IOException {
         long total = archive.catalog().bytes(excerpts.stream().flatMap(excerpt -> excerpt.segments().stream()));
         long done = 0;
-        List<Branch> listed = new ArrayList<>();
-        for (Excerpt excerpt : excerpts) {
-            List<Name> all = excerpt.segments();
+        List<LogBranch> listed = new ArrayList<>();
+        for (LogExcerpt excerpt : excerpts) {
+            List<ObjectName> all = excerpt.segments();
             long shared = all.stream()
                     .takeWhile(name -> listed.stream().anyMatch(branch -> branch.has(name)))
                     .count();
-            List<Name> wanted = all.subList((int) shared, all.size());
+            List<ObjectName> wanted = all.subList((int) shared, all.size());
             if (!listed.isEmpty() && !wanted.isEmpty()) {
                 listener.warning("the log has a gap before "
-                        + Times.of(wanted.get(0).millis()) + ", or another cluster's begins there");
+                        + TimestampFormat.of(wanted.get(0).millis()) + ", or another cluster's begins there");
             }
             listed.add(excerpt.branch());
-            try (Downloads downloads = new Downloads(archive.vault, wanted)) {
-                for (Name name : wanted) {
+            try (ObjectPrefetcher prefetcher = new ObjectPrefetcher(archive.archiveStore, wanted)) {
+                for (ObjectName name : wanted) {
                     listener.progress("reading the log", done, total);
-                    for (ArchivedEntry entry : downloads.segment(name).getEntriesList()) {
+                    for (ArchivedEntry entry : prefetcher.segment(name).getEntriesList()) {
                         if (entry.getIndex() > excerpt.afterIndex() && entry.getIndex() <= excerpt.lastIndex()) {
                             read(entry, reader);
                         }
@@ -52,17 +56,18 @@ public final class AuditTrail {
         }
     }
 
-    static void read(ArchivedEntry entry, Consumer<Request> reader) throws IOException {
+    static void read(ArchivedEntry entry, Consumer<AuditRecord> reader) throws IOException {
         CommandBatch batch = decode(entry);
         batch.getCommandsList()
-                .forEach(command -> new Requests(batch.getTimeMillis(), Author.of(command), reader).of(command));
+                .forEach(command ->
+                        new AuditRecordExtractor(batch.getTimeMillis(), CommandAuthor.of(command), reader).of(command));
     }
 
     static CommandBatch decode(ArchivedEntry entry) throws IOException {
         try {
-            return LogEntry.decode(entry.getData().asReadOnlyByteBuffer());
+            return LogEntryDecoder.decode(entry.getData().asReadOnlyByteBuffer());
         } catch (ApplyException e) {
-            throw new IOException(Reason.of(e), e);
+            throw new IOException(ExceptionMessages.of(e), e);
         }
     }
 }

@@ -1,6 +1,6 @@
 package io.lockstep.node.archive.store;
 
-import io.lockstep.proto.file.Posix;
+import io.lockstep.proto.file.PosixFiles;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.DirectoryIteratorException;
@@ -34,7 +34,7 @@ final class FolderStore implements Store {
     private void requireRoot() throws IOException {
         if (createsRoot) {
             if (!Files.exists(root)) {
-                Posix.createPrivateDirectories(root);
+                PosixFiles.createPrivateDirectories(root);
             }
             createsRoot = false;
         }
@@ -51,13 +51,13 @@ final class FolderStore implements Store {
         Files.createDirectories(file.getParent());
         try {
             Files.write(partial, content);
-            Posix.sync(partial);
+            PosixFiles.sync(partial);
             Files.move(partial, file, StandardCopyOption.ATOMIC_MOVE);
         } finally {
             Files.deleteIfExists(partial);
         }
         for (Path folder = file.getParent(); folder != null && folder.startsWith(root); folder = folder.getParent()) {
-            Posix.sync(folder);
+            PosixFiles.sync(folder);
         }
     }
 

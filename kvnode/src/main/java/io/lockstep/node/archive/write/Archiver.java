@@ -1,16 +1,16 @@
 package io.lockstep.node.archive.write;
 
 import com.google.common.util.concurrent.Uninterruptibles;
-import io.lockstep.node.archive.Name;
+import io.lockstep.node.archive.LeaderRun;
+import io.lockstep.node.archive.ObjectName;
 import io.lockstep.node.archive.RetentionClock;
 import io.lockstep.node.archive.RetentionRound;
-import io.lockstep.node.archive.Run;
-import io.lockstep.node.archive.store.Vault;
+import io.lockstep.node.archive.store.EncryptingStore;
 import io.lockstep.node.base.loops.DaemonThreads;
 import io.lockstep.node.config.ArchiveSettings;
 import io.lockstep.node.state.apply.FeatureLevel;
-import io.lockstep.proto.failure.Reason;
-import io.lockstep.proto.time.Times;
+import io.lockstep.proto.failure.ExceptionMessages;
+import io.lockstep.proto.time.TimestampFormat;
 import java.io.IOException;
 import java.security.SecureRandom;
 import java.util.ArrayDeque;
@@ -31,7 +31,7 @@ public final class Archiver implements AutoCloseable {
     private static final long MAX_PAUSE_MILLIS = 250;
 
     /** How long a store may fail before the base in progress is given up, and how often the log repeats the failure. */
-    private static final long PATIENCE_NANOS = TimeUnit.MINUTES.toNanos(1);
+    private static final long LASTING_FAILURE_NANOS = TimeUnit.MINUTES.toNanos(1);
 
     /** A new cluster needs a moment to reach its feature level, which is no problem to report. */
     private static final long STARTING_MILLIS = 15_000;
@@ -40,16 +40,16 @@ public final class Archiver implements AutoCloseable {
     private static final long CLOSING_MILLIS = 3_000;
 
     private final ArchiveSettings settings;
-    private final Vault vault;
-    private final Source source;
+    private final EncryptingStore archiveStore;
+    private final ArchiveSource source;
     private final Thread thread = DaemonThreads.newThread(this::work, "lockstep-archive");
     private final Semaphore closing = new Semaphore(0);
     private final long startedMillis;
 
     /** Written by this thread. The closing thread reads it when it stops waiting. */
-    private volatile @Nullable RunWriter writer;
+    private volatile @Nullable LeaderRunWriter writer;
 
-    private final Deque<Name> expired = new ArrayDeque<>();
+    private final Deque<ObjectName> expired = new ArrayDeque<>();
     private @Nullable RetentionRound expiry;
     private boolean isExpiryOwed;
 
@@ -70,16 +70,16 @@ public final class Archiver implements AutoCloseable {
     /** Set by the closing thread once it no longer waits. The state and the log are closed next. */
     private volatile boolean isAbandoned;
 
-    private Archiver(ArchiveSettings settings, Vault vault, Source source) {
+    private Archiver(ArchiveSettings settings, EncryptingStore archiveStore, ArchiveSource source) {
         this.settings = settings;
-        this.vault = vault;
+        this.archiveStore = archiveStore;
         this.source = source;
         this.startedMillis = source.clock().wallMillis();
     }
 
     /** Starts the thread, which closes the vault at its end. */
-    public static Archiver start(ArchiveSettings settings, Vault vault, Source source) {
-        Archiver archiver = new Archiver(settings, vault, source);
+    public static Archiver start(ArchiveSettings settings, EncryptingStore archiveStore, ArchiveSource source) {
+        Archiver archiver = new Archiver(settings, archiveStore, source);
         archiver.thread.start();
         source.clock().onAdvance(archiver::catchUp);
         return archiver;
@@ -97,7 +97,7 @@ public final class Archiver implements AutoCloseable {
 
     /** Returns why this member, as the leader, can't keep the archive current; otherwise it is empty. */
     public String problem() {
-        RunWriter current = writer;
+        LeaderRunWriter current = writer;
         return problem.isEmpty() && current != null && current.hasLostObjects()
                 ? "it has lost objects, and needs the next base to restore the newest changes"
                 : problem;
@@ -114,7 +114,7 @@ public final class Archiver implements AutoCloseable {
 
     private void work() {
         long pauseMillis = Math.min(MAX_PAUSE_MILLIS, settings.interval().toMillis());
-        try (vault) {
+        try (archiveStore) {
             long waitMillis = 0;
             while (!Uninterruptibles.tryAcquireUninterruptibly(closing, waitMillis, TimeUnit.MILLISECONDS)) {
                 waitMillis = attempt()
@@ -142,7 +142,7 @@ public final class Archiver implements AutoCloseable {
             return step();
         } catch (IOException | RuntimeException e) {
             if (!isAbandoned) {
-                onFailure(Reason.of(e));
+                onFailure(ExceptionMessages.of(e));
             }
             return false;
         }
@@ -150,7 +150,7 @@ public final class Archiver implements AutoCloseable {
 
     private void onFailure(String why) {
         failures.incrementAndGet();
-        boolean isLasting = !problem.isEmpty() && source.clock().nanoTime() - reportedNanos >= PATIENCE_NANOS;
+        boolean isLasting = !problem.isEmpty() && source.clock().nanoTime() - reportedNanos >= LASTING_FAILURE_NANOS;
         if (problem.isEmpty() || isLasting) {
             LOG.warn("the archive {} can't be written, so it lacks the newest changes: {}", settings.url(), why);
             reportedNanos = source.clock().nanoTime();
@@ -161,7 +161,7 @@ public final class Archiver implements AutoCloseable {
                 writer.dropBase();
             }
         } catch (IOException e) {
-            LOG.warn("the checkpoint for the archive can't be deleted: {}", Reason.of(e));
+            LOG.warn("the checkpoint for the archive can't be deleted: {}", ExceptionMessages.of(e));
         }
     }
 
@@ -176,7 +176,7 @@ public final class Archiver implements AutoCloseable {
         if (writer != null && writer.isBroken()) {
             LOG.warn(
                     "the archive has a gap after {}: the log was truncated before its entries were uploaded",
-                    Times.of(restorableMillis));
+                    TimestampFormat.of(restorableMillis));
             beforeGap = writer.retention();
             endRun();
         } else if (writer != null
@@ -188,13 +188,13 @@ public final class Archiver implements AutoCloseable {
             undeleted = 0;
             return false;
         }
-        RunWriter current = writer == null ? beginRun(term) : writer;
+        LeaderRunWriter current = writer == null ? beginRun(term) : writer;
         writer = current;
         return current != null && (store(current) || deleteOne());
     }
 
     /** The other members may have stopped first. This member must then store the last changes before it stops too. */
-    private boolean awaitSuccessor(RunWriter run) throws IOException {
+    private boolean awaitSuccessor(LeaderRunWriter run) throws IOException {
         run.dropBase();
         endExpiry();
         problem = "";
@@ -202,7 +202,7 @@ public final class Archiver implements AutoCloseable {
     }
 
     private void endRun() throws IOException {
-        RunWriter ended = writer;
+        LeaderRunWriter ended = writer;
         writer = null;
         endExpiry();
         if (ended != null) {
@@ -210,30 +210,32 @@ public final class Archiver implements AutoCloseable {
         }
     }
 
-    private @Nullable RunWriter beginRun(long term) throws IOException {
+    private @Nullable LeaderRunWriter beginRun(long term) throws IOException {
         if (source.state().level().inUse() < FeatureLevel.STAMPS) {
             if (source.clock().wallMillis() - startedMillis < STARTING_MILLIS) {
                 return null;
             }
             throw new IOException("it needs feature level 4: update all members, and run \"kv upgrade finish\"");
         }
-        OptionalLong confirmed = isClosing ? OptionalLong.of(source.clock().wallMillis()) : source.confirm(term);
+        OptionalLong confirmed =
+                isClosing ? OptionalLong.of(source.clock().wallMillis()) : source.confirmLeadership(term);
         if (confirmed.isEmpty()) {
             return null;
         }
-        Run run = Run.first(source.clusterId(), confirmed.getAsLong(), source.timeline(), new SecureRandom().nextInt());
-        Segments segments = beforeGap == null
-                ? Segments.open(source, run, vault, settings.retention())
-                : Segments.begin(source, run, beforeGap);
-        boolean isResumed = !segments.run.equals(run);
+        LeaderRun run = LeaderRun.first(
+                source.clusterId(), confirmed.getAsLong(), source.timeline(), new SecureRandom().nextInt());
+        SegmentCutter cutter = beforeGap == null
+                ? SegmentCutter.open(source, run, archiveStore, settings.retention())
+                : SegmentCutter.begin(source, run, beforeGap);
+        boolean isResumed = !cutter.run.equals(run);
         beforeGap = null;
         isExpiryOwed = isResumed && !isClosing;
         LOG.info(
                 "this member {} the archive {}, in {}",
                 isResumed ? "continues" : "begins a new chain of",
                 settings.url(),
-                segments.run.folder());
-        RunWriter begun = new RunWriter(term, source, vault, segments, settings.interval());
+                cutter.run.folder());
+        LeaderRunWriter begun = new LeaderRunWriter(term, source, archiveStore, cutter, settings.interval());
         if (isResumed) {
             begun.continueChain();
         }
@@ -243,9 +245,9 @@ public final class Archiver implements AutoCloseable {
         return begun;
     }
 
-    private boolean store(RunWriter run) throws IOException {
-        Optional<Name> stored = run.step();
-        boolean isBase = stored.isPresent() && stored.get().kind() == Name.Kind.BASE;
+    private boolean store(LeaderRunWriter run) throws IOException {
+        Optional<ObjectName> stored = run.step();
+        boolean isBase = stored.isPresent() && stored.get().kind() == ObjectName.Kind.BASE;
         if (isBase || (stored.isPresent() && !problem.isEmpty())) {
             isExpiryOwed |= isBase;
             run.check();
@@ -271,10 +273,10 @@ public final class Archiver implements AutoCloseable {
 
     /** A store that refuses deletions is asked again after the next base. It must not keep the archive from growing. */
     private boolean deleteOne() {
-        Name next = expired.peek();
+        ObjectName next = expired.peek();
         try {
             if (next != null) {
-                vault.delete(next.toString());
+                archiveStore.delete(next.toString());
                 expired.remove();
             } else if (expiry != null && !expiry.isDone()) {
                 expired.addAll(expiry.step());
@@ -282,7 +284,10 @@ public final class Archiver implements AutoCloseable {
                 expiry = null;
             }
         } catch (IOException e) {
-            LOG.warn("expired objects can't be deleted from the archive {}: {}", settings.url(), Reason.of(e));
+            LOG.warn(
+                    "expired objects can't be deleted from the archive {}: {}",
+                    settings.url(),
+                    ExceptionMessages.of(e));
             undeleted = expired.size();
             endExpiry();
         }
@@ -301,7 +306,7 @@ public final class Archiver implements AutoCloseable {
         closing.release();
         Uninterruptibles.joinUninterruptibly(thread, CLOSING_MILLIS, TimeUnit.MILLISECONDS);
         isAbandoned = true;
-        RunWriter last = writer;
+        LeaderRunWriter last = writer;
         if (last == null ? source.leadingTerm() != 0 : !last.isComplete()) {
             warnOfLastChanges(
                     last != null && !last.hasBase()

@@ -40,7 +40,7 @@ public final class EventLoops implements AutoCloseable {
     private static final int FILES_BEYOND_PEERS = 16;
 
     private final boolean epoll = Epoll.isAvailable();
-    private final FileLimit files;
+    private final FileDescriptorLimit files;
     private final EventLoopGroup group;
 
     public EventLoops(int threads, String name) {
@@ -48,7 +48,7 @@ public final class EventLoops implements AutoCloseable {
     }
 
     private EventLoops(int threads, String name, int reservedFilesShare) {
-        this.files = FileLimit.ofProcess(name, reservedFilesShare);
+        this.files = FileDescriptorLimit.ofProcess(name, reservedFilesShare);
         this.group = group(threads, new DefaultThreadFactory(name, true));
     }
 
@@ -76,7 +76,7 @@ public final class EventLoops implements AutoCloseable {
 
     public void configure(NettyServerBuilder builder) {
         builder.bossEventLoopGroup(group)
-                .workerEventLoopGroup(new AcceptingLoops(group, files))
+                .workerEventLoopGroup(new ConnectionLimitingLoopGroup(group, files))
                 .channelType(epoll ? EpollServerSocketChannel.class : NioServerSocketChannel.class)
                 .withOption(ChannelOption.SO_REUSEADDR, true)
                 .withChildOption(ChannelOption.TCP_NODELAY, true);
@@ -92,7 +92,7 @@ public final class EventLoops implements AutoCloseable {
         return NettyServerBuilder.forAddress(
                         epoll ? new DomainSocketAddress(unix.getPath().toString()) : unix, credentials)
                 .bossEventLoopGroup(group)
-                .workerEventLoopGroup(new AcceptingLoops(group, files))
+                .workerEventLoopGroup(new ConnectionLimitingLoopGroup(group, files))
                 .channelType(epoll ? EpollServerDomainSocketChannel.class : NioServerDomainSocketChannel.class)
                 // Unset this TCP option. gRPC sets it, and netty would warn about it for every Unix socket connection.
                 .withChildOption(ChannelOption.SO_KEEPALIVE, null);
@@ -120,7 +120,7 @@ public final class EventLoops implements AutoCloseable {
     }
 
     /** Returns the event loop of the calling thread, or null if the thread is not one of these loops. */
-    public @Nullable Executor here() {
+    public @Nullable Executor current() {
         for (EventExecutor loop : group) {
             if (loop.inEventLoop()) {
                 return loop;

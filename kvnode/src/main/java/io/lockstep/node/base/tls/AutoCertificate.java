@@ -1,7 +1,7 @@
 package io.lockstep.node.base.tls;
 
-import io.lockstep.proto.file.Posix;
-import io.lockstep.proto.pem.CertifiedKey;
+import io.lockstep.proto.file.PosixFiles;
+import io.lockstep.proto.pem.KeyAndCertificateChain;
 import io.lockstep.proto.pem.Pem;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -43,7 +43,8 @@ public record AutoCertificate(Path directory) {
             KeyPairGenerator generator = KeyPairGenerator.getInstance("EC");
             generator.initialize(new ECGenParameterSpec("secp256r1"));
             KeyPair pair = generator.generateKeyPair();
-            byte[] signed = SelfSigned.certificate(pair, hosts, now.minus(CLOCKS_DIFFER), now.plus(validity));
+            byte[] signed =
+                    SelfSignedCertificateEncoder.certificate(pair, hosts, now.minus(CLOCKS_DIFFER), now.plus(validity));
             Files.createDirectories(directory);
             write(key(), Pem.format("PRIVATE KEY", pair.getPrivate().getEncoded()), "rw-------");
             write(certificate(), Pem.format("CERTIFICATE", signed), "rw-r--r--");
@@ -55,7 +56,7 @@ public record AutoCertificate(Path directory) {
 
     private boolean isValid(Instant now) {
         try {
-            Instant end = CertifiedKey.read(certificate(), key())
+            Instant end = KeyAndCertificateChain.read(certificate(), key())
                     .chain()
                     .get(0)
                     .getNotAfter()
@@ -68,9 +69,9 @@ public record AutoCertificate(Path directory) {
 
     private static void write(Path file, String text, String permissions) throws IOException {
         Files.deleteIfExists(file);
-        Files.createFile(file, Posix.permissions(file, permissions));
+        Files.createFile(file, PosixFiles.permissions(file, permissions));
         Files.writeString(file, text);
-        Posix.sync(file);
-        Posix.syncName(file);
+        PosixFiles.sync(file);
+        PosixFiles.syncName(file);
     }
 }

@@ -1,7 +1,7 @@
 package io.lockstep.node.base.tls;
 
 import io.lockstep.proto.pem.Certificates;
-import io.lockstep.proto.pem.CertifiedKey;
+import io.lockstep.proto.pem.KeyAndCertificateChain;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslContextBuilder;
 import java.io.IOException;
@@ -17,7 +17,7 @@ import javax.net.ssl.SSLException;
 record KeyMaterial(PrivateKey key, List<X509Certificate> chain, Optional<List<X509Certificate>> authorities) {
     /** @throws IOException with a one-line message that names the file and what is wrong with it */
     static KeyMaterial load(PemFiles files) throws IOException {
-        CertifiedKey own = CertifiedKey.read(files.certificate(), files.key());
+        KeyAndCertificateChain own = KeyAndCertificateChain.read(files.certificate(), files.key());
         Optional<List<X509Certificate>> authorities = files.authorities().isPresent()
                 ? Optional.of(Certificates.read(files.authorities().get()))
                 : Optional.empty();

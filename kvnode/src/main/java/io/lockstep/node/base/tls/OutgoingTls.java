@@ -1,7 +1,7 @@
 package io.lockstep.node.base.tls;
 
 import io.lockstep.proto.pem.Certificates;
-import io.lockstep.proto.pem.CertifiedKey;
+import io.lockstep.proto.pem.KeyAndCertificateChain;
 import io.netty.handler.codec.http2.Http2SecurityUtil;
 import io.netty.handler.ssl.ApplicationProtocolConfig;
 import io.netty.handler.ssl.ApplicationProtocolNames;
@@ -38,7 +38,7 @@ public final class OutgoingTls {
                         ApplicationProtocolConfig.SelectedListenerFailureBehavior.ACCEPT,
                         ApplicationProtocolNames.HTTP_2));
         if (certificate.isPresent() && key.isPresent()) {
-            CertifiedKey own = CertifiedKey.read(certificate.get(), key.get());
+            KeyAndCertificateChain own = KeyAndCertificateChain.read(certificate.get(), key.get());
             builder.keyManager(own.key(), own.chain().toArray(X509Certificate[]::new));
         }
         if (authorities.isPresent()) {

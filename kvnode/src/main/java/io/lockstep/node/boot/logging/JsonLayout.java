@@ -5,7 +5,7 @@ import ch.qos.logback.classic.spi.IThrowableProxy;
 import ch.qos.logback.classic.spi.ThrowableProxyUtil;
 import ch.qos.logback.core.LayoutBase;
 import com.google.gson.JsonObject;
-import io.lockstep.node.base.OneLine;
+import io.lockstep.node.base.LogTextEscaper;
 import java.time.format.DateTimeFormatter;
 import java.time.format.DateTimeFormatterBuilder;
 import java.util.Locale;
@@ -28,6 +28,6 @@ final class JsonLayout extends LayoutBase<ILoggingEvent> {
             line.addProperty("stacktrace", ThrowableProxyUtil.asString(thrown));
         }
         // JSON leaves some terminal control characters unescaped. Escaping them does not change the JSON value.
-        return OneLine.of(line.toString()) + "\n";
+        return LogTextEscaper.of(line.toString()) + "\n";
     }
 }

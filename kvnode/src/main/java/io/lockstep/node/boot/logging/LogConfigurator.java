@@ -64,7 +64,7 @@ public class LogConfigurator extends ContextAwareBase implements Configurator {
         setLevel(context, System.getProperty(LEVEL_PROPERTY, "info"));
         Logger root = context.getLogger(org.slf4j.Logger.ROOT_LOGGER_NAME);
         Appender<ILoggingEvent> appender = file == null ? console(context) : files(context, file);
-        RepeatedLines repeated = new RepeatedLines();
+        RepeatedLogFilter repeated = new RepeatedLogFilter();
         repeated.start();
         appender.addFilter(repeated);
         root.addAppender(appender);

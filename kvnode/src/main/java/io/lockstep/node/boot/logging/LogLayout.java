@@ -7,7 +7,7 @@ import ch.qos.logback.classic.pattern.ThrowableProxyConverter;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.classic.spi.IThrowableProxy;
 import ch.qos.logback.classic.spi.StackTraceElementProxy;
-import io.lockstep.node.base.OneLine;
+import io.lockstep.node.base.LogTextEscaper;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 final class LogLayout extends PatternLayout {
     /** @param member the member name to print on each line */
     LogLayout(String member) {
-        String name = OneLine.of(member);
+        String name = LogTextEscaper.of(member);
         getInstanceConverterMap().put("member", () -> new ClassicConverter() {
             @Override
             public String convert(ILoggingEvent event) {
@@ -33,7 +33,7 @@ final class LogLayout extends PatternLayout {
     private static final class Message extends MessageConverter {
         @Override
         public String convert(ILoggingEvent event) {
-            return OneLine.of(String.valueOf(super.convert(event)));
+            return LogTextEscaper.of(String.valueOf(super.convert(event)));
         }
     }
 
@@ -47,7 +47,7 @@ final class LogLayout extends PatternLayout {
     /** An exception whose messages have no line breaks. */
     private record Harmless(IThrowableProxy thrown) implements IThrowableProxy {
         private static @Nullable String harmless(@Nullable String message) {
-            return message == null ? null : OneLine.of(message);
+            return message == null ? null : LogTextEscaper.of(message);
         }
 
         @Override

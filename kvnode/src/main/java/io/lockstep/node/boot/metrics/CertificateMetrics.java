@@ -1,6 +1,6 @@
 package io.lockstep.node.boot.metrics;
 
-import io.lockstep.node.base.tls.CertificateFile;
+import io.lockstep.node.base.tls.CertificateExpiry;
 import io.lockstep.node.base.tls.PemFiles;
 import io.lockstep.node.boot.ports.NodeTls;
 import io.lockstep.node.config.NodeConfig;
@@ -45,7 +45,7 @@ public final class CertificateMetrics {
             return;
         }
         try {
-            point.call(CertificateFile.end(file.get()).getEpochSecond(), port);
+            point.call(CertificateExpiry.end(file.get()).getEpochSecond(), port);
         } catch (IOException e) {
             // Report an unreadable certificate as expired, because the node could not restart with it.
             point.call(0, port);

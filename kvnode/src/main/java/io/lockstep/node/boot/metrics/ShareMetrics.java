@@ -1,8 +1,8 @@
 package io.lockstep.node.boot.metrics;
 
 import com.google.protobuf.ByteString;
-import io.lockstep.node.site.share.Links;
-import io.lockstep.node.site.share.PrefixText;
+import io.lockstep.node.site.share.PrefixFormatter;
+import io.lockstep.node.site.share.ShareLinkSupervisor;
 import io.lockstep.proto.share.Peer;
 import io.lockstep.proto.share.PeerLink;
 import io.lockstep.proto.share.Share;
@@ -16,7 +16,7 @@ import java.util.function.Supplier;
 import java.util.function.ToDoubleFunction;
 
 /** Metrics of shared prefixes. Every member reports the counts of each prefix, and the leader also its links. */
-public record ShareMetrics(PrometheusRegistry registry, Supplier<List<Share>> shares, Links links) {
+public record ShareMetrics(PrometheusRegistry registry, Supplier<List<Share>> shares, ShareLinkSupervisor links) {
     private interface Samples {
         void add(double value, String... labels);
     }
@@ -56,7 +56,7 @@ public record ShareMetrics(PrometheusRegistry registry, Supplier<List<Share>> sh
         return new Series(List.of("prefix", "rule"), samples -> {
             for (Share share : shares.get()) {
                 String rule = share.getRule().name().toLowerCase(Locale.ROOT);
-                samples.add(value.applyAsDouble(share), PrefixText.of(share.getPrefix()), rule);
+                samples.add(value.applyAsDouble(share), PrefixFormatter.of(share.getPrefix()), rule);
             }
         });
     }
@@ -68,7 +68,7 @@ public record ShareMetrics(PrometheusRegistry registry, Supplier<List<Share>> sh
                 for (Peer peer : share.getPeersList()) {
                     links.status(prefix, peer.getSite())
                             .ifPresent(link ->
-                                    samples.add(value.applyAsDouble(link), PrefixText.of(prefix), peer.getSite()));
+                                    samples.add(value.applyAsDouble(link), PrefixFormatter.of(prefix), peer.getSite()));
                 }
             }
         });

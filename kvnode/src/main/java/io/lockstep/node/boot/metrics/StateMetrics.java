@@ -2,8 +2,8 @@ package io.lockstep.node.boot.metrics;
 
 import com.google.protobuf.ByteString;
 import io.lockstep.api.RangeRequest;
-import io.lockstep.node.rpc.LiveMetrics;
-import io.lockstep.node.rpc.Views;
+import io.lockstep.node.rpc.CallbackMetrics;
+import io.lockstep.node.rpc.ReadViewProvider;
 import io.lockstep.node.state.apply.AppliedChanges;
 import io.lockstep.node.state.apply.ReplicatedState;
 import io.lockstep.node.state.mvcc.KeyChange;
@@ -16,7 +16,7 @@ import io.prometheus.metrics.model.snapshots.Unit;
 /** Metrics of the replicated state, with etcd's names. The apply thread reports, any thread scrapes. */
 public final class StateMetrics {
     /**
-     * A request that counts all keys. It starts at the empty key, so {@code mvcc.KeyCounts} answers it from its sums
+     * A request that counts all keys. It starts at the empty key, so {@code mvcc.RangeCountIndex} answers it from its sums
      * without reading a row.
      */
     private static final RangeRequest COUNT_ALL = RangeRequest.newBuilder()
@@ -46,7 +46,7 @@ public final class StateMetrics {
      * Registers the gauge for the number of keys, which is read from sums in memory. The number includes the keys of an
      * unfinished copy of another site, because excluding them would take a scan.
      */
-    public static void registerKeys(LiveMetrics metrics, Views views) {
+    public static void registerKeys(CallbackMetrics metrics, ReadViewProvider views) {
         metrics.gaugeNamedTotal("etcd_debugging_mvcc_keys_total", "Keys at the newest revision.", () -> {
             try (ReadView view = views.acquire()) {
                 return view.rangeWithCopy(COUNT_ALL).count();
@@ -54,12 +54,12 @@ public final class StateMetrics {
         });
     }
 
-    public static void registerFiles(LiveMetrics metrics, ReplicatedState state) {
+    public static void registerFiles(CallbackMetrics metrics, ReplicatedState state) {
         metrics.gauge("lockstep_state_tables", "Table files of the state.", state::tables);
         metrics.counter(
                 "lockstep_state_upkeep_written_bytes_total",
                 "Bytes that flushes and merges of the state have written.",
-                state::upkeepBytes);
+                state::maintenanceBytes);
     }
 
     public void written(long nanos) {

@@ -1,12 +1,12 @@
 package io.lockstep.node.boot.metrics;
 
-import io.lockstep.node.rpc.LiveMetrics;
+import io.lockstep.node.rpc.CallbackMetrics;
 import io.lockstep.node.serve.watch.WatchHub;
 
 public final class WatchMetrics {
     private WatchMetrics() {}
 
-    public static void register(LiveMetrics metrics, WatchHub hub) {
+    public static void register(CallbackMetrics metrics, WatchHub hub) {
         metrics.gauge(
                 "lockstep_watch_streams",
                 "Streams of watches that are open.",

@@ -1,8 +1,8 @@
 package io.lockstep.node.boot.metrics;
 
-import io.lockstep.node.rpc.LiveMetrics;
-import io.lockstep.node.rpc.ShareWaits;
-import io.lockstep.node.serve.propose.AppliedElsewhere;
+import io.lockstep.node.rpc.CallbackMetrics;
+import io.lockstep.node.rpc.SharedPrefixWaiters;
+import io.lockstep.node.serve.propose.AckAllTracker;
 import io.lockstep.node.serve.propose.Proposer;
 import io.lockstep.node.serve.propose.Proposer.Total;
 import io.lockstep.node.serve.read.ReadGate;
@@ -11,7 +11,7 @@ import io.lockstep.node.serve.read.ReadGate;
 public final class WritePathMetrics {
     private WritePathMetrics() {}
 
-    public static void register(LiveMetrics metrics, Proposer proposer, AppliedElsewhere elsewhere, ReadGate gate) {
+    public static void register(CallbackMetrics metrics, Proposer proposer, AckAllTracker elsewhere, ReadGate gate) {
         metrics.gauge("etcd_server_proposals_pending", "Writes that wait for their result.", proposer::pendingCalls);
         metrics.gauge(
                 "lockstep_proposals_pending_limit",
@@ -60,11 +60,11 @@ public final class WritePathMetrics {
                 gate::roundsFailedTotal);
     }
 
-    public static void register(LiveMetrics metrics, ShareWaits waits) {
+    public static void register(CallbackMetrics metrics, SharedPrefixWaiters waits) {
         metrics.gauge(
                 "lockstep_writes_awaiting_sites",
                 "Writes that are applied here and wait until the other sites have them.",
-                () -> waits.waiting(ShareWaits.Kind.WRITE));
+                () -> waits.waiting(SharedPrefixWaiters.Kind.WRITE));
         metrics.counter(
                 "lockstep_writes_not_awaiting_sites_total",
                 "Writes that should have waited for the other sites and were answered at once, as too many waited.",

@@ -1,12 +1,12 @@
 package io.lockstep.node.boot.ports;
 
-import io.lockstep.node.base.layout.DataEntry;
+import io.lockstep.node.base.layout.DataDirEntry;
 import io.lockstep.node.base.tls.AutoCertificate;
 import io.lockstep.node.base.tls.MemberTls;
 import io.lockstep.node.base.tls.PemFiles;
 import io.lockstep.node.base.tls.TlsProtocols;
 import io.lockstep.node.base.tls.TlsRules;
-import io.lockstep.node.boot.ports.Listeners.Listener;
+import io.lockstep.node.boot.ports.ListenAddresses.Listener;
 import io.lockstep.node.config.ConfigException;
 import io.lockstep.node.config.HostPort;
 import io.lockstep.node.config.NodeConfig;
@@ -33,11 +33,11 @@ public record NodeTls(NodeConfig config) {
         var unused = protocols();
         Optional<AutoCertificate> client = clientAuto();
         if (client.isPresent()) {
-            generate(client.get(), listeners().ofClientPort(), config.advertiseClientUrls());
+            generate(client.get(), listenAddresses().ofClientPort(), config.advertiseClientUrls());
         }
         Optional<AutoCertificate> peer = peerAuto();
         if (peer.isPresent()) {
-            generate(peer.get(), listeners().peers(), List.of(config.advertisePeerUrl()));
+            generate(peer.get(), listenAddresses().peers(), List.of(config.advertisePeerUrl()));
         }
     }
 
@@ -84,20 +84,20 @@ public record NodeTls(NodeConfig config) {
         return auto(
                 "client",
                 options().client().auto() && config.clientTls().isEmpty(),
-                listeners().ofClientPort());
+                listenAddresses().ofClientPort());
     }
 
     Optional<AutoCertificate> peerAuto() {
         return auto(
                 "peer",
                 options().peer().auto() && config.peerTls().isEmpty(),
-                listeners().peers());
+                listenAddresses().peers());
     }
 
     private Optional<AutoCertificate> auto(String port, boolean asked, List<Listener> listeners) {
         return asked && listeners.stream().anyMatch(listener -> listener.url().tls())
                 ? Optional.of(new AutoCertificate(
-                        DataEntry.FIXTURES.in(config.dataDirectory()).resolve(port)))
+                        DataDirEntry.FIXTURES.in(config.dataDirectory()).resolve(port)))
                 : Optional.empty();
     }
 
@@ -126,7 +126,7 @@ public record NodeTls(NodeConfig config) {
         return config.ports().tls();
     }
 
-    private Listeners listeners() {
-        return new Listeners(config);
+    private ListenAddresses listenAddresses() {
+        return new ListenAddresses(config);
     }
 }

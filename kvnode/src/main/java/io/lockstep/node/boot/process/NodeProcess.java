@@ -1,20 +1,20 @@
 package io.lockstep.node.boot.process;
 
-import io.lockstep.node.base.OneLine;
-import io.lockstep.node.base.clock.UpkeepClock;
-import io.lockstep.node.base.version.ApiLevel;
+import io.lockstep.node.base.LogTextEscaper;
+import io.lockstep.node.base.clock.MaintenanceClock;
+import io.lockstep.node.base.version.EtcdApiVersion;
 import io.lockstep.node.base.version.Version;
 import io.lockstep.node.boot.logging.LogConfigurator;
-import io.lockstep.node.boot.wiring.CatchUpAtStart;
+import io.lockstep.node.boot.wiring.HostEnvironment;
 import io.lockstep.node.boot.wiring.Node;
-import io.lockstep.node.boot.wiring.NodeHost;
-import io.lockstep.node.boot.wiring.PeerCut;
+import io.lockstep.node.boot.wiring.SimulatedPeerFaults;
+import io.lockstep.node.boot.wiring.StartupCatchUpWait;
 import io.lockstep.node.config.ConfigException;
 import io.lockstep.node.config.NodeConfig;
 import io.lockstep.node.config.NodeFlags;
 import io.lockstep.node.config.SettingSources;
 import io.lockstep.node.config.Settings;
-import io.lockstep.node.raft.FatalListener;
+import io.lockstep.node.raft.FatalErrorListener;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -70,7 +70,7 @@ public class NodeProcess implements Callable<Integer> {
     private final NodeFlags flags;
 
     private SettingSources sources = SettingSources.none();
-    private ImageData imageData = new ImageData(Map.of(), List.of());
+    private ContainerDataDirFallback containerDataDirFallback = new ContainerDataDirFallback(Map.of(), List.of());
 
     public NodeProcess() {
         this(Map.of());
@@ -102,8 +102,8 @@ public class NodeProcess implements Callable<Integer> {
                     + " addresses, or put a TCP load balancer in front of them");
         }
         boolean onlyHelp = !arguments.isEmpty() && HELP.containsAll(arguments);
-        imageData = ImageData.of(arguments, onlyHelp ? Map.of() : environment);
-        sources = SettingSources.of(arguments, imageData.environment(), Settings.names());
+        containerDataDirFallback = ContainerDataDirFallback.of(arguments, onlyHelp ? Map.of() : environment);
+        sources = SettingSources.of(arguments, containerDataDirFallback.environment(), Settings.names());
         line.setDefaultValueProvider(sources);
         return sources.arguments().toArray(String[]::new);
     }
@@ -112,7 +112,7 @@ public class NodeProcess implements Callable<Integer> {
      * Installers parse the first line of {@code etcd --version}, so etcd's version comes first when we replace etcd.
      */
     private String[] version() {
-        String etcd = "etcd Version: " + ApiLevel.SERVER_VERSION;
+        String etcd = "etcd Version: " + EtcdApiVersion.SERVER_VERSION;
         String own = "Lockstep Version: " + Version.TEXT;
         return inPlaceOfEtcd ? new String[] {etcd, own} : new String[] {own, etcd};
     }
@@ -125,12 +125,13 @@ public class NodeProcess implements Callable<Integer> {
     }
 
     List<String> warnings() {
-        return Stream.concat(sources.warnings().stream(), imageData.warnings().stream())
+        return Stream.concat(sources.warnings().stream(), containerDataDirFallback.warnings().stream())
                 .toList();
     }
 
     private static int refuse(@Nullable String why) {
-        System.err.println("kv node: " + OneLine.of(String.valueOf(why)) + " (kv node --help lists the settings)");
+        System.err.println(
+                "kv node: " + LogTextEscaper.of(String.valueOf(why)) + " (kv node --help lists the settings)");
         return EXIT_USAGE;
     }
 
@@ -145,7 +146,7 @@ public class NodeProcess implements Callable<Integer> {
             flags.logLevel().ifPresent(level -> System.setProperty(LogConfigurator.LEVEL_PROPERTY, level));
             flags.logFormat().ifPresent(format -> System.setProperty(LogConfigurator.FORMAT_PROPERTY, format));
             sayWhereSettingsAreFrom();
-            FatalListener fatal = (what, cause) -> {
+            FatalErrorListener fatal = (what, cause) -> {
                 logger().error("the node can't continue and stops: {}", what, cause);
                 exitCode.set(EXIT_FATAL);
                 end.countDown();
@@ -154,25 +155,25 @@ public class NodeProcess implements Callable<Integer> {
         } catch (ConfigException e) {
             return refuse(e.getMessage() + sources.place(e));
         } catch (Node.NotStarted e) {
-            System.err.println("kv node: " + OneLine.of(String.valueOf(e.getMessage())));
+            System.err.println("kv node: " + LogTextEscaper.of(String.valueOf(e.getMessage())));
             return e.isFinal() ? EXIT_FATAL : EXIT_NOT_STARTED;
         }
         Thread stop = new Thread(node::close, "lockstep-stop");
         Runtime.getRuntime().addShutdownHook(stop);
-        ServiceManager.reportWhenServing(node, System.getenv());
-        CompilerPriority.lower();
-        FreedMemory.keepReturning();
+        SystemdNotifier.reportWhenServing(node, System.getenv());
+        JitCompilerPriority.lower();
+        NativeHeapTrimmer.trimPeriodically();
         awaitQuietly(end);
         // This is reached only after a fatal error. The node is not closed, because that may hang on the broken part.
         // The data is safe in the Raft log.
         return exitCode.get();
     }
 
-    private static Node start(NodeConfig config, FatalListener fatal) throws Node.NotStarted {
-        PeerCut cut = new PeerCut();
-        Optional<FaultFollower> faults = FaultFollower.beforeStart(config, cut);
-        var host =
-                new NodeHost(fatal, LogConfigurator::changeLevel, cut, UpkeepClock.SYSTEM, CatchUpAtStart.OF_A_PROCESS);
+    private static Node start(NodeConfig config, FatalErrorListener fatal) throws Node.NotStarted {
+        SimulatedPeerFaults cut = new SimulatedPeerFaults();
+        Optional<FaultFilePoller> faults = FaultFilePoller.beforeStart(config, cut);
+        var host = new HostEnvironment(
+                fatal, LogConfigurator::changeLevel, cut, MaintenanceClock.SYSTEM, StartupCatchUpWait.OF_A_PROCESS);
         Node node = Node.start(config, host);
         faults.ifPresent(follower -> follower.follow(node));
         return node;

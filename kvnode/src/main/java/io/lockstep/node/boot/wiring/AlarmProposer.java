@@ -24,7 +24,7 @@ final class AlarmProposer {
     /** The newest proposal that disarms an alarm. Clock thread only. */
     private CompletableFuture<?> disarming = CompletableFuture.completedFuture(null);
 
-    AlarmProposer(NodeStorage storage, NodeReplication replication) {
+    AlarmProposer(StorageStage storage, ReplicationStage replication) {
         this.noSpace = AlarmMember.newBuilder()
                 .setMemberID(storage.identity.memberId())
                 .setAlarm(AlarmType.NOSPACE)

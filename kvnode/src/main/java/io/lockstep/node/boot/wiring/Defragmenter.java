@@ -2,7 +2,7 @@ package io.lockstep.node.boot.wiring;
 
 import io.lockstep.node.error.KvError;
 import io.lockstep.node.error.KvException;
-import io.lockstep.node.raft.Snapshots;
+import io.lockstep.node.raft.SnapshotCoordinator;
 import io.lockstep.node.state.apply.ReplicatedState;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -10,14 +10,14 @@ import java.util.concurrent.Executor;
 /** Serves a defragmentation: compacts RocksDB's files, and replaces the snapshot, which still links the old ones. */
 final class Defragmenter {
     private final ReplicatedState state;
-    private final Snapshots snapshots;
+    private final SnapshotCoordinator snapshots;
     private final DiskSpaceAdapter space;
     private final Executor threads;
 
     /** The running or last defragmentation. Guarded by this, because any thread that serves clients may start one. */
     private CompletableFuture<Void> compacting = CompletableFuture.completedFuture(null);
 
-    Defragmenter(ReplicatedState state, Snapshots snapshots, DiskSpaceAdapter space, Executor threads) {
+    Defragmenter(ReplicatedState state, SnapshotCoordinator snapshots, DiskSpaceAdapter space, Executor threads) {
         this.state = state;
         this.snapshots = snapshots;
         this.space = space;

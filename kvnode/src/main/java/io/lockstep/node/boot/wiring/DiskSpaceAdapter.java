@@ -2,8 +2,8 @@ package io.lockstep.node.boot.wiring;
 
 import io.lockstep.api.DeleteRangeRequest;
 import io.lockstep.node.config.Upkeep;
-import io.lockstep.node.rpc.LiveMetrics;
-import io.lockstep.node.rpc.Space;
+import io.lockstep.node.rpc.CallbackMetrics;
+import io.lockstep.node.rpc.DiskQuota;
 import io.lockstep.node.serve.upkeep.SpaceGuard;
 import io.lockstep.node.state.apply.ReplicatedState;
 import io.lockstep.node.state.mvcc.KeyRange;
@@ -15,7 +15,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 
 /** Connects the check of the quota and of free disk space ({@link SpaceGuard}) with the state, the disk and the alarm. */
-final class DiskSpaceAdapter implements Space {
+final class DiskSpaceAdapter implements DiskQuota {
     /**
      * @param measuring runs the periodic measurements
      * @param longTasks runs tasks that may take minutes, such as a rewrite of the state's files
@@ -26,25 +26,25 @@ final class DiskSpaceAdapter implements Space {
     private final AlarmProposer alarms;
     private final FileStore disk;
     private final long minFreeBytes;
-    private final StateSpace stateSpace;
+    private final StateSizeMonitor stateSizeMonitor;
     private final SpaceGuard space;
 
-    DiskSpaceAdapter(Upkeep settings, NodeStorage storage, AlarmProposer alarms, Threads threads) throws IOException {
+    DiskSpaceAdapter(Upkeep settings, StorageStage storage, AlarmProposer alarms, Threads threads) throws IOException {
         this.state = storage.state;
         this.alarms = alarms;
         this.disk = Files.getFileStore(storage.directory);
         this.minFreeBytes = settings.minFreeBytes(disk.getTotalSpace());
-        this.stateSpace = new StateSpace(settings, storage, threads.longTasks());
+        this.stateSizeMonitor = new StateSizeMonitor(settings, storage, threads.longTasks());
         this.space = new SpaceGuard(
                 new SpaceGuard.Limits(settings.quotaBytes(), minFreeBytes),
-                new SpaceGuard.Gauges(() -> stateSpace.measure(freeBytes() - minFreeBytes), this::freeBytes),
+                new SpaceGuard.Gauges(() -> stateSizeMonitor.measure(freeBytes() - minFreeBytes), this::freeBytes),
                 alarms::isNoSpaceRaised,
                 alarms::raiseNoSpace,
                 threads.measuring());
         measureNow();
     }
 
-    void register(LiveMetrics metrics) {
+    void register(CallbackMetrics metrics) {
         metrics.gauge("lockstep_disk_free_bytes", "Free space on the disk of the data directory.", space::freeBytes);
         metrics.gauge(
                 "lockstep_disk_min_free_bytes",
@@ -59,7 +59,7 @@ final class DiskSpaceAdapter implements Space {
 
     /** Measures the state and the disk on the calling thread. */
     void measureNow() {
-        space.look();
+        space.measure();
     }
 
     void onTick(long nowNanos) {
@@ -75,8 +75,8 @@ final class DiskSpaceAdapter implements Space {
     }
 
     @Override
-    public boolean hasRoomFor(long costBytes) {
-        return space.hasRoomFor(costBytes);
+    public boolean hasSpaceFor(long costBytes) {
+        return space.hasSpaceFor(costBytes);
     }
 
     @Override
@@ -101,7 +101,7 @@ final class DiskSpaceAdapter implements Space {
 
     @Override
     public String warning() {
-        String warning = stateSpace.warning();
+        String warning = stateSizeMonitor.warning();
         if (!alarms.isNoSpaceRaised()) {
             return warning;
         }

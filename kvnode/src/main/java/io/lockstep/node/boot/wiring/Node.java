@@ -3,15 +3,15 @@ package io.lockstep.node.boot.wiring;
 import com.google.common.base.Throwables;
 import io.grpc.Channel;
 import io.lockstep.node.base.loops.DaemonThreads;
-import io.lockstep.node.boot.ports.PortWarnings;
+import io.lockstep.node.boot.ports.PortSecurityWarnings;
 import io.lockstep.node.config.HostPort;
 import io.lockstep.node.config.NodeConfig;
-import io.lockstep.node.raft.DiskLost;
-import io.lockstep.node.raft.FatalListener;
+import io.lockstep.node.raft.DiskLostException;
+import io.lockstep.node.raft.FatalErrorListener;
 import io.lockstep.node.raft.RaftStartException;
 import io.lockstep.node.state.apply.StateOpenException;
 import io.lockstep.node.state.storage.StorageException;
-import io.lockstep.proto.failure.Reason;
+import io.lockstep.proto.failure.ExceptionMessages;
 import io.lockstep.proto.log.MemberRecord;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import java.io.IOException;
@@ -32,10 +32,10 @@ import org.slf4j.LoggerFactory;
  * the reverse order:
  *
  * <ol>
- *   <li>{@link NodeStorage}: the data directory and the replicated state.
- *   <li>{@link NodeReplication}: the Raft group, the write path and the read path.
- *   <li>{@link NodeBackground}: maintenance, membership changes and the timer.
- *   <li>{@link ClientSide}: the client port.
+ *   <li>{@link StorageStage}: the data directory and the replicated state.
+ *   <li>{@link ReplicationStage}: the Raft group, the write path and the read path.
+ *   <li>{@link BackgroundTasksStage}: maintenance, membership changes and the timer.
+ *   <li>{@link ClientPortStage}: the client port.
  * </ol>
  *
  * <p>The stages also build the parts that replicate between clusters (sites and shared prefixes). This class does not
@@ -45,9 +45,9 @@ public final class Node implements AutoCloseable {
     /** Applications configure this logger by the name of the public class. */
     private static final Logger LOG = LoggerFactory.getLogger("io.lockstep.node.KvNode");
 
-    private final OpenParts parts = new OpenParts();
+    private final CloseableStack parts = new CloseableStack();
     private final NodeConfig config;
-    private final NodeHost host;
+    private final HostEnvironment host;
     /** Written under the lock by the starting thread, and by {@link #rejoin}; read by callers' threads. */
     private volatile Running running;
     /** The thread of {@link #rejoin}, which holds the lock while it waits. The closing thread interrupts it. */
@@ -61,9 +61,12 @@ public final class Node implements AutoCloseable {
     private boolean closed;
 
     private record Running(
-            NodeStorage storage, NodeReplication replication, NodeBackground background, ClientSide clients) {}
+            StorageStage storage,
+            ReplicationStage replication,
+            BackgroundTasksStage background,
+            ClientPortStage clients) {}
 
-    private Node(NodeConfig config, NodeHost host) throws IOException, RaftStartException {
+    private Node(NodeConfig config, HostEnvironment host) throws IOException, RaftStartException {
         this.config = config;
         this.host = host;
         try {
@@ -79,22 +82,22 @@ public final class Node implements AutoCloseable {
 
     /** @param isLost whether this node has found its cluster running without it */
     private Running open(boolean isLost) throws IOException, RaftStartException {
-        FatalListener listener = (what, cause) -> onFatal(what, cause, isLost);
-        NodeSetup setup = new NodeSetup(
+        FatalErrorListener listener = (what, cause) -> onFatal(what, cause, isLost);
+        StartupContext setup = new StartupContext(
                 config, listener, host.logLevel(), host.cut(), host.clock(), new PrometheusRegistry(), parts);
-        NodeStorage storage = new NodeStorage(setup, isLost);
-        NodeReplication replication = new NodeReplication(setup, storage);
-        NodeBackground background = new NodeBackground(setup, storage, replication);
+        StorageStage storage = new StorageStage(setup, isLost);
+        ReplicationStage replication = new ReplicationStage(setup, storage);
+        BackgroundTasksStage background = new BackgroundTasksStage(setup, storage, replication);
         host.catchUp().await(storage, replication);
-        ClientSide clients = new ClientSide(setup, storage, replication, background);
+        ClientPortStage clients = new ClientPortStage(setup, storage, replication, background);
         if (!failed) { // Operators look for the reason in the last line of the log.
             announce(storage, clients);
         }
         return new Running(storage, replication, background, clients);
     }
 
-    private void announce(NodeStorage storage, ClientSide clients) throws IOException {
-        PortWarnings.of(config).forEach(LOG::warn);
+    private void announce(StorageStage storage, ClientPortStage clients) throws IOException {
+        PortSecurityWarnings.of(config).forEach(LOG::warn);
         LOG.info(
                 "member {} ({}) of cluster {} serves clients on {}",
                 config.name(),
@@ -107,7 +110,7 @@ public final class Node implements AutoCloseable {
     }
 
     private void onFatal(String what, @Nullable Throwable cause, boolean hasRestarted) {
-        if (cause instanceof DiskLost && !hasRestarted) {
+        if (cause instanceof DiskLostException && !hasRestarted) {
             lost.release();
         } else {
             failed = true;
@@ -129,7 +132,7 @@ public final class Node implements AutoCloseable {
             Thread.currentThread().interrupt();
         } catch (IOException | RaftStartException | RuntimeException e) {
             if (!Thread.currentThread().isInterrupted()) {
-                host.fatal().onFatal(Reason.of(e), e);
+                host.fatal().onFatal(ExceptionMessages.of(e), e);
             }
         }
     }
@@ -151,11 +154,11 @@ public final class Node implements AutoCloseable {
     }
 
     /** Starts a node and returns once its ports are open. */
-    public static Node start(NodeConfig config, NodeHost host) throws NotStarted {
+    public static Node start(NodeConfig config, HostEnvironment host) throws NotStarted {
         try {
             return new Node(config, host);
         } catch (FileSystemException | UncheckedIOException e) {
-            throw new NotStarted(Reason.of(e), e);
+            throw new NotStarted(ExceptionMessages.of(e), e);
         } catch (IOException | RaftStartException | StateOpenException | StorageException e) {
             throw new NotStarted(String.valueOf(e.getMessage()), e);
         }
@@ -169,7 +172,7 @@ public final class Node implements AutoCloseable {
         return running.clients().port.channel();
     }
 
-    public PeerCut cut() {
+    public SimulatedPeerFaults cut() {
         return host.cut();
     }
 
@@ -202,7 +205,7 @@ public final class Node implements AutoCloseable {
     /** Pauses the node for a test: all threads that receive, send, answer or apply wait for the latch. */
     public synchronized void hold(CountDownLatch until) {
         if (!closed) {
-            running.replication().groupState.hold(until);
+            running.replication().stateMachine.hold(until);
             running.replication().group.hold(until);
             running.replication().clientLoops.hold(until);
             running.storage().answers.hold(until);

@@ -15,7 +15,7 @@ public final class BitnamiVariables {
      * @param name the variable without {@code ETCD_}, spelled like a flag
      * @param own the names of Lockstep's settings
      */
-    public static Optional<Fate> fate(String name, Set<String> own) {
+    public static Optional<SettingTreatment> treatment(String name, Set<String> own) {
         return switch (name) {
             case "root-password", "root-password-file" ->
                 refused(
@@ -30,7 +30,7 @@ public final class BitnamiVariables {
                     "init-snapshots-dir",
                     "init-snapshot-filename",
                     "disable-store-member-id",
-                    "disable-prestop" -> Optional.of(new Fate.Ignored("it only controls the start script"));
+                    "disable-prestop" -> Optional.of(new SettingTreatment.Ignored("it only controls the start script"));
             default ->
                 namesFileOfSetting(name, own)
                         ? refused("give the value itself, in the variable without _FILE")
@@ -42,7 +42,7 @@ public final class BitnamiVariables {
         return name.endsWith(FROM_FILE) && own.contains(name.substring(0, name.length() - FROM_FILE.length()));
     }
 
-    private static Optional<Fate> refused(String advice) {
-        return Optional.of(new Fate.Refused(advice, Set.of("no", "false")));
+    private static Optional<SettingTreatment> refused(String advice) {
+        return Optional.of(new SettingTreatment.Refused(advice, Set.of("no", "false")));
     }
 }

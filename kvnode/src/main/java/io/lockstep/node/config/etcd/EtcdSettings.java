@@ -10,11 +10,11 @@ import java.util.Set;
 
 /**
  * The table of all settings of etcd 3.4 to 3.7 that Lockstep does not have under the same name, each with its {@link
- * Fate}. It applies alike to flags, variables and lines of the file. docs/operate/settings.md is generated from it.
+ * SettingTreatment}. It applies alike to flags, variables and lines of the file. docs/operate/settings.md is generated from it.
  */
 public final class EtcdSettings {
     /** Settings that are treated alike. */
-    public record Row(List<String> names, Fate fate) {}
+    public record Row(List<String> names, SettingTreatment treatment) {}
 
     private static final String EXPERIMENTAL = "experimental-";
     private static final String DISCOVERY_SECTION = "discovery-config";
@@ -28,7 +28,7 @@ public final class EtcdSettings {
     /** This list and the map below are filled while the class loads, and never change afterwards. */
     private static final List<Row> ROWS = new ArrayList<>();
 
-    private static final Map<String, Fate> FATES = new HashMap<>();
+    private static final Map<String, SettingTreatment> TREATMENTS = new HashMap<>();
 
     /** The flags that need no value. */
     private static final Set<String> SWITCHES = Set.of(names("""
@@ -69,8 +69,10 @@ public final class EtcdSettings {
             Map.entry(DISCOVERY_SECTION + ".client.endpoints", "discovery-endpoints"));
 
     static {
-        add("watch-progress-notify-interval", new Fate.Renamed("experimental-watch-progress-notify-interval"));
-        add("max-learners", new Fate.Renamed("experimental-max-learners"));
+        add(
+                "watch-progress-notify-interval",
+                new SettingTreatment.Renamed("experimental-watch-progress-notify-interval"));
+        add("max-learners", new SettingTreatment.Renamed("experimental-max-learners"));
 
         refuse("discovery discovery-endpoints", NEVER, "name the members with initial-cluster or discovery-srv");
         refuse("proxy", OFF, "a node is always a member; clients may name several endpoints");
@@ -141,17 +143,17 @@ public final class EtcdSettings {
     }
 
     private static void ignore(String names, String why) {
-        add(names, new Fate.Ignored(why));
+        add(names, new SettingTreatment.Ignored(why));
     }
 
     private static void refuse(String names, Set<String> harmless, String advice) {
-        add(names, new Fate.Refused(advice, harmless));
+        add(names, new SettingTreatment.Refused(advice, harmless));
     }
 
-    private static void add(String names, Fate fate) {
-        Row row = new Row(List.of(names(names)), fate);
+    private static void add(String names, SettingTreatment treatment) {
+        Row row = new Row(List.of(names(names)), treatment);
         ROWS.add(row);
-        row.names().forEach(name -> FATES.put(name, fate));
+        row.names().forEach(name -> TREATMENTS.put(name, treatment));
     }
 
     public static List<Row> rows() {
@@ -170,10 +172,10 @@ public final class EtcdSettings {
             return IN_SECTIONS.getOrDefault(name, isInDiscovery(name) ? DISCOVERY_SECTION : name);
         }
         String plain = name.startsWith(EXPERIMENTAL) ? name.substring(EXPERIMENTAL.length()) : name;
-        if (FATES.get(plain) instanceof Fate.Renamed renamed) {
+        if (TREATMENTS.get(plain) instanceof SettingTreatment.Renamed renamed) {
             return renamed.setting();
         }
-        return FATES.containsKey(plain) || own.contains(plain) ? plain : name;
+        return TREATMENTS.containsKey(plain) || own.contains(plain) ? plain : name;
     }
 
     /** Whether the name is within {@code discovery-config}, the only section of the file that has subsections. */
@@ -186,13 +188,15 @@ public final class EtcdSettings {
      *
      * @param flag a name as {@link #flag} returns it
      */
-    public Optional<Fate> fate(String flag) {
+    public Optional<SettingTreatment> treatment(String flag) {
         if (own.contains(flag)) {
             return Optional.empty();
         }
         // Patch releases and forks of etcd have experimental flags that this table does not list.
-        Fate otherwise = flag.startsWith(EXPERIMENTAL) ? new Fate.Ignored("it is an experimental flag of etcd") : null;
-        return Optional.ofNullable(FATES.getOrDefault(flag, otherwise));
+        SettingTreatment otherwise = flag.startsWith(EXPERIMENTAL)
+                ? new SettingTreatment.Ignored("it is an experimental flag of etcd")
+                : null;
+        return Optional.ofNullable(TREATMENTS.getOrDefault(flag, otherwise));
     }
 
     /** Whether the flag, one of Lockstep's or of etcd's, needs no value. */

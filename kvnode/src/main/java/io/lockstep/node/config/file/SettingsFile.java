@@ -50,8 +50,8 @@ public final class SettingsFile {
 
     private static List<Line> parse(String text, Set<String> known) throws UnreadableException {
         try {
-            return new YamlLines(text, known).read();
-        } catch (YamlLines.NoMapping e) {
+            return new YamlSettingsParser(text, known).read();
+        } catch (YamlSettingsParser.NoMapping e) {
             List<Line> lines = properties(text);
             for (Line line : lines) {
                 if (!isWhole(line.value())) {

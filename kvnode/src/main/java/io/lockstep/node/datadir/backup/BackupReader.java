@@ -3,8 +3,8 @@ package io.lockstep.node.datadir.backup;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.lockstep.proto.backup.BackupFile;
 import io.lockstep.proto.backup.BackupManifest;
-import io.lockstep.proto.file.Posix;
-import io.lockstep.proto.text.ShellWord;
+import io.lockstep.proto.file.PosixFiles;
+import io.lockstep.proto.text.ShellQuoting;
 import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -55,28 +55,29 @@ public final class BackupReader {
 
     /** Verifies the whole backup without unpacking it. */
     public static Backup check(Path file, boolean digestMayBeWrong) throws IOException {
-        return check(file, digestMayBeWrong, ReadListener.NONE);
+        return check(file, digestMayBeWrong, ReadProgressListener.NONE);
     }
 
-    public static Backup check(Path file, boolean digestMayBeWrong, ReadListener listener) throws IOException {
+    public static Backup check(Path file, boolean digestMayBeWrong, ReadProgressListener listener) throws IOException {
         return read(file, null, digestMayBeWrong, listener);
     }
 
     /**
      * Verifies the backup, unpacks its files into the directory, and syncs them. A failure may leave some files behind.
      */
-    public static Backup unpack(Path file, Path directory, boolean digestMayBeWrong, ReadListener listener)
+    public static Backup unpack(Path file, Path directory, boolean digestMayBeWrong, ReadProgressListener listener)
             throws IOException {
-        return read(file, new Target(directory, Posix::sync), digestMayBeWrong, listener);
+        return read(file, new Target(directory, PosixFiles::sync), digestMayBeWrong, listener);
     }
 
     /** Verifies the backup, and passes its files on as they are unpacked. */
-    public static Backup unpackEach(Path file, Path directory, Unpacked then, ReadListener listener)
+    public static Backup unpackEach(Path file, Path directory, Unpacked then, ReadProgressListener listener)
             throws IOException {
         return read(file, new Target(directory, then), false, listener);
     }
 
-    private static Backup read(Path file, @Nullable Target target, boolean digestMayBeWrong, ReadListener listener)
+    private static Backup read(
+            Path file, @Nullable Target target, boolean digestMayBeWrong, ReadProgressListener listener)
             throws IOException {
         long size;
         try {
@@ -87,7 +88,7 @@ public final class BackupReader {
         if (Files.isDirectory(file)) {
             throw new BackupException(file
                     + " is a directory without data of etcd: if it belongs to a Lockstep member, make"
-                    + " a backup of it with \"kv snapshot save backup.db --data-dir " + ShellWord.of(file) + "\"");
+                    + " a backup of it with \"kv snapshot save backup.db --data-dir " + ShellQuoting.of(file) + "\"");
         }
         if (!Files.isRegularFile(file)) {
             throw new BackupException(file + " is not a regular file: a backup is read twice, so save it to one first");
@@ -95,7 +96,7 @@ public final class BackupReader {
         try (InputStream in = new BufferedInputStream(Files.newInputStream(file), BUFFER_BYTES)) {
             String step = target == null ? "checking the file" : "unpacking the file";
             BackupReader reader = new BackupReader(
-                    file, in, size - Layout.DIGEST_BYTES, left -> listener.progress(step, size - left, size));
+                    file, in, size - BackupFormat.DIGEST_BYTES, left -> listener.progress(step, size - left, size));
             BackupManifest manifest = reader.head();
             for (BackupFile each : manifest.getFilesList()) {
                 reader.content(each, target);
@@ -106,30 +107,31 @@ public final class BackupReader {
     }
 
     private BackupManifest head() throws IOException {
-        if (left < Layout.MAGIC.length + 2 * Integer.BYTES) {
-            throw new BackupException(file + " is too short for a backup: " + (left + Layout.DIGEST_BYTES) + " bytes");
+        if (left < BackupFormat.MAGIC.length + 2 * Integer.BYTES) {
+            throw new BackupException(
+                    file + " is too short for a backup: " + (left + BackupFormat.DIGEST_BYTES) + " bytes");
         }
         CRC32C crc = new CRC32C();
-        byte[] fixed = take(Layout.MAGIC.length + 2 * Integer.BYTES);
+        byte[] fixed = take(BackupFormat.MAGIC.length + 2 * Integer.BYTES);
         crc.update(fixed);
-        ByteBuffer numbers = ByteBuffer.wrap(fixed).position(Layout.MAGIC.length);
-        if (!Arrays.equals(fixed, 0, Layout.MAGIC.length, Layout.MAGIC, 0, Layout.MAGIC.length)) {
+        ByteBuffer numbers = ByteBuffer.wrap(fixed).position(BackupFormat.MAGIC.length);
+        if (!Arrays.equals(fixed, 0, BackupFormat.MAGIC.length, BackupFormat.MAGIC, 0, BackupFormat.MAGIC.length)) {
             boolean isPacked = (fixed[0] == 0x1F && fixed[1] == (byte) 0x8B) || (fixed[0] == 'P' && fixed[1] == 'K');
             throw new BackupException(file + " is neither a Lockstep backup nor an etcd snapshot: "
                     + (isPacked ? "it is compressed, so unpack it first" : "it does not begin like one"));
         }
         int version = numbers.getInt();
-        if (version != Layout.VERSION) {
+        if (version != BackupFormat.VERSION) {
             throw new BackupException(file + " is a backup of format " + Integer.toUnsignedString(version)
-                    + ", this software reads format " + Layout.VERSION + ": use the software that made it");
+                    + ", this software reads format " + BackupFormat.VERSION + ": use the software that made it");
         }
         int length = numbers.getInt();
-        if (length < 0 || length > Layout.MAX_MANIFEST_BYTES) {
+        if (length < 0 || length > BackupFormat.MAX_MANIFEST_BYTES) {
             throw damaged("the length of its manifest");
         }
         byte[] body = take(length);
         crc.update(body);
-        if (ByteBuffer.wrap(take(Layout.CRC_BYTES)).getInt() != (int) crc.getValue()) {
+        if (ByteBuffer.wrap(take(BackupFormat.CRC_BYTES)).getInt() != (int) crc.getValue()) {
             throw damaged("its manifest");
         }
         try {
@@ -166,13 +168,13 @@ public final class BackupReader {
             out.write(buffer, 0, count);
             leftOfFile -= count;
         }
-        if (ByteBuffer.wrap(take(Layout.CRC_BYTES)).getInt() != (int) crc.getValue()) {
+        if (ByteBuffer.wrap(take(BackupFormat.CRC_BYTES)).getInt() != (int) crc.getValue()) {
             throw damaged("its part " + entry.getName());
         }
     }
 
     private void padding() throws IOException {
-        if (left >= Layout.BLOCK_BYTES) {
+        if (left >= BackupFormat.BLOCK_BYTES) {
             throw new BackupException(file + " is longer than its manifest says: it is damaged");
         }
         for (byte zero : take((int) left)) {
@@ -184,7 +186,7 @@ public final class BackupReader {
 
     private byte[] digest(boolean mayBeWrong) throws IOException {
         byte[] actual = digest.digest();
-        byte[] stored = in.readNBytes(Layout.DIGEST_BYTES);
+        byte[] stored = in.readNBytes(BackupFormat.DIGEST_BYTES);
         if (!mayBeWrong && !Arrays.equals(stored, actual)) {
             throw damaged("its SHA-256");
         }

@@ -22,21 +22,22 @@ public final class CheckpointBackup {
     private CheckpointBackup() {}
 
     /** Returns the manifest of a checkpoint, without the ids of cluster and member. */
-    public static BackupManifest.Builder manifest(ReplicatedState.Frozen frozen, Path checkpoint) throws IOException {
+    public static BackupManifest.Builder manifest(ReplicatedState.CheckpointInfo checkpointInfo, Path checkpoint)
+            throws IOException {
         return BackupManifest.newBuilder()
-                .setStateFormat(frozen.format())
-                .setRevision(frozen.revision())
-                .setCompactRevision(frozen.compactRevision())
-                .setAppliedIndex(frozen.appliedIndex())
-                .setTerm(frozen.term())
-                .setKeys(frozen.keys())
+                .setStateFormat(checkpointInfo.format())
+                .setRevision(checkpointInfo.revision())
+                .setCompactRevision(checkpointInfo.compactRevision())
+                .setAppliedIndex(checkpointInfo.appliedIndex())
+                .setTerm(checkpointInfo.term())
+                .setKeys(checkpointInfo.keys())
                 .setProductVersion(Version.TEXT)
                 .addAllFiles(filesOf(checkpoint));
     }
 
     /** Writes a checkpoint as a complete backup. */
     public static void write(Path checkpoint, BackupManifest manifest, OutputStream out) throws IOException {
-        try (BackupSource source = new BackupSource(checkpoint, manifest)) {
+        try (BackupStreamer source = new BackupStreamer(checkpoint, manifest)) {
             for (ByteString piece = source.next(); piece != null; piece = source.next()) {
                 piece.writeTo(out);
             }

@@ -79,20 +79,20 @@ public final class EtcdDatabase implements Closeable {
     }
 
     boolean hasDigest() throws IOException {
-        return file.size() % Layout.BLOCK_BYTES == Layout.DIGEST_BYTES;
+        return file.size() % BackupFormat.BLOCK_BYTES == BackupFormat.DIGEST_BYTES;
     }
 
-    void checkDigest(ReadListener listener) throws IOException {
+    void checkDigest(ReadProgressListener listener) throws IOException {
         MessageDigest digest = Digests.sha256();
         ByteBuffer buffer = ByteBuffer.allocate(BUFFER_BYTES);
-        long end = file.size() - Layout.DIGEST_BYTES;
+        long end = file.size() - BackupFormat.DIGEST_BYTES;
         long at = 0;
         while (at < end && file.read(buffer.clear().limit((int) Math.min(BUFFER_BYTES, end - at)), at) > 0) {
             at += buffer.position();
             digest.update(buffer.flip());
             listener.progress("checking the file", at, end);
         }
-        ByteBuffer stored = ByteBuffer.allocate(Layout.DIGEST_BYTES);
+        ByteBuffer stored = ByteBuffer.allocate(BackupFormat.DIGEST_BYTES);
         file.read(stored, end);
         if (!Arrays.equals(stored.array(), digest.digest())) {
             throw bolt.damaged("its SHA-256 does not match");
@@ -113,7 +113,7 @@ public final class EtcdDatabase implements Closeable {
         return number("auth", "authRevision", 0);
     }
 
-    public void changes(Changes changes, ReadListener listener) throws IOException {
+    public void changes(Changes changes, ReadProgressListener listener) throws IOException {
         long compact = compactRevision();
         rows("key", (key, value) -> {
             long revision = revisionIn(key);
@@ -156,7 +156,7 @@ public final class EtcdDatabase implements Closeable {
     /** Passes each lease to the consumer, with the TTL that it was granted. */
     public void leases(Consumer<LeaseGrantRequest> leases) throws IOException {
         rows("lease", (key, value) -> {
-            Fields lease = Fields.of(value);
+            ProtobufFields lease = ProtobufFields.of(value);
             long id = lease.number(1);
             if (id == 0
                     || key.size() != Long.BYTES
@@ -200,7 +200,7 @@ public final class EtcdDatabase implements Closeable {
     }
 
     /** Reads the whole database to compute its summary. */
-    public Summary summary(ReadListener listener) throws IOException {
+    public Summary summary(ReadProgressListener listener) throws IOException {
         CRC32C hash = new CRC32C();
         long[] rows = new long[1];
         long[] revision = {Math.max(1, compactRevision())};

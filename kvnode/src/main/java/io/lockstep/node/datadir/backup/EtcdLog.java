@@ -68,7 +68,7 @@ final class EtcdLog {
         this.appliedIndex = appliedIndex;
         this.files = needed(filesIn(directory));
         this.lastIndex = firstIndex(files.get(0)) - 1;
-        EtcdSegments.read(files, this::note);
+        EtcdWalDecoder.read(files, this::note);
         long known = Math.max(appliedIndex, commitIndex);
         if (Math.max(lastIndex, snapshotIndex) < known) {
             throw missing("ends at entry " + lastIndex + ", but etcd had reached entry " + known);
@@ -118,7 +118,7 @@ final class EtcdLog {
         return Long.parseLong(file.getFileName().toString().substring(from, from + 16), 16);
     }
 
-    private void note(long kind, Fields data) throws BackupException {
+    private void note(long kind, ProtobufFields data) throws BackupException {
         if (kind == ENTRY) {
             noteEntry(data.number(3));
             lastTerm = data.number(2);
@@ -159,13 +159,13 @@ final class EtcdLog {
     }
 
     /** Returns the last entry. A snapshot from the leader stands for its last entry, if the database contains it. */
-    EtcdStore.LogEnd end() throws IOException {
+    EtcdDataReader.LogEnd end() throws IOException {
         boolean snapshotIsNewer = snapshotTerm > lastTerm || (snapshotTerm == lastTerm && snapshotIndex > lastIndex);
         if (snapshotIsNewer && snapshotIndex <= appliedIndex && (entries > 0 || snapshotIndex >= lastIndex)) {
-            return new EtcdStore.LogEnd(snapshotTerm, snapshotIndex);
+            return new EtcdDataReader.LogEnd(snapshotTerm, snapshotIndex);
         }
         if (entries > 0 || lastIndex <= 0) {
-            return new EtcdStore.LogEnd(lastTerm, Math.max(0, lastIndex));
+            return new EtcdDataReader.LogEnd(lastTerm, Math.max(0, lastIndex));
         }
         // etcd has just begun a file, so the last entry is in an earlier one.
         EtcdLog longer = new EtcdLog(directory, lastIndex - 1);
@@ -177,10 +177,10 @@ final class EtcdLog {
 
     /** Passes the requests that the database lacks to the consumer, in log order. */
     void replay(Requests requests) throws IOException {
-        EtcdSegments.read(files, new Replay(requests));
+        EtcdWalDecoder.read(files, new Replay(requests));
     }
 
-    private final class Replay implements EtcdSegments.Records {
+    private final class Replay implements EtcdWalDecoder.Records {
         private final Requests requests;
         private final Deque<Overwrite> ahead = new ArrayDeque<>(overwrites);
         private long position;
@@ -191,7 +191,7 @@ final class EtcdLog {
         }
 
         @Override
-        public void accept(long kind, Fields entry) throws IOException {
+        public void accept(long kind, ProtobufFields entry) throws IOException {
             if (kind != ENTRY) {
                 return;
             }

@@ -1,7 +1,7 @@
 /**
  * Writes a checkpoint as a backup, and reads it back. A backup is a manifest followed by the files, each with its
  * checksum. The package also reads etcd's snapshot files and data directories
- * ({@link io.lockstep.node.datadir.backup.EtcdStore}). One thread at a time uses a backup.
+ * ({@link io.lockstep.node.datadir.backup.EtcdDataReader}). One thread at a time uses a backup.
  */
 @NullMarked
 package io.lockstep.node.datadir.backup;

@@ -1,9 +1,9 @@
 package io.lockstep.node.datadir.directory;
 
-import io.lockstep.node.base.layout.DataEntry;
+import io.lockstep.node.base.layout.DataDirEntry;
 import io.lockstep.node.config.ConfigException;
-import io.lockstep.proto.failure.Reason;
-import io.lockstep.proto.file.Posix;
+import io.lockstep.proto.failure.ExceptionMessages;
+import io.lockstep.proto.file.PosixFiles;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -62,22 +62,22 @@ public final class DataDirectory implements AutoCloseable {
                 }
             }
         } catch (IOException e) {
-            throw new ConfigException("--data-dir: \"" + path + "\" can't be used: " + Reason.of(e));
+            throw new ConfigException("--data-dir: \"" + path + "\" can't be used: " + ExceptionMessages.of(e));
         }
     }
 
     /** Creates a data directory that other users can't read, or removes their access to an existing one. */
     public static void create(Path path) throws IOException {
         if (!Files.isDirectory(path)) {
-            Posix.createPrivateDirectories(path);
+            PosixFiles.createPrivateDirectories(path);
             return;
         }
-        int mode = Posix.mode(path);
+        int mode = PosixFiles.mode(path);
         if ((mode & OF_OTHERS) == 0 || closeToOthers(path, mode)) {
             return;
         }
         // The directory is shared, or is another user's, as a container's volume often is.
-        for (DataEntry part : List.of(DataEntry.STATE, DataEntry.RAFT)) {
+        for (DataDirEntry part : List.of(DataDirEntry.STATE, DataDirEntry.RAFT)) {
             Path below = part.in(path);
             if (!Files.isDirectory(below)) {
                 create(below);
@@ -91,7 +91,7 @@ public final class DataDirectory implements AutoCloseable {
     private static boolean closeToOthers(Path path, int mode) throws IOException {
         try (Stream<Path> entries = Files.list(path)) {
             if ((mode & STICKY) != 0
-                    || !entries.allMatch(entry -> DataEntry.named(entry).isPresent())) {
+                    || !entries.allMatch(entry -> DataDirEntry.named(entry).isPresent())) {
                 return false;
             }
         }
@@ -108,7 +108,7 @@ public final class DataDirectory implements AutoCloseable {
             for (Path entry : entries.filter(DataDirectory::mayBeNew).toList()) {
                 try (Stream<Path> tree = Files.walk(entry)) {
                     for (Path file : tree.toList()) {
-                        Posix.copyOwner(directory, file);
+                        PosixFiles.copyOwner(directory, file);
                     }
                 }
             }
@@ -116,15 +116,15 @@ public final class DataDirectory implements AutoCloseable {
     }
 
     private static boolean mayBeNew(Path entry) {
-        return DataEntry.named(entry)
-                .filter(own -> own != DataEntry.LOST_AND_FOUND && own != DataEntry.RAFT)
+        return DataDirEntry.named(entry)
+                .filter(own -> own != DataDirEntry.LOST_AND_FOUND && own != DataDirEntry.RAFT)
                 .isPresent();
     }
 
     /** Returns false if this user may not change the permissions. */
     private static boolean removePermissions(Path path, int bits) throws IOException {
         try {
-            Posix.removePermissions(path, bits);
+            PosixFiles.removePermissions(path, bits);
             return true;
         } catch (FileSystemException notTheOwner) {
             return false;
@@ -140,10 +140,10 @@ public final class DataDirectory implements AutoCloseable {
         if (System.getProperty(HELD + keyOf(path)) != null) {
             throw new IOException(path + " is in use by a node of this process: close it first");
         }
-        if (!DataEntry.LOCK.isIn(path)) {
+        if (!DataDirEntry.LOCK.isIn(path)) {
             return () -> {};
         }
-        FileChannel file = FileChannel.open(DataEntry.LOCK.in(path), StandardOpenOption.READ);
+        FileChannel file = FileChannel.open(DataDirEntry.LOCK.in(path), StandardOpenOption.READ);
         if (file.tryLock(0, Long.MAX_VALUE, true) == null) {
             try (file) {
                 throw new IOException(path + " is in use by process " + read(file)
@@ -161,7 +161,7 @@ public final class DataDirectory implements AutoCloseable {
 
     private static FileChannel lock(Path directory) throws IOException {
         FileChannel file = FileChannel.open(
-                DataEntry.LOCK.in(directory),
+                DataDirEntry.LOCK.in(directory),
                 StandardOpenOption.CREATE,
                 StandardOpenOption.READ,
                 StandardOpenOption.WRITE);
@@ -194,14 +194,14 @@ public final class DataDirectory implements AutoCloseable {
         return new String(text.array(), 0, text.position(), StandardCharsets.US_ASCII).strip();
     }
 
-    /** Returns the path of the new state while it replaces the old one (see {@code ClusterOfOne}); otherwise empty. */
+    /** Returns the path of the new state while it replaces the old one (see {@code SingleMemberRebootstrap}); otherwise empty. */
     public static Optional<Path> decidedState(Path directory) {
-        Path next = DataEntry.NEXT.in(directory);
+        Path next = DataDirEntry.NEXT.in(directory);
         if (!Files.exists(next)) {
             return Optional.empty();
         }
-        Path waiting = DataEntry.STATE.in(next);
-        return Optional.of(Files.exists(waiting) ? waiting : DataEntry.STATE.in(directory));
+        Path waiting = DataDirEntry.STATE.in(next);
+        return Optional.of(Files.exists(waiting) ? waiting : DataDirEntry.STATE.in(directory));
     }
 
     public Path path() {

@@ -1,11 +1,11 @@
 package io.lockstep.node.datadir.directory;
 
-import io.lockstep.node.base.layout.DataEntry;
+import io.lockstep.node.base.layout.DataDirEntry;
 import io.lockstep.node.state.apply.ApplyListener;
+import io.lockstep.node.state.apply.OfflineStateSummary;
 import io.lockstep.node.state.apply.ReplicatedState;
 import io.lockstep.node.state.apply.StateConfig;
 import io.lockstep.node.state.apply.StateLimits;
-import io.lockstep.node.state.apply.StoredState;
 import io.lockstep.proto.site.SiteRecord;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -17,10 +17,10 @@ public final class RestoreWarnings {
 
     /** Opens the state of a data directory that a restore has just made. */
     public static List<String> of(Path directory, long quotaBytes) {
-        Path path = DataEntry.STATE.in(directory);
-        long clusterId = StoredState.in(path).orElseThrow().clusterId();
+        Path path = DataDirEntry.STATE.in(directory);
+        long clusterId = OfflineStateSummary.in(path).orElseThrow().clusterId();
         try (ReplicatedState state = ReplicatedState.open(
-                new StateConfig(path, clusterId, 0, 0, List.of(), StateLimits.defaults()), ApplyListener.NOBODY)) {
+                new StateConfig(path, clusterId, 0, 0, List.of(), StateLimits.defaults()), ApplyListener.NONE)) {
             return of(state, quotaBytes);
         }
     }

@@ -1,9 +1,9 @@
 package io.lockstep.node.datadir.directory;
 
-import io.lockstep.node.base.layout.DataEntry;
+import io.lockstep.node.base.layout.DataDirEntry;
 import io.lockstep.node.config.ConfigException;
 import io.lockstep.proto.file.DurableFiles;
-import io.lockstep.proto.file.Posix;
+import io.lockstep.proto.file.PosixFiles;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -31,8 +31,8 @@ public final class UnfinishedRestore implements Closeable {
         requireEmpty(directory);
         UnfinishedRestore restore = new UnfinishedRestore(directory);
         try {
-            Files.write(DataEntry.RESTORING.in(directory), new byte[0]);
-            Posix.sync(directory);
+            Files.write(DataDirEntry.RESTORING.in(directory), new byte[0]);
+            PosixFiles.sync(directory);
             restore.deleteWritten();
             return restore;
         } catch (IOException e) {
@@ -42,12 +42,12 @@ public final class UnfinishedRestore implements Closeable {
     }
 
     /** @throws ConfigException if a restore into the directory has begun and not ended */
-    public static void refuse(Path directory) {
-        if (DataEntry.RECOVERING.isIn(directory)) {
+    public static void requireNone(Path directory) {
+        if (DataDirEntry.RECOVERING.isIn(directory)) {
             throw new ConfigException("--data-dir: the recovery of \"" + directory
                     + "\" was interrupted or still runs: wait for it, or run the same \"kv recover\" again");
         }
-        if (DataEntry.RESTORING.isIn(directory)) {
+        if (DataDirEntry.RESTORING.isIn(directory)) {
             throw new ConfigException("--data-dir: the restore into \"" + directory
                     + "\" was interrupted or still runs: wait for it, or run the same \"kv snapshot restore\" again");
         }
@@ -57,11 +57,11 @@ public final class UnfinishedRestore implements Closeable {
         if (!Files.exists(directory)) {
             return;
         }
-        boolean wasInterrupted = DataEntry.RESTORING.isIn(directory);
+        boolean wasInterrupted = DataDirEntry.RESTORING.isIn(directory);
         try (Stream<Path> entries = Files.list(directory)) {
             for (Path entry : entries.toList()) {
-                if (DataEntry.named(entry)
-                        .filter(known -> known == DataEntry.LOST_AND_FOUND || (wasInterrupted && isOfRestore(known)))
+                if (DataDirEntry.named(entry)
+                        .filter(known -> known == DataDirEntry.LOST_AND_FOUND || (wasInterrupted && isOfRestore(known)))
                         .isEmpty()) {
                     throw new ConfigException("--data-dir: \"" + directory + "\" is not empty, it has "
                             + entry.getFileName() + ": name a new directory, or move that one away");
@@ -70,12 +70,14 @@ public final class UnfinishedRestore implements Closeable {
         }
     }
 
-    private static boolean isOfRestore(DataEntry entry) {
-        return entry == DataEntry.RESTORING || entry == DataEntry.LOCK || entry.has(DataEntry.Trait.WRITTEN_BY_RESTORE);
+    private static boolean isOfRestore(DataDirEntry entry) {
+        return entry == DataDirEntry.RESTORING
+                || entry == DataDirEntry.LOCK
+                || entry.has(DataDirEntry.Trait.WRITTEN_BY_RESTORE);
     }
 
     private void deleteWritten() throws IOException {
-        for (DataEntry entry : DataEntry.with(DataEntry.Trait.WRITTEN_BY_RESTORE)) {
+        for (DataDirEntry entry : DataDirEntry.with(DataDirEntry.Trait.WRITTEN_BY_RESTORE)) {
             DurableFiles.delete(entry.in(directory));
             DurableFiles.delete(entry.unfinishedIn(directory));
         }
@@ -96,9 +98,9 @@ public final class UnfinishedRestore implements Closeable {
             if (!isFinished) {
                 deleteWritten();
             }
-            Files.deleteIfExists(DataEntry.LOCK.in(directory));
-            Files.deleteIfExists(DataEntry.RESTORING.in(directory));
-            Posix.sync(directory);
+            Files.deleteIfExists(DataDirEntry.LOCK.in(directory));
+            Files.deleteIfExists(DataDirEntry.RESTORING.in(directory));
+            PosixFiles.sync(directory);
             if (isNew && !isFinished) {
                 Files.delete(directory);
             }

@@ -1,19 +1,19 @@
 package io.lockstep.node.datadir.identity;
 
-import io.lockstep.node.base.layout.DataEntry;
-import io.lockstep.node.base.layout.Holdings;
+import io.lockstep.node.base.layout.DataDirEntry;
+import io.lockstep.node.base.layout.DataDirState;
 import io.lockstep.node.config.ConfigException;
 import io.lockstep.node.config.HostPort;
 import io.lockstep.node.config.NodeConfig;
+import io.lockstep.node.raft.DataDirIdentity;
 import io.lockstep.node.raft.GroupMembers;
-import io.lockstep.node.raft.Identity;
-import io.lockstep.node.raft.Joining;
+import io.lockstep.node.raft.JoinProcedure;
 import io.lockstep.node.raft.PeerAddress;
 import io.lockstep.node.raft.PeerMember;
 import io.lockstep.node.raft.PeerTls;
 import io.lockstep.node.raft.RaftStartException;
-import io.lockstep.node.raft.log.StartChecks;
-import io.lockstep.node.state.apply.StoredState;
+import io.lockstep.node.raft.log.StartupLogChecks;
+import io.lockstep.node.state.apply.OfflineStateSummary;
 import io.lockstep.proto.log.MemberRecord;
 import io.lockstep.proto.peer.JoinReply;
 import java.io.IOException;
@@ -27,7 +27,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The cluster and the member that this node belongs to. They come from the data directory; the settings are used only
- * while it is empty (see {@link FirstIdentity}).
+ * while it is empty (see {@link FirstStartIdentity}).
  *
  * @param address the peer address at which the cluster knows this member
  * @param firstMembers the member list with which an empty state is initialised
@@ -48,14 +48,14 @@ public record NodeIdentity(long clusterId, long memberId, PeerAddress address, L
     public static NodeIdentity of(NodeConfig config, Optional<PeerTls> tls, boolean isLost)
             throws IOException, RaftStartException {
         Path directory = config.dataDirectory();
-        PeerReach.warning(config).ifPresent(LOG::warn);
-        ClusterOfOne alone = new ClusterOfOne(config);
+        PeerReachabilityCheck.warning(config).ifPresent(LOG::warn);
+        SingleMemberRebootstrap alone = new SingleMemberRebootstrap(config);
         alone.resume();
-        Optional<StoredState> state = StoredState.in(DataEntry.STATE.in(directory));
-        if (!Identity.hasTakenPart(directory)
-                && !new Holdings(directory).isRestored()
-                && state.map(StoredState::isEmpty).orElse(true)) {
-            return FirstIdentity.of(config, tls, isLost);
+        Optional<OfflineStateSummary> state = OfflineStateSummary.in(DataDirEntry.STATE.in(directory));
+        if (!DataDirIdentity.hasParticipated(directory)
+                && !new DataDirState(directory).isRestored()
+                && state.map(OfflineStateSummary::isEmpty).orElse(true)) {
+            return FirstStartIdentity.of(config, tls, isLost);
         }
         Optional<NodeIdentity> forced = alone.forceIfAsked(tls);
         if (forced.isPresent()) {
@@ -78,13 +78,14 @@ public record NodeIdentity(long clusterId, long memberId, PeerAddress address, L
         return identity;
     }
 
-    private static NodeIdentity stored(NodeConfig config, StoredState state) throws IOException, RaftStartException {
-        Optional<Identity.Owner> owner = Identity.owner(config.dataDirectory());
+    private static NodeIdentity stored(NodeConfig config, OfflineStateSummary state)
+            throws IOException, RaftStartException {
+        Optional<DataDirIdentity.Owner> owner = DataDirIdentity.owner(config.dataDirectory());
         if (owner.isEmpty()) {
-            return of(state.clusterId(), RestoreMark.member(config, state.members()), state.members());
+            return of(state.clusterId(), RestoreMarkerFile.member(config, state.members()), state.members());
         }
         // A member that has just joined may not be in its own state's member list yet.
-        List<MemberRecord> welcomed = Joining.welcome(config.dataDirectory())
+        List<MemberRecord> welcomed = JoinProcedure.storedReply(config.dataDirectory())
                 .map(welcome -> of(welcome).firstMembers())
                 .orElse(List.of());
         long memberId = owner.get().memberId();
@@ -105,16 +106,17 @@ public record NodeIdentity(long clusterId, long memberId, PeerAddress address, L
      */
     private static NodeIdentity withoutState(NodeConfig config) throws IOException, RaftStartException {
         Path directory = config.dataDirectory();
-        Optional<Identity.Owner> owner = Identity.owner(directory);
-        return Joining.welcome(directory)
+        Optional<DataDirIdentity.Owner> owner = DataDirIdentity.owner(directory);
+        return JoinProcedure.storedReply(directory)
                 .map(NodeIdentity::of)
                 .or(() -> Optional.of(config)
-                        .filter(settings -> settings.initialCluster().containsKey(FirstIdentity.founderName(settings)))
-                        .map(FirstIdentity::founder))
+                        .filter(settings ->
+                                settings.initialCluster().containsKey(FirstStartIdentity.bootstrapName(settings)))
+                        .map(FirstStartIdentity::bootstrapIdentity))
                 .filter(first -> owner.equals(Optional.of(first.owner())))
-                .filter(first -> !new Holdings(directory).isRestored())
-                .orElseThrow(() -> RaftStartException.forGood("the data directory " + directory + " has lost "
-                        + DataEntry.STATE.in(directory) + ": put it back. " + StartChecks.RESTORE));
+                .filter(first -> !new DataDirState(directory).isRestored())
+                .orElseThrow(() -> RaftStartException.permanent("the data directory " + directory + " has lost "
+                        + DataDirEntry.STATE.in(directory) + ": put it back. " + StartupLogChecks.RESTORE));
     }
 
     static NodeIdentity of(long clusterId, MemberRecord self, List<MemberRecord> members) {
@@ -137,8 +139,8 @@ public record NodeIdentity(long clusterId, long memberId, PeerAddress address, L
         return of(welcome.getClusterId(), self, members);
     }
 
-    Identity.Owner owner() {
-        return new Identity.Owner(clusterId, memberId, address.incarnation());
+    DataDirIdentity.Owner owner() {
+        return new DataDirIdentity.Owner(clusterId, memberId, address.incarnation());
     }
 
     /**

@@ -2,15 +2,15 @@ package io.lockstep.node.datadir.recover;
 
 import com.google.common.hash.Hasher;
 import com.google.common.hash.Hashing;
-import io.lockstep.node.base.layout.DataEntry;
-import io.lockstep.node.base.layout.Holdings;
+import io.lockstep.node.base.layout.DataDirEntry;
+import io.lockstep.node.base.layout.DataDirState;
 import io.lockstep.node.datadir.directory.DataDirectory;
-import io.lockstep.node.datadir.identity.RestoreMark;
-import io.lockstep.node.raft.Identity;
+import io.lockstep.node.datadir.identity.RestoreMarkerFile;
+import io.lockstep.node.raft.DataDirIdentity;
 import io.lockstep.node.raft.RaftStartException;
-import io.lockstep.node.state.apply.RestoredState;
+import io.lockstep.node.state.apply.StateRestorer;
 import io.lockstep.proto.file.DurableFiles;
-import io.lockstep.proto.file.Posix;
+import io.lockstep.proto.file.PosixFiles;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -37,21 +37,23 @@ record DirectorySwap(Path directory) {
                 return setAside(folderIn(unfinished()));
             }
         }
-        return isUnused() ? folderIn(DataEntry.RECOVERED.in(directory)) : directory;
+        return isUnused() ? folderIn(DataDirEntry.RECOVERED.in(directory)) : directory;
     }
 
     /** Whether the directory holds a recovered state with which no member has voted yet. */
     private boolean isUnused() throws IOException {
-        Path mark = DataEntry.RECOVERED.in(directory);
+        Path marker = DataDirEntry.RECOVERED.in(directory);
         try {
-            return Files.exists(mark) && !Identity.hasTakenPart(directory) && Files.exists(folderIn(mark));
+            return Files.exists(marker)
+                    && !DataDirIdentity.hasParticipated(directory)
+                    && Files.exists(folderIn(marker));
         } catch (RaftStartException e) {
             throw new IOException(e.getMessage(), e);
         }
     }
 
     boolean isRecoveredBy(String token) throws IOException {
-        Path origin = DataEntry.RESTORED.in(directory);
+        Path origin = DataDirEntry.RESTORED.in(directory);
         return !Files.exists(unfinished())
                 && Files.exists(origin)
                 && Files.readString(origin).strip().equals(token);
@@ -59,8 +61,8 @@ record DirectorySwap(Path directory) {
 
     /** Returns a number that changes whenever a member runs on this data; 0 if there is no log. */
     static long fingerprint(Path data) throws IOException {
-        Path etcd = data.resolve(DataEntry.OF_ETCD);
-        List<Path> files = entries(Files.exists(etcd) ? etcd.resolve("wal") : DataEntry.LOG.in(data));
+        Path etcd = data.resolve(DataDirEntry.OF_ETCD);
+        List<Path> files = entries(Files.exists(etcd) ? etcd.resolve("wal") : DataDirEntry.LOG.in(data));
         Hasher hash = Hashing.sha256().newHasher();
         for (Path file : files) {
             hash.putUnencodedChars(file.getFileName().toString())
@@ -74,7 +76,7 @@ record DirectorySwap(Path directory) {
         if (Files.exists(data.resolve("snap"))) {
             throw new IOException(data + " is a part of etcd's data directory: name the directory that contains it");
         }
-        if (new Holdings(data).hasKeys()) {
+        if (new DataDirState(data).hasKeys()) {
             return false;
         }
         // Files.exists is also false in a directory that this user may not read; the listing then fails.
@@ -87,7 +89,7 @@ record DirectorySwap(Path directory) {
      *
      * @param fingerprint that of the data on which the decision was based
      */
-    Path replace(long fingerprint, String token, RestoredState.Unpacking state, RestoredState.Changes changes)
+    Path replace(long fingerprint, String token, StateRestorer.Unpacker state, StateRestorer.Changes changes)
             throws IOException {
         Path data = data();
         try (DataDirectory unused = DataDirectory.open(directory)) {
@@ -113,30 +115,30 @@ record DirectorySwap(Path directory) {
         return Files.exists(unfinished()) || isUnused();
     }
 
-    private Path swap(Path data, String token, RestoredState.Unpacking state, RestoredState.Changes changes)
+    private Path swap(Path data, String token, StateRestorer.Unpacker state, StateRestorer.Changes changes)
             throws IOException {
         boolean isRepeated = !data.equals(directory);
-        Path old = isRepeated ? data : directory.resolve(DataEntry.BEFORE_RECOVERY + token);
+        Path old = isRepeated ? data : directory.resolve(DataDirEntry.BEFORE_RECOVERY + token);
         begin(old);
-        setAside(isRepeated ? old.resolve("attempt-" + Long.toHexString(Identity.newNonce())) : old);
-        RestoredState.make(DataEntry.STATE.in(directory), state, changes);
-        RestoreMark.write(directory, token);
+        setAside(isRepeated ? old.resolve("attempt-" + Long.toHexString(DataDirIdentity.newNonce())) : old);
+        StateRestorer.make(DataDirEntry.STATE.in(directory), state, changes);
+        RestoreMarkerFile.write(directory, token);
         DataDirectory.keepOwner(directory);
-        rename(unfinished(), DataEntry.RECOVERED.in(directory));
+        rename(unfinished(), DataDirEntry.RECOVERED.in(directory));
         return old;
     }
 
     /** Moves the member's data into a subfolder, and returns that; empty if it has none. The caller holds the lock. */
     Optional<Path> clear(String token) throws IOException {
         Optional<Path> old = entries(directory).stream().anyMatch(DirectorySwap::moves)
-                ? Optional.of(directory.resolve(DataEntry.BEFORE_RECOVERY + token))
+                ? Optional.of(directory.resolve(DataDirEntry.BEFORE_RECOVERY + token))
                 : Optional.empty();
         if (old.isPresent()) {
             begin(old.get());
             setAside(old.get());
         }
         Files.deleteIfExists(unfinished());
-        Posix.sync(directory);
+        PosixFiles.sync(directory);
         return old;
     }
 
@@ -151,7 +153,7 @@ record DirectorySwap(Path directory) {
         Path part = folder.resolveSibling(folder.getFileName() + ".part");
         DataDirectory.create(part);
         for (Path entry : entries(directory)) {
-            if (entry.equals(DataEntry.RAFT.in(directory)) && isOnOwnDisk(entry)) {
+            if (entry.equals(DataDirEntry.RAFT.in(directory)) && isOnOwnDisk(entry)) {
                 setAsideWithin(entry, part);
             } else if (moves(entry)) {
                 rename(entry, part.resolve(entry.getFileName()));
@@ -162,9 +164,9 @@ record DirectorySwap(Path directory) {
     }
 
     private static boolean moves(Path entry) {
-        return DataEntry.named(entry)
-                .map(own -> !own.has(DataEntry.Trait.STAYS))
-                .orElse(entry.endsWith(DataEntry.OF_ETCD));
+        return DataDirEntry.named(entry)
+                .map(own -> !own.has(DataDirEntry.Trait.STAYS))
+                .orElse(entry.endsWith(DataDirEntry.OF_ETCD));
     }
 
     private boolean isOnOwnDisk(Path entry) throws IOException {
@@ -174,26 +176,27 @@ record DirectorySwap(Path directory) {
 
     /** The log stays on its own disk, in the only folder that a node ignores there. A link leads to it. */
     private static void setAsideWithin(Path raft, Path part) throws IOException {
-        Path kept = DataEntry.LOST_AND_FOUND.in(raft.toRealPath()).resolve(part.getFileName());
+        Path kept = DataDirEntry.LOST_AND_FOUND.in(raft.toRealPath()).resolve(part.getFileName());
         Files.createDirectories(kept);
         for (Path entry : entries(raft)) {
-            if (!entry.endsWith(DataEntry.LOST_AND_FOUND.fileName())) {
+            if (!entry.endsWith(DataDirEntry.LOST_AND_FOUND.fileName())) {
                 rename(entry, kept.resolve(entry.getFileName()));
             }
         }
-        if (!Files.isSymbolicLink(DataEntry.RAFT.in(part))) {
-            Files.createSymbolicLink(DataEntry.RAFT.in(part), kept);
+        if (!Files.isSymbolicLink(DataDirEntry.RAFT.in(part))) {
+            Files.createSymbolicLink(DataDirEntry.RAFT.in(part), kept);
         }
     }
 
     private Path unfinished() {
-        return DataEntry.RECOVERING.in(directory);
+        return DataDirEntry.RECOVERING.in(directory);
     }
 
-    private Path folderIn(Path mark) throws IOException {
-        String name = Files.readString(mark);
-        if (!name.matches(DataEntry.BEFORE_RECOVERY + "[\\w-]+")) {
-            throw new IOException(mark + " is damaged: it must name the folder before-recovery-... with the old data");
+    private Path folderIn(Path marker) throws IOException {
+        String name = Files.readString(marker);
+        if (!name.matches(DataDirEntry.BEFORE_RECOVERY + "[\\w-]+")) {
+            throw new IOException(
+                    marker + " is damaged: it must name the folder before-recovery-... with the old data");
         }
         return directory.resolve(name);
     }
@@ -209,7 +212,7 @@ record DirectorySwap(Path directory) {
 
     private static void rename(Path from, Path to) throws IOException {
         Files.move(from, to, StandardCopyOption.ATOMIC_MOVE);
-        Posix.sync(to.resolveSibling("."));
-        Posix.sync(from.resolveSibling("."));
+        PosixFiles.sync(to.resolveSibling("."));
+        PosixFiles.sync(from.resolveSibling("."));
     }
 }

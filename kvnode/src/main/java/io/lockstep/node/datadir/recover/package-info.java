@@ -1,6 +1,6 @@
 /**
  * Disaster recovery, for {@code kv recover}: makes a new cluster from the surviving data of an old one.
- * {@link io.lockstep.node.datadir.recover.Choice} decides, and {@link io.lockstep.node.datadir.recover.RecoveryRun} does the work. No
+ * {@link io.lockstep.node.datadir.recover.ReplicaSelector} decides, and {@link io.lockstep.node.datadir.recover.ClusterRecovery} does the work. No
  * node runs meanwhile, and all work is done on the caller's thread.
  */
 @NullMarked

@@ -4,8 +4,8 @@ import io.lockstep.api.mvcc.Event;
 import io.lockstep.api.mvcc.KeyValue;
 import io.lockstep.node.base.version.Version;
 import io.lockstep.node.datadir.backup.CheckpointBackup;
-import io.lockstep.node.datadir.directory.NativeCode;
-import io.lockstep.node.state.apply.CopiedState;
+import io.lockstep.node.datadir.directory.NativeLibraries;
+import io.lockstep.node.state.apply.KeyCopyStateBuilder;
 import io.lockstep.proto.backup.BackupManifest;
 import io.lockstep.proto.file.DurableFiles;
 import java.io.IOException;
@@ -28,10 +28,10 @@ public final class BackupBuilder implements AutoCloseable {
 
     private final Path folder;
     private final Origin origin;
-    private final CopiedState state;
+    private final KeyCopyStateBuilder state;
     private long keys;
 
-    private BackupBuilder(Path folder, Origin origin, CopiedState state) {
+    private BackupBuilder(Path folder, Origin origin, KeyCopyStateBuilder state) {
         this.folder = folder;
         this.origin = origin;
         this.state = state;
@@ -46,8 +46,9 @@ public final class BackupBuilder implements AutoCloseable {
     public static BackupBuilder begin(Path parent, Origin origin) throws IOException {
         Path folder = Files.createTempDirectory(parent, "kv-import");
         try {
-            NativeCode.load(folder);
-            return new BackupBuilder(folder, origin, new CopiedState(folder.resolve("state"), origin.revision()));
+            NativeLibraries.load(folder);
+            return new BackupBuilder(
+                    folder, origin, new KeyCopyStateBuilder(folder.resolve("state"), origin.revision()));
         } catch (IOException | RuntimeException e) {
             DurableFiles.delete(folder);
             throw e;

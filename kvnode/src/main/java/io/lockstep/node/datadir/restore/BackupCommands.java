@@ -1,16 +1,16 @@
 package io.lockstep.node.datadir.restore;
 
-import io.lockstep.node.base.OneLine;
+import io.lockstep.node.base.LogTextEscaper;
 import io.lockstep.node.config.ConfigException;
 import io.lockstep.node.config.Founding;
 import io.lockstep.node.config.HostPort;
 import io.lockstep.node.config.SettingFlags;
 import io.lockstep.node.config.SettingSources;
 import io.lockstep.node.config.Settings;
-import io.lockstep.node.datadir.backup.ReadListener;
+import io.lockstep.node.datadir.backup.ReadProgressListener;
 import io.lockstep.node.state.storage.StorageException;
 import io.lockstep.proto.backup.BackupManifest;
-import io.lockstep.proto.failure.Reason;
+import io.lockstep.proto.failure.ExceptionMessages;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
@@ -32,37 +32,37 @@ import picocli.CommandLine.ParentCommand;
         name = "snapshot",
         mixinStandardHelpOptions = true,
         description = "Inspects a backup, or restores a new cluster from it.",
-        subcommands = {BackupCommands.Status.class, BackupCommands.Restored.class})
+        subcommands = {BackupCommands.Status.class, BackupCommands.RestoreCommand.class})
 public class BackupCommands {
     private static final int FAILED = 1;
     private static final int USAGE = 2;
     private static final String SOURCES = "A backup, a snapshot file of etcd, or the data directory of a stopped etcd.";
 
-    private ReadListener display = ReadListener.NONE;
+    private ReadProgressListener display = ReadProgressListener.NONE;
 
     /** Returns the exit code. An error is one line on standard error. */
     public static int run(String... arguments) {
-        return run(ReadListener.NONE, arguments);
+        return run(ReadProgressListener.NONE, arguments);
     }
 
     /** Like {@link #run(String...)}, and reports the progress to {@code display}. */
-    public static int run(ReadListener display, String... arguments) {
+    public static int run(ReadProgressListener display, String... arguments) {
         BackupCommands command = new BackupCommands();
         command.display = display;
         CommandLine line = new CommandLine(command).setCommandName("kv snapshot");
         line.setParameterExceptionHandler((e, args) -> {
-            System.err.println("kv snapshot: " + OneLine.of(String.valueOf(e.getMessage())));
+            System.err.println("kv snapshot: " + LogTextEscaper.of(String.valueOf(e.getMessage())));
             return USAGE;
         });
         line.setExecutionExceptionHandler((e, failed, parsed) -> {
-            System.err.println("kv snapshot: " + OneLine.of(Reason.of(e)));
+            System.err.println("kv snapshot: " + LogTextEscaper.of(ExceptionMessages.of(e)));
             return e instanceof ConfigException ? USAGE : FAILED;
         });
         if (arguments.length > 0 && arguments[0].equals("restore")) {
             try {
                 line.setDefaultValueProvider(SettingSources.of(List.of(arguments), System.getenv(), Settings.names()));
             } catch (ConfigException e) {
-                System.err.println("kv snapshot: " + OneLine.of(String.valueOf(e.getMessage())));
+                System.err.println("kv snapshot: " + LogTextEscaper.of(String.valueOf(e.getMessage())));
                 return USAGE;
             }
         }
@@ -72,8 +72,8 @@ public class BackupCommands {
                 .execute(arguments);
     }
 
-    private ReadListener listener() {
-        return new ReadListener() {
+    private ReadProgressListener listener() {
+        return new ReadProgressListener() {
             @Override
             public void progress(String step, long doneBytes, long totalBytes) {
                 display.progress(step, doneBytes, totalBytes);
@@ -81,7 +81,7 @@ public class BackupCommands {
 
             @Override
             public void warning(String line) {
-                System.err.println("kv snapshot: " + OneLine.of(line));
+                System.err.println("kv snapshot: " + LogTextEscaper.of(line));
             }
         };
     }
@@ -175,7 +175,7 @@ public class BackupCommands {
             description = "Restores a backup as one member of a new cluster, into a data directory that is absent"
                     + " or empty. Restore each member from the same file and with the same options, then start"
                     + " them. Reads the same variables and settings file as a node.")
-    static final class Restored implements Callable<Integer> {
+    static final class RestoreCommand implements Callable<Integer> {
         /**
          * More than a year at 30,000 writes a second. All members must skip the same number, so it can't depend on a
          * clock.
@@ -233,7 +233,7 @@ public class BackupCommands {
                     flags.given(Settings.INITIAL_CLUSTER).orElseGet(() -> Map.of(name, ownAddress()));
             flags.given(Settings.INITIAL_ADVERTISE_PEER_URLS).ifPresent(url -> Founding.check(name, url, members));
             Path target = flags.given(Settings.DATA_DIR).orElseGet(() -> Settings.standardDataDirectory(name));
-            Restoration restore = new Restoration(
+            BackupRestorer restore = new BackupRestorer(
                     name,
                     target,
                     members,
@@ -241,7 +241,7 @@ public class BackupCommands {
                     skipped(),
                     markCompacted,
                     skipDigest,
-                    source.stream().map(Restored::clientAddress).toList());
+                    source.stream().map(RestoreCommand::clientAddress).toList());
             try {
                 BackupManifest manifest = restore.from(
                         Objects.requireNonNull(file),

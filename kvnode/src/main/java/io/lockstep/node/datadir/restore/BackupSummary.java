@@ -1,12 +1,12 @@
 package io.lockstep.node.datadir.restore;
 
-import io.lockstep.node.base.layout.DataEntry;
+import io.lockstep.node.base.layout.DataDirEntry;
 import io.lockstep.node.datadir.backup.BackupReader;
 import io.lockstep.node.datadir.backup.CheckpointBackup;
+import io.lockstep.node.datadir.backup.EtcdDataReader;
 import io.lockstep.node.datadir.backup.EtcdDatabase;
-import io.lockstep.node.datadir.backup.EtcdStore;
-import io.lockstep.node.datadir.backup.ReadListener;
-import io.lockstep.node.datadir.directory.NativeCode;
+import io.lockstep.node.datadir.backup.ReadProgressListener;
+import io.lockstep.node.datadir.directory.NativeLibraries;
 import io.lockstep.proto.backup.BackupManifest;
 import io.lockstep.proto.file.DurableFiles;
 import java.io.IOException;
@@ -16,13 +16,13 @@ import java.nio.file.Path;
 
 /** The figures that {@code kv snapshot status} prints for a backup, or for etcd's data. */
 record BackupSummary(int hash, long revision, long keys, long sizeBytes) {
-    static BackupSummary of(Path path, ReadListener listener) throws IOException {
-        if (!EtcdStore.isAt(path)) {
+    static BackupSummary of(Path path, ReadProgressListener listener) throws IOException {
+        if (!EtcdDataReader.isAt(path)) {
             BackupReader.Backup backup = check(path, false, listener);
-            BackupTables.check(path, listener);
+            BackupSstVerifier.check(path, listener);
             return of(backup.digest(), backup.manifest(), backup.sizeBytes());
         }
-        try (EtcdStore store = EtcdStore.open(path, EtcdStore.Digest.CHECKED_IF_PRESENT, listener)) {
+        try (EtcdDataReader store = EtcdDataReader.open(path, EtcdDataReader.Digest.CHECKED_IF_PRESENT, listener)) {
             if (Files.isDirectory(path)) {
                 return withLog(store, listener);
             }
@@ -33,7 +33,8 @@ record BackupSummary(int hash, long revision, long keys, long sizeBytes) {
     }
 
     /** Reads all of a backup of Lockstep, and warns if it may lack writes. */
-    static BackupReader.Backup check(Path file, boolean digestMayBeWrong, ReadListener listener) throws IOException {
+    static BackupReader.Backup check(Path file, boolean digestMayBeWrong, ReadProgressListener listener)
+            throws IOException {
         BackupReader.Backup backup = BackupReader.check(file, digestMayBeWrong, listener);
         if (backup.manifest().getUnconfirmed()) {
             listener.warning("this backup " + CheckpointBackup.UNCONFIRMED);
@@ -44,11 +45,11 @@ record BackupSummary(int hash, long revision, long keys, long sizeBytes) {
     /**
      * etcd's revision is known only after its log has been applied, so this converts the data in the temporary folder.
      */
-    private static BackupSummary withLog(EtcdStore store, ReadListener listener) throws IOException {
+    private static BackupSummary withLog(EtcdDataReader store, ReadProgressListener listener) throws IOException {
         Path scratch = Files.createTempDirectory("kv-status");
         try {
-            NativeCode.load(scratch);
-            EtcdImport converted = EtcdImport.of(store, DataEntry.STATE.in(scratch), listener);
+            NativeLibraries.load(scratch);
+            EtcdImport converted = EtcdImport.of(store, DataDirEntry.STATE.in(scratch), listener);
             return of(converted.digest(), converted.manifest(), store.database().sizeBytes());
         } finally {
             DurableFiles.delete(scratch);

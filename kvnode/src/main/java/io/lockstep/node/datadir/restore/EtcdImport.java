@@ -1,10 +1,10 @@
 package io.lockstep.node.datadir.restore;
 
 import io.lockstep.api.AlarmType;
+import io.lockstep.node.datadir.backup.EtcdDataReader;
 import io.lockstep.node.datadir.backup.EtcdDatabase;
-import io.lockstep.node.datadir.backup.EtcdStore;
-import io.lockstep.node.datadir.backup.ReadListener;
-import io.lockstep.node.state.apply.ImportedState;
+import io.lockstep.node.datadir.backup.ReadProgressListener;
+import io.lockstep.node.state.apply.EtcdImportStateBuilder;
 import io.lockstep.proto.backup.BackupManifest;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -18,9 +18,10 @@ import java.util.stream.Stream;
  */
 public record EtcdImport(Path files, BackupManifest manifest, byte[] digest) {
     /** @param scratch an absent or empty directory with space for the data; the caller deletes it */
-    public static EtcdImport of(EtcdStore store, Path scratch, ReadListener listener) throws IOException {
+    public static EtcdImport of(EtcdDataReader store, Path scratch, ReadProgressListener listener) throws IOException {
         EtcdDatabase database = store.database();
-        try (ImportedState state = new ImportedState(scratch, store.clusterId(), database.compactRevision())) {
+        try (EtcdImportStateBuilder state =
+                new EtcdImportStateBuilder(scratch, store.clusterId(), database.compactRevision())) {
             database.changes(state::change, listener);
             listener.progress("reading leases and users", 0, 0);
             database.leases(state::grant);
@@ -40,7 +41,7 @@ public record EtcdImport(Path files, BackupManifest manifest, byte[] digest) {
             listener.progress("applying the log", 0, 0);
             store.replay(state::execute);
             listener.progress("writing the state", 0, 0);
-            ImportedState.Result result = state.finish();
+            EtcdImportStateBuilder.Result result = state.finish();
             BackupManifest manifest = BackupManifest.newBuilder()
                     .setClusterId(store.clusterId())
                     .setStateFormat(result.format())

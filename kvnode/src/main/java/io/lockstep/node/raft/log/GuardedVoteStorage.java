@@ -3,7 +3,7 @@ package io.lockstep.node.raft.log;
 import com.alipay.sofa.jraft.entity.PeerId;
 import com.alipay.sofa.jraft.option.RaftMetaStorageOptions;
 import com.alipay.sofa.jraft.storage.RaftMetaStorage;
-import io.lockstep.node.raft.Activity;
+import io.lockstep.node.raft.StepTracker;
 import java.util.function.Consumer;
 
 /**
@@ -12,12 +12,12 @@ import java.util.function.Consumer;
  */
 final class GuardedVoteStorage implements RaftMetaStorage {
     private final RaftMetaStorage votes;
-    private final Activity writes;
+    private final StepTracker writes;
     private final Consumer<String> onBroken;
     /** Written by JRaft's threads under its lock, read by any thread that needs the term. */
     private volatile long term;
 
-    GuardedVoteStorage(RaftMetaStorage votes, Activity writes, Consumer<String> onBroken) {
+    GuardedVoteStorage(RaftMetaStorage votes, StepTracker writes, Consumer<String> onBroken) {
         this.writes = writes;
         this.votes = votes;
         this.onBroken = onBroken;

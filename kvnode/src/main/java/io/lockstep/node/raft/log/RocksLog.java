@@ -7,8 +7,8 @@ import com.alipay.sofa.jraft.entity.codec.v2.LogEntryV2CodecFactory;
 import com.alipay.sofa.jraft.option.LogStorageOptions;
 import com.alipay.sofa.jraft.option.RaftOptions;
 import com.alipay.sofa.jraft.storage.impl.RocksDBLogStorage;
-import io.lockstep.node.state.storage.RaftLogTail;
-import io.lockstep.proto.file.Posix;
+import io.lockstep.node.state.storage.TornWalTailRepair;
+import io.lockstep.proto.file.PosixFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -32,7 +32,7 @@ final class RocksLog implements StoredLog {
     private static final long SIZE_SAMPLES = 64;
 
     private final RocksDBLogStorage log;
-    private final LargeEntries large;
+    private final LegacyLargeEntryFiles large;
     /** JRaft's copies of the configuration entries, from a column family of their own. */
     private final ConfigurationManager copies = new ConfigurationManager();
 
@@ -41,9 +41,9 @@ final class RocksLog implements StoredLog {
      * @throws IOException if the log is damaged
      */
     RocksLog(Path directory, long marked, String groupId, RaftOptions options) throws IOException {
-        LogStorageSettings.register();
+        RocksLogOptionsInstaller.register();
         removeTornAppend(directory, marked);
-        large = new LargeEntries(directory);
+        large = new LegacyLargeEntryFiles(directory);
         log = new RocksDBLogStorage(directory.toString(), options);
         LogStorageOptions storageOptions = new LogStorageOptions();
         storageOptions.setGroupId(groupId);
@@ -55,7 +55,7 @@ final class RocksLog implements StoredLog {
     }
 
     private static void removeTornAppend(Path directory, long marked) throws IOException {
-        RaftLogTail.Outcome tail = RaftLogTail.removeTorn(directory, marked);
+        TornWalTailRepair.Outcome tail = TornWalTailRepair.removeTorn(directory, marked);
         if (tail.damage().isPresent()) {
             throw new DamagedLogException(tail.damage().get());
         }
@@ -71,7 +71,7 @@ final class RocksLog implements StoredLog {
     /** Deletes a closed log. Its first step durably makes {@link #isIn} false; call it again after a crash. */
     static void delete(Path directory) throws IOException {
         Files.deleteIfExists(directory.resolve(CURRENT));
-        Posix.sync(directory);
+        PosixFiles.sync(directory);
         try (Stream<Path> files = Files.list(directory)) {
             for (Path file : files.toList()) {
                 if (FILES.matcher(file.getFileName().toString()).matches()) {
@@ -123,7 +123,7 @@ final class RocksLog implements StoredLog {
         long bytes = 0;
         for (long sample = 1; sample <= samples; sample++) {
             LogEntry entry = log.getEntry(after + count * sample / samples);
-            bytes += entry == null ? 0 : LargeEntries.dataBytes(entry);
+            bytes += entry == null ? 0 : LegacyLargeEntryFiles.dataBytes(entry);
         }
         return count <= 0 ? 0 : bytes * count / samples;
     }

@@ -3,8 +3,8 @@ package io.lockstep.node.raft.log;
 import com.alipay.sofa.jraft.entity.EnumOutter.EntryType;
 import com.alipay.sofa.jraft.entity.LogEntry;
 import io.lockstep.node.base.loops.DaemonThreads;
-import io.lockstep.proto.failure.Reason;
-import io.lockstep.proto.file.Posix;
+import io.lockstep.proto.failure.ExceptionMessages;
+import io.lockstep.proto.file.PosixFiles;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
@@ -30,7 +30,7 @@ import org.slf4j.LoggerFactory;
  *   <li>Only the consecutive numbers up to the newest count. So a skipped number drops all entries, and it does not
  *       matter in which order the deletions of old segments reach the disk.
  *   <li>Only the last append can be interrupted. What it left is removed at the next start, unless a later append or
- *       {@link LogMark} proves that it had been synced.
+ *       {@link SyncWatermark} proves that it had been synced.
  * </ul>
  *
  * <p><b>Example.</b> Segment 7 has the entries 100 to 180. A new leader replaces those from 170 on: segment 8 starts at
@@ -71,7 +71,7 @@ final class SegmentLog implements StoredLog {
 
     static void delete(Path directory) throws IOException {
         deleteBefore(directory, Long.MAX_VALUE);
-        Posix.sync(directory);
+        PosixFiles.sync(directory);
     }
 
     /**
@@ -252,7 +252,7 @@ final class SegmentLog implements StoredLog {
         try {
             deleteBefore(directory, number);
         } catch (IOException | UncheckedIOException e) {
-            LOG.warn("an old file of the Raft log can't be deleted: {}", Reason.of(e));
+            LOG.warn("an old file of the Raft log can't be deleted: {}", ExceptionMessages.of(e));
         }
     }
 

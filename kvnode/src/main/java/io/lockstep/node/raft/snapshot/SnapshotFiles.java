@@ -3,7 +3,7 @@ package io.lockstep.node.raft.snapshot;
 import com.alipay.sofa.jraft.entity.LocalFileMetaOutter.FileSource;
 import com.alipay.sofa.jraft.entity.LocalFileMetaOutter.LocalFileMeta;
 import com.alipay.sofa.jraft.storage.snapshot.SnapshotWriter;
-import io.lockstep.proto.file.Posix;
+import io.lockstep.proto.file.PosixFiles;
 import io.lockstep.proto.peer.SnapshotFile;
 import io.lockstep.proto.peer.SnapshotManifest;
 import java.io.IOException;
@@ -28,7 +28,7 @@ public final class SnapshotFiles {
 
     private final long clusterId;
     private final long memberId;
-    private final Checksums checksums = new Checksums();
+    private final FileChecksums checksums = new FileChecksums();
 
     public SnapshotFiles(long clusterId, long memberId) {
         this.clusterId = clusterId;
@@ -52,7 +52,7 @@ public final class SnapshotFiles {
                 .setMemberId(memberId);
         long bytes = 0;
         for (Path file : filesBelow(checkpointIn(snapshot))) {
-            Posix.sync(file);
+            PosixFiles.sync(file);
             SnapshotFile entry = SnapshotFile.newBuilder()
                     .setName(nameIn(snapshot, file))
                     .setSizeBytes(Files.size(file))
@@ -64,10 +64,10 @@ public final class SnapshotFiles {
         }
         Path manifestFile = snapshot.resolve(MANIFEST);
         Files.write(manifestFile, manifest.build().toByteArray());
-        Posix.sync(manifestFile);
-        add(writer, MANIFEST, Checksums.of(manifestFile));
+        PosixFiles.sync(manifestFile);
+        add(writer, MANIFEST, FileChecksums.of(manifestFile));
         for (Path directory : directoriesBelow(snapshot)) {
-            Posix.sync(directory);
+            PosixFiles.sync(directory);
         }
         return bytes;
     }
@@ -96,7 +96,7 @@ public final class SnapshotFiles {
             if (!file.startsWith(snapshot) || !surplus.remove(entry.getName())) {
                 throw new IOException("file " + entry.getName() + " of the snapshot is missing");
             }
-            if (Files.size(file) != entry.getSizeBytes() || Checksums.of(file) != entry.getCrc32C()) {
+            if (Files.size(file) != entry.getSizeBytes() || FileChecksums.of(file) != entry.getCrc32C()) {
                 throw new IOException("file " + entry.getName() + " of the snapshot is damaged");
             }
             bytes += entry.getSizeBytes();

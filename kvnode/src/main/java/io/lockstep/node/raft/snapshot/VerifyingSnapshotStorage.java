@@ -9,7 +9,7 @@ import com.alipay.sofa.jraft.storage.snapshot.local.LocalSnapshotStorage;
 import com.alipay.sofa.jraft.storage.snapshot.local.LocalSnapshotWriter;
 import com.alipay.sofa.jraft.util.Utils;
 import com.google.protobuf.Message;
-import io.lockstep.proto.failure.Reason;
+import io.lockstep.proto.failure.ExceptionMessages;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Optional;
@@ -35,12 +35,12 @@ public final class VerifyingSnapshotStorage extends LocalSnapshotStorage {
     private final Contents contents;
     private final String temporary;
     private final RaftOptions options;
-    private final StartingPoint.Finder start;
+    private final AppliedIndexPseudoSnapshot.Finder start;
     /** Whether JRaft has opened its first reader. The starting thread opens that one, other threads the rest. */
     private final AtomicBoolean started = new AtomicBoolean();
 
     public VerifyingSnapshotStorage(
-            Path directory, RaftOptions options, StartingPoint.Finder start, Contents contents) {
+            Path directory, RaftOptions options, AppliedIndexPseudoSnapshot.Finder start, Contents contents) {
         super(directory.toString(), directory.resolve("temp").toString(), options);
         this.temporary = directory.resolve("temp").toString();
         this.options = options;
@@ -62,7 +62,7 @@ public final class VerifyingSnapshotStorage extends LocalSnapshotStorage {
             return newest;
         }
         Utils.closeQuietly(newest);
-        return new StartingPoint(Path.of(temporary), state.get());
+        return new AppliedIndexPseudoSnapshot(Path.of(temporary), state.get());
     }
 
     @Override
@@ -98,13 +98,13 @@ public final class VerifyingSnapshotStorage extends LocalSnapshotStorage {
         public boolean addFile(String name, Message meta) {
             try {
                 String announced = ((LocalFileMeta) meta).getChecksum();
-                String actual = Integer.toHexString(Checksums.of(Path.of(getPath(), name)));
+                String actual = Integer.toHexString(FileChecksums.of(Path.of(getPath(), name)));
                 if (!actual.equals(announced)) {
                     damage = "file " + name + " of the snapshot arrived damaged: checksum " + actual + ", announced "
                             + announced;
                 }
             } catch (IOException e) {
-                damage = "file " + name + " of the snapshot can't be read: " + Reason.of(e);
+                damage = "file " + name + " of the snapshot can't be read: " + ExceptionMessages.of(e);
             }
             hasReceived = true;
             return super.addFile(name, meta);

@@ -56,7 +56,8 @@ public final class CallRouter implements PeerMessenger {
     public CompletableFuture<ByteString> call(long memberId, String kind, ByteString payload, Duration timeout) {
         CompletableFuture<ByteString> result = new CompletableFuture<>();
         Call call = Call.newBuilder().setKind(kind).setPayload(payload).build();
-        Pending answer = new Pending(timeout.toMillis(), Runnable::run, (reply, error) -> finish(result, reply, error));
+        PendingRequest answer =
+                new PendingRequest(timeout.toMillis(), Runnable::run, (reply, error) -> finish(result, reply, error));
         try {
             transport.send(memberId, lane, call, answer);
         } catch (RemotingException e) {
@@ -93,8 +94,8 @@ public final class CallRouter implements PeerMessenger {
     }
 
     @Override
-    public @Nullable Executor loopHere() {
-        return transport.loopHere();
+    public @Nullable Executor currentEventLoop() {
+        return transport.currentEventLoop();
     }
 
     void serve(InboundStream stream, long id, Call call) {

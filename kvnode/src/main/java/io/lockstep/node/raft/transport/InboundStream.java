@@ -4,7 +4,7 @@ import com.alipay.sofa.jraft.rpc.Connection;
 import com.google.protobuf.Message;
 import io.grpc.ServerCall;
 import io.grpc.Status;
-import io.lockstep.node.raft.PeerLinkGate;
+import io.lockstep.node.raft.LinkFaultInjector;
 import io.lockstep.node.raft.PeerMember;
 import io.lockstep.node.raft.PeerMetrics;
 import io.lockstep.node.raft.transport.FrameCodec.Inbound;
@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 final class InboundStream implements Connection {
     private final ServerCall<Inbound, byte[]> call;
     private final PeerMember from;
-    private final PeerLinkGate gate;
+    private final LinkFaultInjector gate;
     private final PeerMetrics metrics;
     private final DelayLine line;
 
@@ -31,7 +31,7 @@ final class InboundStream implements Connection {
     InboundStream(
             ServerCall<Inbound, byte[]> call,
             PeerMember from,
-            PeerLinkGate gate,
+            LinkFaultInjector gate,
             PeerMetrics metrics,
             ScheduledExecutorService timer) {
         this.call = call;

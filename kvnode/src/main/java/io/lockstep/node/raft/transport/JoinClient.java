@@ -5,11 +5,11 @@ import io.grpc.ManagedChannel;
 import io.grpc.StatusRuntimeException;
 import io.grpc.netty.NettyChannelBuilder;
 import io.grpc.stub.ClientCalls;
-import io.lockstep.node.base.tls.PortTls;
+import io.lockstep.node.base.tls.PortTlsContexts;
 import io.lockstep.node.raft.PeerAddress;
 import io.lockstep.node.raft.PeerTls;
-import io.lockstep.proto.failure.Reason;
-import io.lockstep.proto.host.HostChannels;
+import io.lockstep.proto.failure.ExceptionMessages;
+import io.lockstep.proto.host.GrpcChannelBuilders;
 import io.lockstep.proto.peer.JoinReply;
 import io.lockstep.proto.peer.JoinRequest;
 import io.lockstep.proto.peer.PeerGrpc;
@@ -26,15 +26,15 @@ public final class JoinClient {
         ManagedChannel channel;
         try {
             NettyChannelBuilder builder =
-                    HostChannels.to(member.host(), member.port(), NettyChannelBuilder::forAddress);
+                    GrpcChannelBuilders.to(member.host(), member.port(), NettyChannelBuilder::forAddress);
             if (tls == null) {
                 builder.usePlaintext();
             } else {
-                builder.sslContext(PortTls.ofMembers(tls.member()).client());
+                builder.sslContext(PortTlsContexts.ofMembers(tls.member()).client());
             }
             channel = builder.build();
         } catch (IOException e) {
-            return noAnswer(member, Reason.of(e));
+            return noAnswer(member, ExceptionMessages.of(e));
         }
         try {
             return ClientCalls.blockingUnaryCall(
@@ -42,7 +42,7 @@ public final class JoinClient {
                     PeerGrpc.getJoinMethod(),
                     CallOptions.DEFAULT.withDeadlineAfter(timeout.toMillis(), TimeUnit.MILLISECONDS),
                     JoinRequest.newBuilder(request)
-                            .setProtocolVersion(Greeting.PROTOCOL_VERSION)
+                            .setProtocolVersion(Handshake.PROTOCOL_VERSION)
                             .build());
         } catch (StatusRuntimeException e) {
             Throwable cause = e.getCause() == null ? e : e.getCause();

@@ -25,7 +25,7 @@ import org.slf4j.LoggerFactory;
  * A timer opens missing streams, drops dead connections, and backs off after a refusal. Callers never wait for a
  * connection.
  */
-final class PeerLink implements LaneStream.Owner {
+final class PeerLink implements OutboundStream.Owner {
     private static final Logger LOG = LoggerFactory.getLogger(PeerLink.class);
     private static final long RETRY_MILLIS = 200;
     private static final long FIRST_REFUSED_RETRY_MILLIS = 5_000;
@@ -34,7 +34,7 @@ final class PeerLink implements LaneStream.Owner {
     private static final int MAX_DOUBLINGS = 4;
 
     private final PeerMember peer;
-    private final Greeting greeting;
+    private final Handshake handshake;
     private final RaftConfig config;
     private final PeerMetrics metrics;
     private final ScheduledExecutorService timer;
@@ -43,9 +43,9 @@ final class PeerLink implements LaneStream.Owner {
 
     private final Consumer<PeerMember> onReady;
     private final Runnable onRemoved;
-    private final AppendProgress progress = new AppendProgress();
+    private final ReplicationProgress progress = new ReplicationProgress();
     /** Guarded by this, like the fields below: the timer, event loops and callers' threads use them. */
-    private final Map<Lane, LaneStream> streams = new EnumMap<>(Lane.class);
+    private final Map<Lane, OutboundStream> streams = new EnumMap<>(Lane.class);
 
     private long nextAttemptNanos = System.nanoTime();
     private long retryMillis = RETRY_MILLIS;
@@ -66,7 +66,7 @@ final class PeerLink implements LaneStream.Owner {
 
     PeerLink(
             PeerMember peer,
-            Greeting greeting,
+            Handshake handshake,
             RaftConfig config,
             PeerMetrics metrics,
             ScheduledExecutorService timer,
@@ -75,7 +75,7 @@ final class PeerLink implements LaneStream.Owner {
             Consumer<PeerMember> onReady,
             Runnable onRemoved) {
         this.peer = peer;
-        this.greeting = greeting;
+        this.handshake = handshake;
         this.config = config;
         this.metrics = metrics;
         this.timer = timer;
@@ -103,7 +103,7 @@ final class PeerLink implements LaneStream.Owner {
         return retryMillis;
     }
 
-    AppendProgress progress() {
+    ReplicationProgress progress() {
         return progress;
     }
 
@@ -132,12 +132,12 @@ final class PeerLink implements LaneStream.Owner {
                 .allMatch(connection -> connection.lanes.stream().allMatch(this::isOpen));
     }
 
-    synchronized @Nullable LaneStream stream(Lane lane) {
+    synchronized @Nullable OutboundStream stream(Lane lane) {
         return streams.get(lane);
     }
 
-    void send(Lane lane, Message request, Pending answer) throws RemotingException {
-        LaneStream stream = stream(lane);
+    void send(Lane lane, Message request, PendingRequest answer) throws RemotingException {
+        OutboundStream stream = stream(lane);
         if (stream == null) {
             throw new RemotingException("not connected to " + peer.address().hostPort());
         }
@@ -147,13 +147,13 @@ final class PeerLink implements LaneStream.Owner {
     /** Expires overdue requests, drops dead connections and opens missing streams. Called by the timer thread. */
     void tick(long nowNanos) {
         followGate();
-        List<LaneStream> open;
+        List<OutboundStream> open;
         synchronized (this) {
             open = List.copyOf(streams.values());
         }
         int expired = 0;
         long heardNanos = Long.MIN_VALUE;
-        for (LaneStream stream : open) {
+        for (OutboundStream stream : open) {
             expired += stream.expire(nowNanos);
             heardNanos = heardNanos == Long.MIN_VALUE || stream.heardNanos() - heardNanos > 0
                     ? stream.heardNanos()
@@ -220,12 +220,12 @@ final class PeerLink implements LaneStream.Owner {
                 || connection.lanes.stream()
                         .map(streams::get)
                         .anyMatch(stream -> stream != null
-                                && stream.isGreeting()
+                                && stream.isHandshaking()
                                 && nowNanos - stream.openedNanos() > connection.timeoutNanos());
     }
 
     private synchronized void openMissing(long nowNanos) {
-        if (closed || cut || !greeting.isReady()) {
+        if (closed || cut || !handshake.isReady()) {
             return;
         }
         boolean due = nowNanos - nextAttemptNanos >= 0;
@@ -264,7 +264,7 @@ final class PeerLink implements LaneStream.Owner {
     private void openStreams(ManagedChannel current, List<Lane> lanes) {
         for (Lane lane : lanes) {
             if (!streams.containsKey(lane)) {
-                LaneStream stream = new LaneStream(current, greeting.to(peer, lane), config, this);
+                OutboundStream stream = new OutboundStream(current, handshake.helloTo(peer, lane), config, this);
                 // A stream that has already failed must not be added, because nothing would remove it.
                 if (!stream.isEnded()) {
                     streams.put(lane, stream);
@@ -274,7 +274,7 @@ final class PeerLink implements LaneStream.Owner {
     }
 
     /** Makes the next tick try to connect, unless the peer has refused this member. */
-    synchronized void hurry() {
+    synchronized void connectSoon() {
         if (retryMillis < FIRST_REFUSED_RETRY_MILLIS) {
             nextAttemptNanos = System.nanoTime();
         }
@@ -305,11 +305,11 @@ final class PeerLink implements LaneStream.Owner {
 
     @Override
     public @Nullable String objection(Testimony testimony) {
-        return greeting.objection(peer, testimony);
+        return handshake.objection(peer, testimony);
     }
 
     @Override
-    public void accepted(LaneStream stream) {
+    public void accepted(OutboundStream stream) {
         synchronized (this) {
             retryMillis = RETRY_MILLIS;
             if (ready || !isUsable()) {
@@ -325,7 +325,7 @@ final class PeerLink implements LaneStream.Owner {
     }
 
     @Override
-    public void ended(LaneStream stream, @Nullable String refusal, Status status) {
+    public void ended(OutboundStream stream, @Nullable String refusal, Status status) {
         synchronized (this) {
             streams.values().remove(stream);
             ready = ready && isUsable();
@@ -363,7 +363,7 @@ final class PeerLink implements LaneStream.Owner {
     }
 
     private boolean isOpen(Lane lane) {
-        LaneStream stream = streams.get(lane);
+        OutboundStream stream = streams.get(lane);
         return stream != null && stream.isOpen();
     }
 

@@ -8,8 +8,8 @@ import io.grpc.Status;
 import io.grpc.netty.NettyServerBuilder;
 import io.grpc.stub.ServerCalls;
 import io.lockstep.node.base.loops.EventLoops;
-import io.lockstep.node.base.tls.PortTls;
-import io.lockstep.node.raft.PeerLinkGate;
+import io.lockstep.node.base.tls.PortTlsContexts;
+import io.lockstep.node.raft.LinkFaultInjector;
 import io.lockstep.node.raft.PeerMember;
 import io.lockstep.node.raft.PeerMetrics;
 import io.lockstep.node.raft.RaftConfig;
@@ -33,7 +33,7 @@ import org.slf4j.LoggerFactory;
 /** The listening side of the peer port: checks the handshake of each stream, and passes on the requests after it. */
 final class PeerServer implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(PeerServer.class);
-    private static final long GREETING_SECONDS = 5;
+    private static final long HANDSHAKE_SECONDS = 5;
     private static final int MAX_REMEMBERED_REFUSALS = 1_000;
 
     /** Receives the requests, on an event loop. Must not block and must not throw. */
@@ -43,32 +43,32 @@ final class PeerServer implements AutoCloseable {
         PeerMetrics metricsOf(PeerMember peer);
     }
 
-    private final Greeting greeting;
-    private final Roster roster;
+    private final Handshake handshake;
+    private final PeerAllowlist allowlist;
 
     /** The accepted streams. Event loops add and remove them; the timer drops those of removed members. */
-    private final Set<InboundStream> greeted = ConcurrentHashMap.newKeySet();
+    private final Set<InboundStream> acceptedStreams = ConcurrentHashMap.newKeySet();
 
-    private final JoinDesk joins;
+    private final JoinHandler joins;
     private final Requests requests;
     private final ScheduledExecutorService timer;
     private final List<Server> servers = new ArrayList<>();
-    private final PeerLinkGate gate;
+    private final LinkFaultInjector gate;
     /** The refusals logged so far, so that a retry does not log the same line again. Written by event loops. */
     private final Set<String> loggedRefusals = ConcurrentHashMap.newKeySet();
 
     PeerServer(
             RaftConfig config,
-            Greeting greeting,
-            Roster roster,
-            JoinDesk joins,
-            @Nullable PortTls tls,
+            Handshake handshake,
+            PeerAllowlist allowlist,
+            JoinHandler joins,
+            @Nullable PortTlsContexts tls,
             EventLoops loops,
             ScheduledExecutorService timer,
             Requests requests)
             throws IOException {
-        this.greeting = greeting;
-        this.roster = roster;
+        this.handshake = handshake;
+        this.allowlist = allowlist;
         this.joins = joins;
         this.requests = requests;
         this.timer = timer;
@@ -99,9 +99,10 @@ final class PeerServer implements AutoCloseable {
                 .start();
     }
 
-    private static NettyServerBuilder builder(RaftConfig config, RaftConfig.Listener listener, @Nullable PortTls tls) {
+    private static NettyServerBuilder builder(
+            RaftConfig config, RaftConfig.Listener listener, @Nullable PortTlsContexts tls) {
         if (tls != null && PeerTransport.isTlsOptional(config)) {
-            return NettyServerBuilder.forAddress(listener.address(), TlsOrPlain.credentials(tls.server()));
+            return NettyServerBuilder.forAddress(listener.address(), OptionalTlsNegotiator.credentials(tls.server()));
         }
         NettyServerBuilder builder = NettyServerBuilder.forAddress(listener.address());
         return listener.tls() ? builder.sslContext(Objects.requireNonNull(tls).server()) : builder;
@@ -112,7 +113,7 @@ final class PeerServer implements AutoCloseable {
         call.request(1);
         StreamListener stream = new StreamListener(call);
         try {
-            var unused = timer.schedule(stream::endIfSilent, GREETING_SECONDS, TimeUnit.SECONDS);
+            var unused = timer.schedule(stream::endIfSilent, HANDSHAKE_SECONDS, TimeUnit.SECONDS);
         } catch (RejectedExecutionException stopping) {
             stream.end(Status.UNAVAILABLE.withDescription("the member stops"));
         }
@@ -120,13 +121,13 @@ final class PeerServer implements AutoCloseable {
     }
 
     /** Ends the streams of members that were removed. */
-    void dropStrangers() {
-        greeted.forEach(this::dropStranger);
+    void dropRemovedMembers() {
+        acceptedStreams.forEach(this::dropIfRemoved);
     }
 
-    private void dropStranger(InboundStream stream) {
-        if (!roster.find(stream.from().memberId()).equals(Optional.of(stream.from()))) {
-            greeted.remove(stream);
+    private void dropIfRemoved(InboundStream stream) {
+        if (!allowlist.find(stream.from().memberId()).equals(Optional.of(stream.from()))) {
+            acceptedStreams.remove(stream);
             stream.close(Status.FAILED_PRECONDITION.withDescription("not a member any more"));
         }
     }
@@ -192,23 +193,23 @@ final class PeerServer implements AutoCloseable {
             if (!gate.isOpen(hello.getFromMember())) {
                 return; // a simulated partition drops the handshake
             }
-            String refusal = greeting.refusal(hello);
-            if (Greeting.NOT_YET.equals(refusal)) {
+            String refusal = handshake.refusal(hello);
+            if (Handshake.NOT_YET.equals(refusal)) {
                 end(Status.UNAVAILABLE.withDescription(refusal));
             } else if (refusal == null) {
-                PeerMember from = roster.find(hello.getFromMember()).orElse(null);
+                PeerMember from = allowlist.find(hello.getFromMember()).orElse(null);
                 if (from == null) {
                     end(Status.FAILED_PRECONDITION.withDescription("not a member any more"));
                     return;
                 }
-                call.sendMessage(FrameCodec.encode(0, greeting.accept(hello)));
+                call.sendMessage(FrameCodec.encode(0, handshake.accept(hello)));
                 InboundStream accepted = new InboundStream(call, from, gate, requests.metricsOf(from), timer);
                 stream = accepted;
-                greeted.add(accepted);
-                dropStranger(accepted); // the timer missed this stream if its member was just removed
+                acceptedStreams.add(accepted);
+                dropIfRemoved(accepted); // the timer missed this stream if its member was just removed
             } else {
                 logRefusal("refused a stream of member " + Long.toHexString(hello.getFromMember()) + ": " + refusal);
-                call.sendMessage(FrameCodec.encode(0, greeting.refuse(hello, refusal)));
+                call.sendMessage(FrameCodec.encode(0, handshake.refuse(hello, refusal)));
                 end(Status.OK);
             }
         }
@@ -245,7 +246,7 @@ final class PeerServer implements AutoCloseable {
         private void forget() {
             InboundStream open = stream;
             if (open != null) {
-                greeted.remove(open);
+                acceptedStreams.remove(open);
             }
         }
     }

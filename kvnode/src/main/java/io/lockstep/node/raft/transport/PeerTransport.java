@@ -6,7 +6,7 @@ import io.grpc.ManagedChannel;
 import io.grpc.netty.NettyChannelBuilder;
 import io.lockstep.node.base.loops.DaemonThreads;
 import io.lockstep.node.base.loops.EventLoops;
-import io.lockstep.node.base.tls.PortTls;
+import io.lockstep.node.base.tls.PortTlsContexts;
 import io.lockstep.node.raft.GroupMembers;
 import io.lockstep.node.raft.PeerMember;
 import io.lockstep.node.raft.PeerMetrics;
@@ -15,7 +15,7 @@ import io.lockstep.node.raft.RaftConfig;
 import io.lockstep.node.raft.RaftMetrics;
 import io.lockstep.node.raft.RaftStartException;
 import io.lockstep.node.raft.transport.FrameCodec.Inbound;
-import io.lockstep.proto.host.HostChannels;
+import io.lockstep.proto.host.GrpcChannelBuilders;
 import io.lockstep.proto.peer.Call;
 import io.lockstep.proto.peer.JoinReply;
 import io.lockstep.proto.peer.JoinRequest;
@@ -70,10 +70,10 @@ public final class PeerTransport implements AutoCloseable {
 
     private final RaftConfig config;
     private final RaftMetrics metrics;
-    private final Roster roster;
-    private final Greeting greeting;
-    private final JoinDesk joins = new JoinDesk();
-    private final Abstention abstention = new Abstention();
+    private final PeerAllowlist allowlist;
+    private final Handshake handshake;
+    private final JoinHandler joins = new JoinHandler();
+    private final StalledMemberFilter stallFilter = new StalledMemberFilter();
     /** Written by the timer and, before it runs, by the starting thread. Read by all sending threads. */
     private final Map<String, PeerLink> linksByAddress = new ConcurrentHashMap<>();
 
@@ -86,7 +86,7 @@ public final class PeerTransport implements AutoCloseable {
 
     private final ScheduledExecutorService timer;
     private final ThreadPoolExecutor workers;
-    private final @Nullable PortTls tls;
+    private final @Nullable PortTlsContexts tls;
     private final PeerServer server;
     private final CallRouter calls;
     private final CallRouter clientCalls;
@@ -98,7 +98,7 @@ public final class PeerTransport implements AutoCloseable {
      * The highest commit index sent to any peer. Written by the apply thread and by the threads that send entries, read
      * by each round of linearizable reads.
      */
-    private final AtomicLong toldCommitted = new AtomicLong();
+    private final AtomicLong sentCommitIndex = new AtomicLong();
     /** Written once by the thread that starts JRaft, read by event loops. */
     private volatile @Nullable RaftService raftRequests;
     /** Written once at the start, read by event loops. */
@@ -114,16 +114,16 @@ public final class PeerTransport implements AutoCloseable {
      */
     public static PeerTransport start(RaftConfig config, Predicate<PeerMember> guests, EventLoops clientLoops)
             throws RaftStartException {
-        return start(config, new Checks(guests, Witness.NONE), clientLoops, RaftMetrics.NONE);
+        return start(config, new Checks(guests, HandshakeVerifier.NONE), clientLoops, RaftMetrics.NONE);
     }
 
     /** The checks of a handshake that need more than the member list. */
-    public record Checks(Predicate<PeerMember> guests, Witness witness) {}
+    public record Checks(Predicate<PeerMember> guests, HandshakeVerifier verifier) {}
 
     /** Opens the port, starts to connect to the peers, and records metrics of the traffic with each of them. */
     public static PeerTransport start(RaftConfig config, Checks checks, EventLoops clientLoops, RaftMetrics metrics)
             throws RaftStartException {
-        PortTls tls = tls(config);
+        PortTlsContexts tls = tls(config);
         try {
             return new PeerTransport(config, checks, clientLoops, tls, metrics);
         } catch (IOException | RuntimeException e) {
@@ -138,10 +138,10 @@ public final class PeerTransport implements AutoCloseable {
         }
     }
 
-    private static @Nullable PortTls tls(RaftConfig config) throws RaftStartException {
+    private static @Nullable PortTlsContexts tls(RaftConfig config) throws RaftStartException {
         PeerTls files = config.port().tls().orElse(null);
         try {
-            return files == null ? null : PortTls.ofMembers(files.member());
+            return files == null ? null : PortTlsContexts.ofMembers(files.member());
         } catch (IOException e) {
             throw new RaftStartException(String.valueOf(e.getMessage()), e);
         }
@@ -152,7 +152,11 @@ public final class PeerTransport implements AutoCloseable {
     }
 
     private PeerTransport(
-            RaftConfig config, Checks checks, EventLoops clientLoops, @Nullable PortTls tls, RaftMetrics metrics)
+            RaftConfig config,
+            Checks checks,
+            EventLoops clientLoops,
+            @Nullable PortTlsContexts tls,
+            RaftMetrics metrics)
             throws IOException {
         this.metrics = metrics;
         this.config = config;
@@ -171,21 +175,21 @@ public final class PeerTransport implements AutoCloseable {
         this.calls = new CallRouter(this);
         this.clientCalls = calls.on(Lane.CLIENTS);
         this.loops = new EventLoops(EVENT_LOOPS, name);
-        this.roster = new Roster(config.me(), config.cluster().members());
-        this.greeting = new Greeting(config, roster, checks.guests(), checks.witness());
+        this.allowlist = new PeerAllowlist(config.me(), config.cluster().members());
+        this.handshake = new Handshake(config, allowlist, checks.guests(), checks.verifier());
         try {
-            this.server = new PeerServer(config, greeting, roster, joins, tls, loops, timer, new Requests());
+            this.server = new PeerServer(config, handshake, allowlist, joins, tls, loops, timer, new Requests());
         } catch (IOException | RuntimeException e) {
             stopThreads();
             throw e;
         }
-        relink(roster.members());
+        relink(allowlist.members());
         timer.execute(this::tick);
     }
 
     /** Replaces the member list. The next tick updates the links and ends the streams of removed members. */
     public void update(GroupMembers members) {
-        roster.update(members);
+        allowlist.update(members);
     }
 
     /** Makes the links match the member list. Called once by the starting thread, then by the timer thread. */
@@ -203,7 +207,7 @@ public final class PeerTransport implements AutoCloseable {
             if (member.memberId() != config.me().memberId() && !linksByMember.containsKey(member.memberId())) {
                 PeerLink link = new PeerLink(
                         member,
-                        greeting,
+                        handshake,
                         config,
                         metrics.of(member),
                         timer,
@@ -215,7 +219,7 @@ public final class PeerTransport implements AutoCloseable {
                 linksByMember.put(member.memberId(), link);
             }
         }
-        server.dropStrangers();
+        server.dropRemovedMembers();
     }
 
     /** Sets the listener for a peer's report that this member was removed. It runs on an event loop, once or more. */
@@ -255,8 +259,8 @@ public final class PeerTransport implements AutoCloseable {
 
     /** Returns the calling thread's event loop; null if the thread is not an event loop of this port. */
     @Nullable
-    Executor loopHere() {
-        return loops.here();
+    Executor currentEventLoop() {
+        return loops.current();
     }
 
     /** Adds a listener that runs on a worker thread whenever a peer becomes reachable. */
@@ -265,8 +269,8 @@ public final class PeerTransport implements AutoCloseable {
     }
 
     /** Records a commit index. Call it before the index is sent to another member. */
-    public void tellsCommitted(long index) {
-        toldCommitted.accumulateAndGet(index, Math::max);
+    public void recordSentCommitIndex(long index) {
+        sentCommitIndex.accumulateAndGet(index, Math::max);
     }
 
     /**
@@ -274,12 +278,12 @@ public final class PeerTransport implements AutoCloseable {
      * applied or acknowledged a newer one. JRaft can't supply this index: it only knows the entries that this member's
      * apply thread has reached, and others may be ahead of that.
      */
-    public long toldCommitted() {
-        return toldCommitted.get();
+    public long sentCommitIndex() {
+        return sentCommitIndex.get();
     }
 
-    public Abstention abstention() {
-        return abstention;
+    public StalledMemberFilter stallFilter() {
+        return stallFilter;
     }
 
     /** Threads for work that may block. */
@@ -303,7 +307,7 @@ public final class PeerTransport implements AutoCloseable {
     }
 
     /** Returns the progress of replication to the given member; empty for this member, or one without a link. */
-    public Optional<AppendProgress> progress(long memberId) {
+    public Optional<ReplicationProgress> progress(long memberId) {
         return Optional.ofNullable(linksByMember.get(memberId)).map(PeerLink::progress);
     }
 
@@ -313,7 +317,7 @@ public final class PeerTransport implements AutoCloseable {
         return linksByAddress.get(endpoint);
     }
 
-    void send(long memberId, Lane lane, Message request, Pending answer) throws RemotingException {
+    void send(long memberId, Lane lane, Message request, PendingRequest answer) throws RemotingException {
         PeerLink link = linksByMember.get(memberId);
         if (link == null) {
             throw new RemotingException("no such member: " + Long.toHexString(memberId));
@@ -323,7 +327,7 @@ public final class PeerTransport implements AutoCloseable {
 
     void notify(long memberId, Lane lane, Message notice) {
         PeerLink link = linksByMember.get(memberId);
-        LaneStream stream = link == null ? null : link.stream(lane);
+        OutboundStream stream = link == null ? null : link.stream(lane);
         if (stream != null) {
             stream.notify(notice);
         }
@@ -340,7 +344,7 @@ public final class PeerTransport implements AutoCloseable {
 
     private void lookAfterLinks() {
         long now = System.nanoTime();
-        GroupMembers members = roster.members();
+        GroupMembers members = allowlist.members();
         if (!members.equals(linked)) {
             relink(members);
         }
@@ -362,7 +366,7 @@ public final class PeerTransport implements AutoCloseable {
 
     private ManagedChannel newChannel(PeerMember peer, EventLoops on, boolean plain) {
         NettyChannelBuilder builder =
-                HostChannels.to(peer.address().host(), peer.address().port(), NettyChannelBuilder::forAddress);
+                GrpcChannelBuilders.to(peer.address().host(), peer.address().port(), NettyChannelBuilder::forAddress);
         if (tls == null || plain) {
             builder.usePlaintext();
         } else {
@@ -415,9 +419,9 @@ public final class PeerTransport implements AutoCloseable {
             }
             RaftService requests = raftRequests;
             if (requests == null) {
-                stream.answer(frame.id(), RaftRequests.error("the member is not ready yet"));
-            } else if (abstention.refuses(frame.message())) {
-                stream.answer(frame.id(), RaftRequests.error("the member is stalled"));
+                stream.answer(frame.id(), RaftRequestDispatcher.error("the member is not ready yet"));
+            } else if (stallFilter.refuses(frame.message())) {
+                stream.answer(frame.id(), RaftRequestDispatcher.error("the member is stalled"));
             } else {
                 requests.serve(stream, frame);
             }

@@ -65,7 +65,7 @@ final class RaftRpcClient implements RpcClient {
         }
         boolean usable = link.isUsable();
         if (!usable && createIfAbsent) {
-            link.hurry();
+            link.connectSoon();
         }
         return usable;
     }
@@ -104,24 +104,24 @@ final class RaftRpcClient implements RpcClient {
             throw new RemotingException("no member at " + endpoint);
         }
         Message message = (Message) request;
-        if (Objects.requireNonNull(transport).abstention().withholds(message)) {
+        if (Objects.requireNonNull(transport).stallFilter().withholds(message)) {
             throw new RemotingException("this member is stalled");
         }
         Lane lane = Lane.CONTROL;
         Executor executor = callback.executor();
-        Pending.Callback done = callback::complete;
+        PendingRequest.Callback done = callback::complete;
         if (message instanceof RpcRequests.AppendEntriesRequest append) {
-            Objects.requireNonNull(transport).tellsCommitted(append.getCommittedIndex());
-            boolean heartbeat = RaftRequests.isHeartbeat(append);
+            Objects.requireNonNull(transport).recordSentCommitIndex(append.getCommittedIndex());
+            boolean heartbeat = RaftRequestDispatcher.isHeartbeat(append);
             done = offLoopIfDeposed(
                     done, append.getTerm(), Objects.requireNonNull(transport).workers());
             done = heartbeat ? timed(done, link.metrics()) : done;
             lane = heartbeat ? Lane.CONTROL : Lane.APPEND;
-            executor = heartbeat || RaftRequests.isSmall(append)
+            executor = heartbeat || RaftRequestDispatcher.isSmall(append)
                     ? Objects.requireNonNull(transport).firstLoop()
                     : executor;
         }
-        Pending answer = new Pending(
+        PendingRequest answer = new PendingRequest(
                 timeoutMillis,
                 executor == null ? Runnable::run : executor,
                 link.progress().observe(message, done));
@@ -134,7 +134,8 @@ final class RaftRpcClient implements RpcClient {
     }
 
     /** JRaft syncs a newer term on the thread that passes it the response. */
-    private static Pending.Callback offLoopIfDeposed(Pending.Callback callback, long term, Executor workers) {
+    private static PendingRequest.Callback offLoopIfDeposed(
+            PendingRequest.Callback callback, long term, Executor workers) {
         return (answer, error) -> {
             if (answer instanceof RpcRequests.AppendEntriesResponse response && response.getTerm() > term) {
                 try {
@@ -148,7 +149,7 @@ final class RaftRpcClient implements RpcClient {
         };
     }
 
-    private static Pending.Callback timed(Pending.Callback callback, PeerMetrics metrics) {
+    private static PendingRequest.Callback timed(PendingRequest.Callback callback, PeerMetrics metrics) {
         long sentNanos = System.nanoTime();
         return (answer, error) -> {
             if (answer != null) {

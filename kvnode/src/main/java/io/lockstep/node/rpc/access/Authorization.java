@@ -7,15 +7,15 @@ import io.lockstep.node.error.KvError;
 import io.lockstep.node.error.KvException;
 import io.lockstep.node.rpc.AccessRule;
 import io.lockstep.node.rpc.NodeServices;
-import io.lockstep.node.rpc.Rpc;
+import io.lockstep.node.rpc.ReadViewProvider;
 import io.lockstep.node.rpc.RpcCall;
+import io.lockstep.node.rpc.RpcDefinition;
 import io.lockstep.node.rpc.StreamRpc;
 import io.lockstep.node.rpc.UnaryRpc;
-import io.lockstep.node.rpc.Views;
 import io.lockstep.node.serve.read.ReadBarrier;
-import io.lockstep.node.state.apply.CommandAccess;
-import io.lockstep.node.state.auth.Asker;
+import io.lockstep.node.state.apply.CommandAuthorizer;
 import io.lockstep.node.state.auth.Permissions;
+import io.lockstep.node.state.auth.Principal;
 import io.lockstep.node.state.mvcc.ReadView;
 import io.lockstep.proto.log.Command;
 import java.util.Optional;
@@ -26,14 +26,14 @@ import java.util.function.Supplier;
 
 /**
  * Enforces permissions on the client port (invariant I10). Each method has an {@link AccessRule}, and
- * {@link CallerAccess} checks a caller against it. There are three checks, because the facts become known at different
+ * {@link CallerPermissionCheck} checks a caller against it. There are three checks, because the facts become known at different
  * times:
  *
  * <ul>
  *   <li>when a call starts ({@link #admit}): whether the caller is a user, or root;
- *   <li>when a read has its view ({@link #judge}): whether the caller may read the keys;
- *   <li>before a command goes into the log ({@link #sign}): whether the caller may send it. The apply thread makes the
- *       final decision, by the same rules ({@link CommandAccess}).
+ *   <li>when a read has its view ({@link #checkRead}): whether the caller may read the keys;
+ *   <li>before a command goes into the log ({@link #authorizeCommand}): whether the caller may send it. The apply thread makes the
+ *       final decision, by the same rules ({@link CommandAuthorizer}).
  * </ul>
  *
  * <p>This member may lag behind: the user, the token or the permission may be newer than its state. So it rejects a
@@ -45,22 +45,22 @@ public final class Authorization {
 
     private static final ByteString FIRST_KEY = ByteString.copyFrom(new byte[1]);
 
-    private final Views views;
+    private final ReadViewProvider views;
     private final ReadBarrier gate;
-    private final CallerAccess access;
+    private final CallerPermissionCheck access;
 
     public Authorization(NodeServices services) {
         this.views = services.views();
         this.gate = services.readGate();
-        this.access = new CallerAccess(services.logIns());
+        this.access = new CallerPermissionCheck(services.authentication());
     }
 
     /** Returns a copy of the method's definition whose handler first checks the access rule. */
-    public Rpc guard(Rpc rpc) {
+    public RpcDefinition guard(RpcDefinition rpc) {
         return rpc instanceof UnaryRpc<?, ?> unary ? guardUnary(unary) : guardStream((StreamRpc<?, ?>) rpc);
     }
 
-    private <Q extends Message, R> Rpc guardUnary(UnaryRpc<Q, R> rpc) {
+    private <Q extends Message, R> RpcDefinition guardUnary(UnaryRpc<Q, R> rpc) {
         return new UnaryRpc<>(
                 rpc.method(),
                 rpc.access(),
@@ -69,27 +69,27 @@ public final class Authorization {
                 rpc.mayAnswerInPieces());
     }
 
-    private <Q extends Message, R extends Message> Rpc guardStream(StreamRpc<Q, R> rpc) {
+    private <Q extends Message, R extends Message> RpcDefinition guardStream(StreamRpc<Q, R> rpc) {
         return new StreamRpc<>(rpc.method(), rpc.access(), rpc.json(), rpc.maxOpenRequests(), call -> {
-            call.opened().asks(rpc.access(), null);
+            call.opened().setRequest(rpc.access(), null);
             return new AuthorizedListener<>(rpc.access(), rpc.handler().open(call), call, this);
         });
     }
 
     private <Q extends Message, R> CompletableFuture<R> admit(UnaryRpc<Q, R> rpc, Q request, RpcCall call) {
         AccessRule rule = rpc.access().forRequest(request);
-        call.asks(rule, request);
+        call.setRequest(rule, request);
         return rule.needsOnlyCaller() ? admitCaller(call, () -> rpc.handle(request, call)) : rpc.handle(request, call);
     }
 
     /** Serves an operator's request that is not a method of the API. The caller must be root. */
     public <R> CompletableFuture<R> admitOperator(RpcCall call, Supplier<CompletableFuture<R>> work) {
-        call.asks(AccessRule.ROOT, null);
+        call.setRequest(AccessRule.ROOT, null);
         return admitCaller(call, work);
     }
 
     private <R> CompletableFuture<R> admitCaller(RpcCall call, Supplier<CompletableFuture<R>> work) {
-        return caughtUp(call, () -> {
+        return retryAfterCatchUp(call, () -> {
                     inView(view -> access.check(call, view));
                     return CompletableFuture.<Void>completedFuture(null);
                 })
@@ -99,11 +99,11 @@ public final class Authorization {
     /**
      * Checks a request of a stream against this member's newest permissions, without waiting to catch up.
      *
-     * @throws KvException.Rejected the same errors as {@link #judge}
+     * @throws KvException.Rejected the same errors as {@link #checkRead}
      */
     void admitInStream(AccessRule ofMethod, Message request, RpcCall opened) {
         AccessRule rule = ofMethod.forRequest(request);
-        opened.asks(rule, request);
+        opened.setRequest(rule, request);
         if (rule.needsOnlyCaller()) {
             inView(view -> access.check(opened, view));
         }
@@ -114,7 +114,7 @@ public final class Authorization {
      *
      * @throws KvException.Rejected USER_EMPTY, INVALID_AUTH_TOKEN, AUTH_OLD_REVISION or PERMISSION_DENIED
      */
-    public void judge(RpcCall call, ReadView view) {
+    public void checkRead(RpcCall call, ReadView view) {
         access.check(call, view);
     }
 
@@ -122,7 +122,7 @@ public final class Authorization {
      * Checks that the caller may watch these keys, against this member's newest permissions. Revoking the permission
      * later does not end the watch. An empty key stands for the lowest key.
      *
-     * @throws KvException.Rejected the same errors as {@link #judge}
+     * @throws KvException.Rejected the same errors as {@link #checkRead}
      */
     public void watch(RpcCall call, WatchCreateRequest create) {
         read(call, create.getKey().isEmpty() ? FIRST_KEY : create.getKey(), create.getRangeEnd());
@@ -131,17 +131,17 @@ public final class Authorization {
     /**
      * Checks that the caller may read these keys, against this member's newest permissions.
      *
-     * @throws KvException.Rejected the same errors as {@link #judge}
+     * @throws KvException.Rejected the same errors as {@link #checkRead}
      */
     public void read(RpcCall call, ByteString key, ByteString rangeEnd) {
         inView(view -> access.keys(call, view).requireRead(key, rangeEnd));
     }
 
-    /** Whether a caller that has passed {@link #judge} with this view may read all keys with the prefix. */
+    /** Whether a caller that has passed {@link #checkRead} with this view may read all keys with the prefix. */
     public boolean mayReadPrefix(RpcCall call, ReadView view, ByteString prefix) {
         try {
             if (view.permissions().enabled()) {
-                CallerAccess.requirePrefix(access.keys(call, view), prefix);
+                CallerPermissionCheck.requirePrefix(access.keys(call, view), prefix);
             }
             return true;
         } catch (KvException.Rejected denied) {
@@ -149,19 +149,19 @@ public final class Authorization {
         }
     }
 
-    /** Whether a caller that has passed {@link #judge} with this view may do everything. */
+    /** Whether a caller that has passed {@link #checkRead} with this view may do everything. */
     public boolean isRoot(RpcCall call, ReadView view) {
         Permissions permissions = view.permissions();
-        return !permissions.enabled() || permissions.isRoot(access.asker(call, permissions));
+        return !permissions.enabled() || permissions.isRoot(access.principal(call, permissions));
     }
 
     /**
      * Checks that the caller may keep the lease alive. As in etcd, that takes the same permission as revoking it. Fails
-     * with the same errors as {@link #judge}.
+     * with the same errors as {@link #checkRead}.
      */
     public CompletableFuture<Void> renew(RpcCall call, long lease) {
         try {
-            return caughtUp(call, () -> {
+            return retryAfterCatchUp(call, () -> {
                 inView(view -> access.keys(call, view).requireLease(lease));
                 return CompletableFuture.completedFuture(null);
             });
@@ -171,18 +171,18 @@ public final class Authorization {
     }
 
     /**
-     * Records the calling user in the command. Fails with the same errors as {@link #judge} if the user may not send
+     * Records the calling user in the command. Fails with the same errors as {@link #checkRead} if the user may not send
      * it, so that such a command takes no space in the log and raises no alarm.
      */
-    public CompletableFuture<Command.Builder> sign(Command.Builder command, RpcCall call) {
+    public CompletableFuture<Command.Builder> authorizeCommand(Command.Builder command, RpcCall call) {
         if (call.rule() == AccessRule.OPEN) {
             return CompletableFuture.completedFuture(command);
         }
-        return caughtUp(call, () -> {
+        return retryAfterCatchUp(call, () -> {
             inView(view -> {
-                Asker asker = access.asker(call, view.permissions());
-                command.setUser(asker.user()).setAuthRevision(asker.authRevision());
-                CommandAccess.check(command, view.permissions(), CallerAccess.leaseKeys(view));
+                Principal principal = access.principal(call, view.permissions());
+                command.setUser(principal.user()).setAuthRevision(principal.authRevision());
+                CommandAuthorizer.check(command, view.permissions(), CallerPermissionCheck.leaseKeys(view));
             });
             return CompletableFuture.completedFuture(command);
         });
@@ -193,7 +193,7 @@ public final class Authorization {
         try (ReadView view = views.acquire()) {
             return Optional.of(
                     view.permissions().enabled()
-                            ? access.asker(call, view.permissions()).user()
+                            ? access.principal(call, view.permissions()).user()
                             : "");
         } catch (KvException.Rejected unknown) {
             return Optional.empty();
@@ -214,8 +214,8 @@ public final class Authorization {
         }
     }
 
-    private <R> CompletableFuture<R> caughtUp(RpcCall call, Supplier<CompletableFuture<R>> attempt) {
-        return caughtUp(call, attempt, attempt);
+    private <R> CompletableFuture<R> retryAfterCatchUp(RpcCall call, Supplier<CompletableFuture<R>> attempt) {
+        return retryAfterCatchUp(call, attempt, attempt);
     }
 
     /**
@@ -224,7 +224,7 @@ public final class Authorization {
      *
      * @param again the second attempt; runs on the thread that ends the wait
      */
-    public <R> CompletableFuture<R> caughtUp(
+    public <R> CompletableFuture<R> retryAfterCatchUp(
             RpcCall call, Supplier<CompletableFuture<R>> attempt, Supplier<CompletableFuture<R>> again) {
         try {
             return attempt.get();
@@ -234,7 +234,7 @@ public final class Authorization {
                 throw rejected;
             }
             CompletableFuture<?> open = gate.awaitCluster(call.deadlineNanos());
-            call.follow(open);
+            call.propagateCancellationTo(open);
             return open.exceptionally(noLeader -> {
                         throw rejected;
                     })

@@ -30,12 +30,12 @@ import io.lockstep.node.error.KvException;
 import io.lockstep.node.rpc.AccessRule;
 import io.lockstep.node.rpc.JsonPaths;
 import io.lockstep.node.rpc.NodeServices;
-import io.lockstep.node.rpc.Rpc;
 import io.lockstep.node.rpc.RpcCall;
+import io.lockstep.node.rpc.RpcDefinition;
 import io.lockstep.node.rpc.UnaryRpc;
-import io.lockstep.node.rpc.auth.Passwords;
-import io.lockstep.node.rpc.kv.AckedWrites;
-import io.lockstep.node.rpc.kv.Reads;
+import io.lockstep.node.rpc.auth.PasswordHasher;
+import io.lockstep.node.rpc.kv.AckLevelWriter;
+import io.lockstep.node.rpc.kv.ReadExecutor;
 import io.lockstep.node.state.auth.Permissions;
 import io.lockstep.node.state.auth.RoleCommands;
 import io.lockstep.node.state.mvcc.ReadView;
@@ -49,19 +49,19 @@ import org.jspecify.annotations.Nullable;
 
 /** Serves the calls for users, roles and permissions. Passwords are hashed here, so only hashes reach the log. */
 public final class AuthService {
-    private final Reads reads;
-    private final AckedWrites writes;
-    private final Passwords passwords;
-    private final Authenticating authenticating;
+    private final ReadExecutor reads;
+    private final AckLevelWriter writes;
+    private final PasswordHasher passwords;
+    private final AuthenticateHandler authenticateHandler;
 
-    public AuthService(NodeServices services, Reads reads, AckedWrites writes) {
+    public AuthService(NodeServices services, ReadExecutor reads, AckLevelWriter writes) {
         this.reads = reads;
         this.writes = writes;
-        this.passwords = services.logIns().passwords();
-        this.authenticating = new Authenticating(services.logIns(), reads, writes);
+        this.passwords = services.authentication().passwords();
+        this.authenticateHandler = new AuthenticateHandler(services.authentication(), reads, writes);
     }
 
-    public List<Rpc> rpcs() {
+    public List<RpcDefinition> rpcs() {
         return List.of(
                 writing(AuthGrpc.getAuthEnableMethod(), ROOT, json("auth/enable"), Command.Builder::setAuthEnable),
                 writing(AuthGrpc.getAuthDisableMethod(), ROOT, json("auth/disable"), Command.Builder::setAuthDisable),
@@ -76,7 +76,7 @@ public final class AuthService {
                         AuthGrpc.getAuthenticateMethod(),
                         OPEN,
                         json("auth/authenticate"),
-                        authenticating::authenticate),
+                        authenticateHandler::authenticate),
                 new UnaryRpc<>(AuthGrpc.getUserAddMethod(), ROOT, json("auth/user/add"), this::userAdd),
                 new UnaryRpc<>(
                         AuthGrpc.getUserGetMethod(),
@@ -137,7 +137,7 @@ public final class AuthService {
     }
 
     /** Returns the response with its header set. All responses of this service have a field named {@code header}. */
-    private static <R extends Message> R withHeader(AckedWrites.Done done) {
+    private static <R extends Message> R withHeader(AckLevelWriter.AckedWrite done) {
         Message.Builder response = Objects.requireNonNull(done.response()).toBuilder();
         response.setField(response.getDescriptorForType().findFieldByName("header"), done.header());
         @SuppressWarnings("unchecked") // Each command has one response type.
@@ -148,7 +148,7 @@ public final class AuthService {
     private <R> CompletableFuture<R> read(RpcCall call, BiFunction<Permissions, ResponseHeader, R> body) {
         return reads.ofCluster(
                 call,
-                Reads.Cost.POINT,
+                ReadExecutor.Cost.POINT,
                 (ReadView view, ResponseHeader header) -> body.apply(view.permissions(), header));
     }
 
@@ -188,7 +188,7 @@ public final class AuthService {
             return next.apply("");
         }
         CompletableFuture<String> hash = passwords.hash(password, call.deadlineNanos());
-        call.follow(hash);
+        call.propagateCancellationTo(hash);
         return hash.thenCompose(next);
     }
 

@@ -21,13 +21,13 @@ import io.lockstep.api.ResponseHeader;
 import io.lockstep.node.error.KvError;
 import io.lockstep.node.error.KvException;
 import io.lockstep.node.rpc.NodeServices;
-import io.lockstep.node.rpc.Rpc;
 import io.lockstep.node.rpc.RpcCall;
+import io.lockstep.node.rpc.RpcDefinition;
 import io.lockstep.node.rpc.UnaryRpc;
-import io.lockstep.node.rpc.kv.AckedWrites;
-import io.lockstep.node.rpc.kv.Headers;
-import io.lockstep.node.rpc.kv.Reads;
-import io.lockstep.node.state.apply.MemberRules;
+import io.lockstep.node.rpc.kv.AckLevelWriter;
+import io.lockstep.node.rpc.kv.ReadExecutor;
+import io.lockstep.node.rpc.kv.ResponseHeaderFactory;
+import io.lockstep.node.state.apply.MembershipQuorumChecks;
 import io.lockstep.node.state.mvcc.ReadView;
 import io.lockstep.proto.log.AddMember;
 import io.lockstep.proto.log.Command;
@@ -44,18 +44,19 @@ import java.util.concurrent.CompletableFuture;
  */
 public final class ClusterService {
     private final NodeServices services;
-    private final Headers headers;
-    private final Reads reads;
-    private final AckedWrites writes;
+    private final ResponseHeaderFactory headers;
+    private final ReadExecutor reads;
+    private final AckLevelWriter writes;
 
-    public ClusterService(NodeServices services, Headers headers, Reads reads, AckedWrites writes) {
+    public ClusterService(
+            NodeServices services, ResponseHeaderFactory headers, ReadExecutor reads, AckLevelWriter writes) {
         this.services = services;
         this.headers = headers;
         this.reads = reads;
         this.writes = writes;
     }
 
-    public List<Rpc> rpcs() {
+    public List<RpcDefinition> rpcs() {
         return List.of(
                 new UnaryRpc<>(ClusterGrpc.getMemberListMethod(), USER, json("cluster/member/list"), this::memberList),
                 new UnaryRpc<>(ClusterGrpc.getMemberAddMethod(), ROOT, json("cluster/member/add"), this::memberAdd),
@@ -72,8 +73,8 @@ public final class ClusterService {
 
     private CompletableFuture<MemberListResponse> memberList(MemberListRequest request, RpcCall call) {
         return request.getLinearizable()
-                ? reads.ofCluster(call, Reads.Cost.POINT, this::members)
-                : reads.local(call, Reads.Cost.POINT, this::members);
+                ? reads.ofCluster(call, ReadExecutor.Cost.POINT, this::members)
+                : reads.local(call, ReadExecutor.Cost.POINT, this::members);
     }
 
     private MemberListResponse members(ReadView view, ResponseHeader read) {
@@ -84,10 +85,10 @@ public final class ClusterService {
     }
 
     private CompletableFuture<MemberAddResponse> memberAdd(MemberAddRequest request, RpcCall call) {
-        List<String> urls = PeerUrls.check(request.getPeerURLsList());
+        List<String> urls = PeerUrlValidator.check(request.getPeerURLsList());
         List<MemberRecord> before = listed();
         if (!request.getIsLearner()) {
-            MemberRules.requireEnoughStartedWithOneMore(before);
+            MembershipQuorumChecks.requireEnoughStartedWithOneMore(before);
         }
         requireAllReached(before);
         long id = services.members().newMemberId();
@@ -123,13 +124,13 @@ public final class ClusterService {
     }
 
     private CompletableFuture<MemberUpdateResponse> memberUpdate(MemberUpdateRequest request, RpcCall call) {
-        List<String> urls = PeerUrls.check(request.getPeerURLsList());
+        List<String> urls = PeerUrlValidator.check(request.getPeerURLsList());
         UpdateMember update = UpdateMember.newBuilder()
                 .setMemberId(request.getID())
                 .addAllPeerUrls(urls)
                 .setOnlyScheme(listed().stream()
-                        .anyMatch(member ->
-                                member.getMemberId() == request.getID() && MemberRules.needsOtherScheme(member, urls)))
+                        .anyMatch(member -> member.getMemberId() == request.getID()
+                                && MembershipQuorumChecks.needsOtherScheme(member, urls)))
                 .build();
         return change(Command.newBuilder().setUpdateMember(update), call)
                 .thenApply(list -> MemberUpdateResponse.newBuilder()
@@ -175,7 +176,7 @@ public final class ClusterService {
      * rejects a second concurrent join.
      */
     private void requireAllReached(List<MemberRecord> members) {
-        if (MemberRules.voters(members)
+        if (MembershipQuorumChecks.voters(members)
                 .filter(member -> member.getStage() == MemberRecord.Stage.SETTLED)
                 .anyMatch(member -> !services.members().reaches(member.getMemberId()))) {
             throw new KvException.Failed(KvError.UNHEALTHY);
@@ -183,8 +184,8 @@ public final class ClusterService {
     }
 
     private void requireQuorumReachedWithout(List<MemberRecord> members, long leaving) {
-        MemberRules.requireEnoughStartedWithout(members, leaving);
-        List<MemberRecord> voters = MemberRules.voters(members).toList();
+        MembershipQuorumChecks.requireEnoughStartedWithout(members, leaving);
+        List<MemberRecord> voters = MembershipQuorumChecks.voters(members).toList();
         boolean votes = voters.stream().anyMatch(member -> member.getMemberId() == leaving);
         if (!votes || !services.members().reaches(leaving)) {
             return; // Removing a learner or an unreachable voter can't cost the majority.
@@ -202,7 +203,7 @@ public final class ClusterService {
     }
 
     private static List<Member> members(List<MemberRecord> list) {
-        return MemberRules.staying(list).map(ClusterService::member).toList();
+        return MembershipQuorumChecks.staying(list).map(ClusterService::member).toList();
     }
 
     private static Member member(MemberRecord record) {

@@ -11,8 +11,8 @@ import io.lockstep.api.AlarmType;
 import io.lockstep.node.error.KvError;
 import io.lockstep.node.error.KvException;
 import io.lockstep.node.rpc.NodeStatus;
-import io.lockstep.node.rpc.Rpc;
 import io.lockstep.node.rpc.RpcCall;
+import io.lockstep.node.rpc.RpcDefinition;
 import io.lockstep.node.rpc.StreamCall;
 import io.lockstep.node.rpc.StreamListener;
 import io.lockstep.node.rpc.StreamRpc;
@@ -45,7 +45,7 @@ public final class HealthService {
         this.memberId = memberId;
     }
 
-    public List<Rpc> rpcs() {
+    public List<RpcDefinition> rpcs() {
         return List.of(
                 new UnaryRpc<>(HealthGrpc.getCheckMethod(), OPEN, NO_JSON, this::check),
                 new StreamRpc<>(HealthGrpc.getWatchMethod(), OPEN, NO_JSON, 1, Watching::new));
@@ -106,7 +106,7 @@ public final class HealthService {
                 // The stream stays open: the protocol allows an unknown service to appear later.
                 call.send(answer(ServingStatus.SERVICE_UNKNOWN));
             }
-            return StreamRpc.TAKEN;
+            return StreamRpc.DONE;
         }
 
         private synchronized void report() {

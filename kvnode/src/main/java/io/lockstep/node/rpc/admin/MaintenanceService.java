@@ -24,17 +24,17 @@ import io.lockstep.api.MoveLeaderResponse;
 import io.lockstep.api.ResponseHeader;
 import io.lockstep.api.StatusRequest;
 import io.lockstep.api.StatusResponse;
-import io.lockstep.node.base.version.ApiLevel;
+import io.lockstep.node.base.version.EtcdApiVersion;
 import io.lockstep.node.error.KvError;
 import io.lockstep.node.error.KvException;
 import io.lockstep.node.rpc.NodeServices;
 import io.lockstep.node.rpc.NodeStatus;
-import io.lockstep.node.rpc.Rpc;
 import io.lockstep.node.rpc.RpcCall;
+import io.lockstep.node.rpc.RpcDefinition;
 import io.lockstep.node.rpc.UnaryRpc;
-import io.lockstep.node.rpc.kv.AckedWrites;
-import io.lockstep.node.rpc.kv.Reads;
-import io.lockstep.node.state.apply.ClusterLevel;
+import io.lockstep.node.rpc.kv.AckLevelWriter;
+import io.lockstep.node.rpc.kv.ReadExecutor;
+import io.lockstep.node.state.apply.ClusterFeatureLevel;
 import io.lockstep.node.state.apply.FeatureLevel;
 import io.lockstep.node.state.mvcc.ReadView;
 import io.lockstep.proto.log.Command;
@@ -45,16 +45,16 @@ import java.util.concurrent.CompletableFuture;
 /** Serves etcd's Maintenance service. Most of its calls concern only this member, and need no leader. */
 public final class MaintenanceService {
     private final NodeServices services;
-    private final Reads reads;
-    private final AckedWrites writes;
+    private final ReadExecutor reads;
+    private final AckLevelWriter writes;
 
-    public MaintenanceService(NodeServices services, Reads reads, AckedWrites writes) {
+    public MaintenanceService(NodeServices services, ReadExecutor reads, AckLevelWriter writes) {
         this.services = services;
         this.reads = reads;
         this.writes = writes;
     }
 
-    public List<Rpc> rpcs() {
+    public List<RpcDefinition> rpcs() {
         return List.of(
                 // The rule is ROOT, but any user may list the alarms: see AccessRule.forRequest.
                 new UnaryRpc<>(MaintenanceGrpc.getAlarmMethod(), ROOT, json("maintenance/alarm"), this::alarm),
@@ -87,7 +87,7 @@ public final class MaintenanceService {
                             .setHeader(done.header())
                             .build());
         }
-        return reads.ofCluster(call, Reads.Cost.POINT, (view, header) -> alarms(request.getAlarm(), header));
+        return reads.ofCluster(call, ReadExecutor.Cost.POINT, (view, header) -> alarms(request.getAlarm(), header));
     }
 
     private AlarmResponse alarms(AlarmType wanted, ResponseHeader header) {
@@ -99,16 +99,16 @@ public final class MaintenanceService {
     }
 
     private CompletableFuture<StatusResponse> status(StatusRequest request, RpcCall call) {
-        return reads.local(call, Reads.Cost.SCAN, this::status);
+        return reads.local(call, ReadExecutor.Cost.SCAN, this::status);
     }
 
     private StatusResponse status(ReadView view, ResponseHeader header) {
         NodeStatus node = services.status();
         long leader = node.leaderId();
-        ClusterLevel level = node.level();
+        ClusterFeatureLevel level = node.level();
         return StatusResponse.newBuilder(services.care().archiveStatus())
                 .setHeader(header)
-                .setVersion(ApiLevel.SERVER_VERSION)
+                .setVersion(EtcdApiVersion.SERVER_VERSION)
                 .setLockstepVersion(services.productVersion())
                 .setDbSize(node.dbSizeBytes())
                 .setDbSizeInUse(node.dbSizeInUseBytes())
@@ -118,7 +118,7 @@ public final class MaintenanceService {
                 .setRaftAppliedIndex(node.appliedIndex())
                 .addAllErrors(errors(node, leader))
                 .setIsLearner(node.isLearner())
-                .setStorageVersion(ApiLevel.CLUSTER_VERSION)
+                .setStorageVersion(EtcdApiVersion.CLUSTER_VERSION)
                 .setDbSizeQuota(services.space().quotaBytes())
                 .setSpaceWarning(services.space().warning())
                 .setClockWarning(services.care().clockWarning())
@@ -148,7 +148,7 @@ public final class MaintenanceService {
     }
 
     private CompletableFuture<HashKVResponse> hashKv(HashKVRequest request, RpcCall call) {
-        return reads.local(call, Reads.Cost.SCAN, (view, header) -> hashKv(request, view, header));
+        return reads.local(call, ReadExecutor.Cost.SCAN, (view, header) -> hashKv(request, view, header));
     }
 
     private HashKVResponse hashKv(HashKVRequest request, ReadView view, ResponseHeader header) {
@@ -168,7 +168,7 @@ public final class MaintenanceService {
     private CompletableFuture<HashResponse> hash(HashRequest request, RpcCall call) {
         return reads.local(
                 call,
-                Reads.Cost.SCAN,
+                ReadExecutor.Cost.SCAN,
                 (view, header) -> HashResponse.newBuilder()
                         .setHeader(header)
                         .setHash(view.hashKv(0).hash())
@@ -178,7 +178,7 @@ public final class MaintenanceService {
     /** Rewrites the state's files. Only the client's deadline ends the wait, and the work continues even then. */
     private CompletableFuture<DefragmentResponse> defragment(DefragmentRequest request, RpcCall call) {
         CompletableFuture<Void> done = services.care().compactFiles();
-        call.follow(done);
+        call.propagateCancellationTo(done);
         return done.thenApply(compacted -> DefragmentResponse.getDefaultInstance());
     }
 
@@ -191,8 +191,9 @@ public final class MaintenanceService {
     private CompletableFuture<DowngradeResponse> downgrade(DowngradeRequest request, RpcCall call) {
         return reads.ofCluster(
                 call,
-                Reads.Cost.POINT,
-                (view, header) ->
-                        Downgrades.answer(request).toBuilder().setHeader(header).build());
+                ReadExecutor.Cost.POINT,
+                (view, header) -> DowngradeHandler.answer(request).toBuilder()
+                        .setHeader(header)
+                        .build());
     }
 }

@@ -11,13 +11,13 @@ import io.lockstep.node.error.KvError;
 import io.lockstep.node.error.KvException;
 import io.lockstep.node.error.SiteRefusal;
 import io.lockstep.node.rpc.NodeServices;
-import io.lockstep.node.rpc.Rpc;
 import io.lockstep.node.rpc.RpcCall;
-import io.lockstep.node.rpc.Sites;
+import io.lockstep.node.rpc.RpcDefinition;
+import io.lockstep.node.rpc.SiteRoleOperations;
 import io.lockstep.node.rpc.UnaryRpc;
 import io.lockstep.node.rpc.access.Authorization;
-import io.lockstep.node.rpc.kv.AckedWrites;
-import io.lockstep.node.rpc.kv.Reads;
+import io.lockstep.node.rpc.kv.AckLevelWriter;
+import io.lockstep.node.rpc.kv.ReadExecutor;
 import io.lockstep.node.state.lease.LeaseReader;
 import io.lockstep.node.state.mvcc.ReadView;
 import io.lockstep.proto.log.Command;
@@ -46,8 +46,8 @@ import io.lockstep.proto.site.SiteUsersRequest;
 import io.lockstep.proto.site.SiteUsersResponse;
 import io.lockstep.proto.site.SitesGrpc;
 import io.lockstep.proto.site.YieldSiteRequest;
-import io.lockstep.proto.timeline.Marks;
-import io.lockstep.proto.timeline.Timelines;
+import io.lockstep.proto.timeline.TermIdLists;
+import io.lockstep.proto.timeline.TimelineLists;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
@@ -57,19 +57,19 @@ public final class SitesService {
     /** How often a change is checked and proposed, if concurrent changes keep invalidating it. */
     private static final int MAX_TRIES = 3;
 
-    private final Sites sites;
+    private final SiteRoleOperations sites;
     private final Authorization authorization;
-    private final Reads reads;
-    private final AckedWrites writes;
+    private final ReadExecutor reads;
+    private final AckLevelWriter writes;
 
-    public SitesService(NodeServices services, Reads reads, AckedWrites writes) {
+    public SitesService(NodeServices services, ReadExecutor reads, AckLevelWriter writes) {
         this.sites = services.sites();
         this.authorization = new Authorization(services);
         this.reads = reads;
         this.writes = writes;
     }
 
-    public List<Rpc> rpcs() {
+    public List<RpcDefinition> rpcs() {
         return List.of(
                 new UnaryRpc<>(SitesGrpc.getStatusMethod(), USER, NO_JSON, this::status),
                 new UnaryRpc<>(SitesGrpc.getRevisionMethod(), USER, NO_JSON, this::revision),
@@ -87,7 +87,7 @@ public final class SitesService {
 
     private CompletableFuture<SiteStatusResponse> status(SiteStatusRequest request, RpcCall call) {
         CompletableFuture<SiteStatusResponse> status =
-                request.getLinearizable() ? reads.ofCluster(call, Reads.Cost.POINT, this::status) : status(call);
+                request.getLinearizable() ? reads.ofCluster(call, ReadExecutor.Cost.POINT, this::status) : status(call);
         return request.getLinkOfLeader()
                 ? status.thenCombine(
                         sites.linkOfLeader(),
@@ -97,7 +97,7 @@ public final class SitesService {
     }
 
     private CompletableFuture<SiteStatusResponse> status(RpcCall call) {
-        return reads.local(call, Reads.Cost.POINT, this::status);
+        return reads.local(call, ReadExecutor.Cost.POINT, this::status);
     }
 
     private SiteStatusResponse status(ReadView view, ResponseHeader header) {
@@ -107,7 +107,7 @@ public final class SitesService {
 
     private CompletableFuture<SiteRevisionResponse> revision(SiteRevisionRequest request, RpcCall call) {
         return sites.afterFirstCheck(
-                call.deadlineNanos(), () -> reads.ofCluster(call, Reads.Cost.POINT, this::revision));
+                call.deadlineNanos(), () -> reads.ofCluster(call, ReadExecutor.Cost.POINT, this::revision));
     }
 
     private SiteRevisionResponse revision(ReadView view, ResponseHeader header) {
@@ -116,13 +116,13 @@ public final class SitesService {
         return SiteRevisionResponse.newBuilder()
                 .setHeader(header)
                 .setEpoch(view.site().getEpoch())
-                .setTimeline(Timelines.newestId(view.site().getTimelinesList()))
-                .setMark(Marks.at(view.site().getMarksList(), view.revision()))
+                .setTimeline(TimelineLists.newestId(view.site().getTimelinesList()))
+                .setMark(TermIdLists.at(view.site().getMarksList(), view.revision()))
                 .build();
     }
 
     private CompletableFuture<SiteLeasesResponse> leases(SiteLeasesRequest request, RpcCall call) {
-        return reads.local(call, Reads.Cost.SCAN, (view, header) -> {
+        return reads.local(call, ReadExecutor.Cost.SCAN, (view, header) -> {
             SiteLeasesResponse.Builder leases =
                     SiteLeasesResponse.newBuilder().setHeader(header).setRecord(view.site());
             if (view.site().getRole() == Role.FOLLOWS) {
@@ -137,12 +137,12 @@ public final class SitesService {
     private CompletableFuture<SharedRowsResponse> sharedRows(SharedRowsRequest request, RpcCall call) {
         return reads.ofCluster(
                 call,
-                Reads.Cost.SCAN,
+                ReadExecutor.Cost.SCAN,
                 (view, header) -> view.shared(
                                 rows -> rows.inheritedPages(request.getKnownList(), authorization.isRoot(call, view)))
                         .setHeader(header)
-                        .setTimeline(Timelines.newestId(view.site().getTimelinesList()))
-                        .setMark(Marks.at(view.site().getMarksList(), view.revision()))
+                        .setTimeline(TimelineLists.newestId(view.site().getTimelinesList()))
+                        .setMark(TermIdLists.at(view.site().getMarksList(), view.revision()))
                         .build());
     }
 
@@ -167,7 +167,7 @@ public final class SitesService {
     }
 
     private CompletableFuture<SiteStatusResponse> detach(DetachSiteRequest request, RpcCall call) {
-        return reads.ofCluster(call, Reads.Cost.POINT, (view, header) -> view.site())
+        return reads.ofCluster(call, ReadExecutor.Cost.POINT, (view, header) -> view.site())
                 .thenCompose(before -> changed(() -> CompletableFuture.completedFuture(sites.detach()), call)
                         .thenCompose(status -> before.hasSource()
                                 ? sites.leave(before.getSource()).thenApply(warning -> with(warning, status))
@@ -181,7 +181,7 @@ public final class SitesService {
     }
 
     private CompletableFuture<SiteUsersResponse> users(SiteUsersRequest request, RpcCall call) {
-        return reads.ofCluster(call, Reads.Cost.SCAN, (view, header) -> {
+        return reads.ofCluster(call, ReadExecutor.Cost.SCAN, (view, header) -> {
             SiteUsers users = view.permissions().all();
             SiteUsersResponse.Builder answer = SiteUsersResponse.newBuilder().setHeader(header);
             return (sites.isUpToDate(request, users) ? answer : answer.setUsers(users)).build();

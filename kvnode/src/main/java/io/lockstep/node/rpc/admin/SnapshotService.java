@@ -7,13 +7,13 @@ import com.google.protobuf.ByteString;
 import io.lockstep.api.MaintenanceGrpc;
 import io.lockstep.api.SnapshotRequest;
 import io.lockstep.api.SnapshotResponse;
-import io.lockstep.node.base.version.ApiLevel;
-import io.lockstep.node.rpc.Backup;
-import io.lockstep.node.rpc.Rpc;
+import io.lockstep.node.base.version.EtcdApiVersion;
+import io.lockstep.node.rpc.BackupChunkSource;
+import io.lockstep.node.rpc.RpcDefinition;
 import io.lockstep.node.rpc.StreamCall;
 import io.lockstep.node.rpc.StreamListener;
 import io.lockstep.node.rpc.StreamRpc;
-import io.lockstep.node.rpc.kv.PacedAnswers;
+import io.lockstep.node.rpc.kv.BackpressuredStreamSender;
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -25,37 +25,37 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Streams a backup in the form that etcdctl expects: pieces that each report the remaining bytes, and then the digest.
- * {@link PacedAnswers} sends them as fast as the client reads.
+ * {@link BackpressuredStreamSender} sends them as fast as the client reads.
  */
 public final class SnapshotService {
     private static final Logger LOG = LoggerFactory.getLogger(SnapshotService.class);
     private static final int PIECES_A_TURN = 32;
 
-    private final Supplier<CompletableFuture<Backup>> backups;
+    private final Supplier<CompletableFuture<BackupChunkSource>> backups;
     private final Executor readPool;
 
     /** @param backups opens a new backup for each stream */
-    public SnapshotService(Supplier<CompletableFuture<Backup>> backups, Executor readPool) {
+    public SnapshotService(Supplier<CompletableFuture<BackupChunkSource>> backups, Executor readPool) {
         this.backups = backups;
         this.readPool = readPool;
     }
 
-    public List<Rpc> rpcs() {
+    public List<RpcDefinition> rpcs() {
         return List.of(new StreamRpc<>(
                 MaintenanceGrpc.getSnapshotMethod(), ROOT, json("maintenance/snapshot"), 1, Sending::new));
     }
 
     private final class Sending implements StreamListener<SnapshotRequest> {
-        private final PacedAnswers<SnapshotResponse> answers;
+        private final BackpressuredStreamSender<SnapshotResponse> answers;
 
         Sending(StreamCall<SnapshotResponse> call) {
-            this.answers = new PacedAnswers<>(call, readPool, PIECES_A_TURN);
+            this.answers = new BackpressuredStreamSender<>(call, readPool, PIECES_A_TURN);
         }
 
         @Override
         public CompletableFuture<?> onRequest(SnapshotRequest request) {
             answers.sendFrom(backups.get().thenApply(Pieces::new));
-            return StreamRpc.TAKEN;
+            return StreamRpc.DONE;
         }
 
         @Override
@@ -69,7 +69,7 @@ public final class SnapshotService {
         }
     }
 
-    private record Pieces(Backup backup) implements PacedAnswers.Source<SnapshotResponse> {
+    private record Pieces(BackupChunkSource backup) implements BackpressuredStreamSender.Source<SnapshotResponse> {
         @Override
         public @Nullable SnapshotResponse next() throws IOException {
             ByteString piece = backup.next();
@@ -78,7 +78,7 @@ public final class SnapshotService {
                     : SnapshotResponse.newBuilder()
                             .setRemainingBytes(backup.remainingBytes())
                             .setBlob(piece)
-                            .setVersion(ApiLevel.CLUSTER_VERSION)
+                            .setVersion(EtcdApiVersion.CLUSTER_VERSION)
                             .build();
         }
 

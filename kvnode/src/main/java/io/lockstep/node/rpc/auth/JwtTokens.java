@@ -9,9 +9,9 @@ import com.nimbusds.jwt.SignedJWT;
 import io.lockstep.api.auth.User;
 import io.lockstep.node.error.KvError;
 import io.lockstep.node.error.KvException;
-import io.lockstep.node.state.auth.Asker;
 import io.lockstep.node.state.auth.AuthEvent;
 import io.lockstep.node.state.auth.Permissions;
+import io.lockstep.node.state.auth.Principal;
 import java.nio.ByteBuffer;
 import java.text.ParseException;
 import java.time.Duration;
@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
  * cluster before it was restored from a backup. So a token also has a digest of the cluster id and of the user's salted
  * password hash.
  */
-public final class JwtTokens implements Tokens {
+public final class JwtTokens implements AuthTokenProvider {
     private static final String USER = "username";
     private static final String REVISION = "revision";
     /**
@@ -93,7 +93,7 @@ public final class JwtTokens implements Tokens {
     }
 
     @Override
-    public @Nullable Asker asker(String token, Permissions now) {
+    public @Nullable Principal principal(String token, Permissions now) {
         try {
             SignedJWT signed = SignedJWT.parse(token);
             JWSAlgorithm named = signed.getHeader().getAlgorithm();
@@ -108,23 +108,23 @@ public final class JwtTokens implements Tokens {
             if (expires == null || user == null || user.isEmpty() || revision == null) {
                 return null;
             }
-            Asker asker = new Asker(user, revision);
+            Principal principal = new Principal(user, revision);
             boolean counts = expires.getTime() > wallMillis.getAsLong()
-                    && isOfThisCluster(asker, claims.getStringClaim(LOG_IN), now);
-            return counts ? asker : null;
+                    && isOfThisCluster(principal, claims.getStringClaim(LOG_IN), now);
+            return counts ? principal : null;
         } catch (ParseException | JOSEException | RuntimeException forged) {
             return null;
         }
     }
 
-    private boolean isOfThisCluster(Asker asker, @Nullable String logIn, Permissions now) {
-        int age = Long.compareUnsigned(now.revision(), asker.authRevision());
+    private boolean isOfThisCluster(Principal principal, @Nullable String logIn, Permissions now) {
+        int age = Long.compareUnsigned(now.revision(), principal.authRevision());
         if (age > 0) {
             return true; // the caller rejects a token with an old auth revision
         }
         return logIn == null
                 ? age == 0 && issuers.firstRelease().getAsBoolean()
-                : logIn.equals(logIn(now.user(asker.user())));
+                : logIn.equals(logIn(now.user(principal.user())));
     }
 
     @Override

@@ -2,9 +2,9 @@ package io.lockstep.node.rpc.auth;
 
 import com.google.protobuf.ByteString;
 import io.lockstep.api.auth.User;
-import io.lockstep.node.state.auth.Asker;
 import io.lockstep.node.state.auth.AuthEvent;
 import io.lockstep.node.state.auth.Permissions;
+import io.lockstep.node.state.auth.Principal;
 import java.nio.charset.StandardCharsets;
 import java.security.SecureRandom;
 import java.time.Duration;
@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * the user is deleted or gets a new password, and on restart. A lock is needed because event loops read while the apply
  * thread adds.
  */
-public final class SimpleTokens implements Tokens {
+public final class SimpleTokens implements AuthTokenProvider {
     /** Above this number the least recently used token is dropped, and its client must log in again. */
     static final int MAX_TOKENS = 100_000;
 
@@ -65,7 +65,7 @@ public final class SimpleTokens implements Tokens {
     }
 
     /** Generates a new random token in the same format as etcd's. */
-    public NewToken draw() {
+    public NewToken generate() {
         StringBuilder text = new StringBuilder();
         for (int i = 0; i < LETTERS; i++) {
             text.append(ALPHABET.charAt(random.nextInt(ALPHABET.length())));
@@ -79,7 +79,7 @@ public final class SimpleTokens implements Tokens {
     }
 
     @Override
-    public @Nullable Asker asker(String token, Permissions now) {
+    public @Nullable Principal principal(String token, Permissions now) {
         ByteString hash = hash(token);
         synchronized (byHash) {
             Known known = byHash.get(hash);
@@ -88,7 +88,7 @@ public final class SimpleTokens implements Tokens {
                 return null;
             }
             known.shownNanos = nowNanos;
-            return new Asker(known.in.user(), now.revision());
+            return new Principal(known.in.user(), now.revision());
         }
     }
 
@@ -98,7 +98,7 @@ public final class SimpleTokens implements Tokens {
             if (event instanceof AuthEvent.LoggedIn in) {
                 dropIdle();
                 byHash.put(in.tokenHash(), new Known(in, nanoTime.getAsLong()));
-            } else if (event instanceof AuthEvent.UserEnded ended) {
+            } else if (event instanceof AuthEvent.UserTokensRevoked ended) {
                 byHash.values().removeIf(known -> known.in.user().equals(ended.user()));
             } else {
                 byHash.clear();

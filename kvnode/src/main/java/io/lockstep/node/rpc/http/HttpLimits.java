@@ -1,6 +1,6 @@
 package io.lockstep.node.rpc.http;
 
-import io.lockstep.node.rpc.NetworkMemory;
+import io.lockstep.node.rpc.ResponseMemoryLimits;
 import io.lockstep.node.rpc.RpcLimits;
 import java.time.Duration;
 
@@ -35,6 +35,6 @@ public record HttpLimits(
                 8 * 1024,
                 32 * 1024,
                 limits.maxMessageBytes() / 3 * 4 + JSON_OVERHEAD_BYTES,
-                NetworkMemory.ofThisProcess().httpBytes());
+                ResponseMemoryLimits.ofThisProcess().httpBytes());
     }
 }

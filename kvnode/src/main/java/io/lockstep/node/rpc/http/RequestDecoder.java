@@ -21,7 +21,7 @@ final class RequestDecoder extends HttpRequestDecoder {
     /** How long the connection stays open after its last answer, for a client that is still sending. */
     private static final long LINGER_MILLIS = 1_000;
 
-    private final HttpTimer timer;
+    private final HttpTimeoutHandler timer;
     private @Nullable ChannelHandlerContext ctx;
 
     /** Whether a complete request has been passed on, so that the next one must stay undecoded. */
@@ -39,7 +39,7 @@ final class RequestDecoder extends HttpRequestDecoder {
     /** Whether the last answer has been written. All further input is dropped. */
     private boolean isOver;
 
-    RequestDecoder(HttpLimits limits, HttpTimer timer) {
+    RequestDecoder(HttpLimits limits, HttpTimeoutHandler timer) {
         super(new HttpDecoderConfig()
                 .setMaxInitialLineLength(limits.maxRequestLineBytes())
                 .setMaxHeaderSize(limits.maxHeaderBytes()));

@@ -1,6 +1,6 @@
 package io.lockstep.node.rpc.http;
 
-import io.lockstep.node.rpc.http.page.StreamGateway;
+import io.lockstep.node.rpc.http.page.StreamingJsonGateway;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandlerContext;
@@ -44,10 +44,10 @@ final class WebSocketStream extends SimpleChannelInboundHandler<WebSocketFrame> 
      */
     private static final String BEARER = "Bearer";
 
-    private final HttpTimer timer;
-    private @Nullable StreamExchange<?, ?> exchange;
+    private final HttpTimeoutHandler timer;
+    private @Nullable HttpStreamingCall<?, ?> exchange;
 
-    private WebSocketStream(HttpTimer timer) {
+    private WebSocketStream(HttpTimeoutHandler timer) {
         this.timer = timer;
     }
 
@@ -60,14 +60,14 @@ final class WebSocketStream extends SimpleChannelInboundHandler<WebSocketFrame> 
     /**
      * Completes the WebSocket handshake, and replaces the HTTP handlers in the pipeline.
      *
-     * @param ctx the context of {@link HttpStreams}
+     * @param ctx the context of {@link StreamingCallInterceptor}
      */
     static void upgrade(
             ChannelHandlerContext ctx,
             HttpRequest request,
-            StreamGateway<?, ?> gateway,
-            HttpTimer timer,
-            HttpConnection connection,
+            StreamingJsonGateway<?, ?> gateway,
+            HttpTimeoutHandler timer,
+            HttpRequestHandler connection,
             int maxObjectBytes,
             Executor pool) {
         WebSocketServerHandshaker handshaker = new WebSocketServerHandshakerFactory(
@@ -88,7 +88,7 @@ final class WebSocketStream extends SimpleChannelInboundHandler<WebSocketFrame> 
         ctx.pipeline().remove(HttpServerKeepAliveHandler.class);
         WebSocketStream stream = new WebSocketStream(timer);
         ctx.pipeline().addAfter(ctx.name(), null, stream);
-        ctx.pipeline().addAfter(ctx.name(), null, new Pongs());
+        ctx.pipeline().addAfter(ctx.name(), null, new WebSocketPingHandler());
         handshaker
                 .handshake(
                         ctx.channel(),
@@ -103,7 +103,7 @@ final class WebSocketStream extends SimpleChannelInboundHandler<WebSocketFrame> 
         ctx.pipeline().remove(connection);
         ChannelHandlerContext own = ctx.pipeline().context(stream);
         ctx.pipeline().remove(ctx.handler());
-        stream.begin(own, gateway, new WebSocketWire(withToken(request.headers())), maxObjectBytes, pool);
+        stream.begin(own, gateway, new WebSocketFraming(withToken(request.headers())), maxObjectBytes, pool);
     }
 
     private static HttpHeaders withToken(HttpHeaders given) {
@@ -124,11 +124,11 @@ final class WebSocketStream extends SimpleChannelInboundHandler<WebSocketFrame> 
 
     private void begin(
             ChannelHandlerContext ctx,
-            StreamGateway<?, ?> gateway,
-            StreamWire wire,
+            StreamingJsonGateway<?, ?> gateway,
+            StreamFraming wire,
             int maxObjectBytes,
             Executor pool) {
-        StreamExchange<?, ?> begun = new StreamExchange<>(
+        HttpStreamingCall<?, ?> begun = new HttpStreamingCall<>(
                 gateway, ctx, timer, wire, maxObjectBytes, pool, () -> readOrWait(ctx), () -> answered(ctx));
         exchange = begun;
         timer.whenLate(begun::late);
@@ -155,7 +155,7 @@ final class WebSocketStream extends SimpleChannelInboundHandler<WebSocketFrame> 
     }
 
     private void end() {
-        StreamExchange<?, ?> done = exchange;
+        HttpStreamingCall<?, ?> done = exchange;
         exchange = null;
         if (done != null) {
             done.end();

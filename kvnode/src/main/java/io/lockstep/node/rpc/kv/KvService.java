@@ -18,17 +18,17 @@ import io.lockstep.api.RangeRequest;
 import io.lockstep.api.ResponseHeader;
 import io.lockstep.api.TxnRequest;
 import io.lockstep.api.TxnResponse;
+import io.lockstep.node.rpc.CommandSubmitter;
+import io.lockstep.node.rpc.EncodedRangeResponse;
 import io.lockstep.node.rpc.NodeServices;
-import io.lockstep.node.rpc.RangeAnswer;
-import io.lockstep.node.rpc.Rpc;
 import io.lockstep.node.rpc.RpcCall;
+import io.lockstep.node.rpc.RpcDefinition;
 import io.lockstep.node.rpc.UnaryRpc;
-import io.lockstep.node.rpc.Writes;
-import io.lockstep.node.state.mvcc.AnswerFile;
-import io.lockstep.node.state.mvcc.LongAnswer;
 import io.lockstep.node.state.mvcc.RangeResult;
 import io.lockstep.node.state.mvcc.ReadOnlyTxn;
 import io.lockstep.node.state.mvcc.ReadView;
+import io.lockstep.node.state.mvcc.ResponseSpillFile;
+import io.lockstep.node.state.mvcc.SpilledResponse;
 import io.lockstep.proto.history.HistoryGrpc;
 import io.lockstep.proto.log.Command;
 import io.lockstep.proto.write.AddRequest;
@@ -40,31 +40,31 @@ import org.jspecify.annotations.Nullable;
 
 /** Serves etcd's KV service: reads, writes, transactions and compaction. Also serves Lockstep's {@code Add} and {@code RevisionAt}. */
 public final class KvService {
-    static final MethodDescriptor<RangeRequest, RangeAnswer> RANGE = KVGrpc.getRangeMethod().toBuilder(
-                    KVGrpc.getRangeMethod().getRequestMarshaller(), new RangeAnswerMarshaller())
+    static final MethodDescriptor<RangeRequest, EncodedRangeResponse> RANGE = KVGrpc.getRangeMethod().toBuilder(
+                    KVGrpc.getRangeMethod().getRequestMarshaller(), new RangeResponseMarshaller())
             .build();
 
-    private final RequestChecks checks;
-    private final WriteCommands commands;
-    private final Reads reads;
-    private final AckedWrites writes;
+    private final RequestValidator checks;
+    private final WriteCommandFactory commands;
+    private final ReadExecutor reads;
+    private final AckLevelWriter writes;
     private final UpgradeFinishedCheck upgradeCheck;
-    private final Writes log;
-    private final LargeDeletions largeDeletions;
-    private final TimeReads times;
+    private final CommandSubmitter log;
+    private final LargeDeleteRangeHandler largeDeleteRangeHandler;
+    private final RevisionAtTimeHandler times;
 
-    public KvService(WriteCommands commands, Reads reads, AckedWrites writes, NodeServices services) {
+    public KvService(WriteCommandFactory commands, ReadExecutor reads, AckLevelWriter writes, NodeServices services) {
         this.checks = commands.checks();
         this.commands = commands;
         this.reads = reads;
         this.writes = writes;
         this.upgradeCheck = new UpgradeFinishedCheck(services);
         this.log = services.writes();
-        this.largeDeletions = new LargeDeletions(writes, log, services.space());
-        this.times = new TimeReads(reads, () -> services.care().wallMillis());
+        this.largeDeleteRangeHandler = new LargeDeleteRangeHandler(writes, log, services.space());
+        this.times = new RevisionAtTimeHandler(reads, () -> services.care().wallMillis());
     }
 
-    public List<Rpc> rpcs() {
+    public List<RpcDefinition> rpcs() {
         return List.of(
                 new UnaryRpc<>(RANGE, KEYS, json("kv/range"), this::range, true),
                 new UnaryRpc<>(KVGrpc.getPutMethod(), KEYS, json("kv/put"), this::put),
@@ -75,37 +75,37 @@ public final class KvService {
                 new UnaryRpc<>(KVGrpc.getCompactMethod(), ROOT, json("kv/compaction"), this::compact));
     }
 
-    private CompletableFuture<RangeAnswer> range(RangeRequest request, RpcCall call) {
+    private CompletableFuture<EncodedRangeResponse> range(RangeRequest request, RpcCall call) {
         checks.range(request);
-        Reads.Cost cost = request.getRangeEnd().isEmpty() ? Reads.Cost.POINT : Reads.Cost.RANGE;
-        return reads.read(call, ReadDial.of(request, call.dial()), cost, new RangeRead(request));
+        ReadExecutor.Cost cost = request.getRangeEnd().isEmpty() ? ReadExecutor.Cost.POINT : ReadExecutor.Cost.RANGE;
+        return reads.read(call, ReadConsistency.of(request, call.consistency()), cost, new RangeRead(request));
     }
 
-    private record RangeRead(RangeRequest request) implements Reads.Body<RangeAnswer> {
+    private record RangeRead(RangeRequest request) implements ReadExecutor.Body<EncodedRangeResponse> {
         @Override
-        public RangeAnswer read(ReadView view, ResponseHeader header) {
-            return RangeAnswer.of(header, view.range(request));
+        public EncodedRangeResponse read(ReadView view, ResponseHeader header) {
+            return EncodedRangeResponse.of(header, view.range(request));
         }
 
         @Override
-        public @Nullable RangeAnswer readIfShort(ReadView view, ResponseHeader header) {
+        public @Nullable EncodedRangeResponse readIfShort(ReadView view, ResponseHeader header) {
             RangeResult found = view.rangeIfShort(request);
-            return found == null ? null : RangeAnswer.of(header, found);
+            return found == null ? null : EncodedRangeResponse.of(header, found);
         }
 
         @Override
-        public @Nullable RangeAnswer readWithin(ReadView view, ResponseHeader header, long maxBytes) {
+        public @Nullable EncodedRangeResponse readWithin(ReadView view, ResponseHeader header, long maxBytes) {
             RangeResult found = view.rangeWithin(request, maxBytes);
-            return found == null ? null : RangeAnswer.of(header, found);
+            return found == null ? null : EncodedRangeResponse.of(header, found);
         }
 
         @Override
-        public LongAnswer write(ReadView view, ResponseHeader header, AnswerFile file) {
+        public SpilledResponse write(ReadView view, ResponseHeader header, ResponseSpillFile file) {
             return view.write(request, header, file);
         }
     }
 
-    private record TxnRead(TxnRequest request) implements Reads.Body<TxnResponse> {
+    private record TxnRead(TxnRequest request) implements ReadExecutor.Body<TxnResponse> {
         @Override
         public TxnResponse read(ReadView view, ResponseHeader header) {
             return view.readTxn(request).toBuilder().setHeader(header).build();
@@ -118,14 +118,14 @@ public final class KvService {
         }
 
         @Override
-        public LongAnswer write(ReadView view, ResponseHeader header, AnswerFile file) {
+        public SpilledResponse write(ReadView view, ResponseHeader header, ResponseSpillFile file) {
             return view.write(request, header, file);
         }
     }
 
     private CompletableFuture<PutResponse> put(PutRequest request, RpcCall call) {
         Command.Builder command = commands.put(request, call);
-        Ack ack = checks.ack(request.getAck(), request.getPrevKv(), call.dial());
+        Ack ack = checks.ack(request.getAck(), request.getPrevKv(), call.consistency());
         return (command.hasTtlLease() ? submitAfterUpgrade(command, ack, call) : writes.submit(command, ack, call))
                 .thenApply(done -> done.responseOr(PutResponse.getDefaultInstance()).toBuilder()
                         .setHeader(done.header())
@@ -133,21 +133,23 @@ public final class KvService {
     }
 
     private CompletableFuture<AddResponse> add(AddRequest request, RpcCall call) {
-        return submitAfterUpgrade(commands.add(request, call), checks.ack(request.getAck(), true, call.dial()), call)
+        return submitAfterUpgrade(
+                        commands.add(request, call), checks.ack(request.getAck(), true, call.consistency()), call)
                 .thenApply(done -> done.responseOr(AddResponse.getDefaultInstance()).toBuilder()
                         .setHeader(done.header())
                         .build());
     }
 
-    private CompletableFuture<AckedWrites.Done> submitAfterUpgrade(Command.Builder command, Ack ack, RpcCall call) {
+    private CompletableFuture<AckLevelWriter.AckedWrite> submitAfterUpgrade(
+            Command.Builder command, Ack ack, RpcCall call) {
         return upgradeCheck.afterUpgrade(call).thenCompose(ready -> writes.submit(command, ack, call));
     }
 
     private CompletableFuture<DeleteRangeResponse> deleteRange(DeleteRangeRequest request, RpcCall call) {
         checks.deleteRange(request);
-        Ack ack = checks.ack(request.getAck(), request.getPrevKv(), call.dial());
+        Ack ack = checks.ack(request.getAck(), request.getPrevKv(), call.consistency());
         checks.size(request);
-        return largeDeletions
+        return largeDeleteRangeHandler
                 .delete(request, ack, call)
                 .thenApply(done -> done.responseOr(DeleteRangeResponse.getDefaultInstance()).toBuilder()
                         .setHeader(done.header())
@@ -159,7 +161,7 @@ public final class KvService {
         if (ReadOnlyTxn.is(request)) {
             return readTxn(request, call);
         }
-        Ack ack = checks.ack(request.getAck(), true, call.dial());
+        Ack ack = checks.ack(request.getAck(), true, call.consistency());
         checks.size(request);
         return writes.submit(Command.newBuilder().setTxn(request), ack, call)
                 .thenApply(done -> done.responseOr(TxnResponse.getDefaultInstance()).toBuilder()
@@ -168,7 +170,8 @@ public final class KvService {
     }
 
     private CompletableFuture<TxnResponse> readTxn(TxnRequest request, RpcCall call) {
-        return reads.read(call, ReadDial.of(request, call.dial()), Reads.Cost.SCAN, new TxnRead(request));
+        return reads.read(
+                call, ReadConsistency.of(request, call.consistency()), ReadExecutor.Cost.SCAN, new TxnRead(request));
     }
 
     private CompletableFuture<CompactionResponse> compact(CompactionRequest request, RpcCall call) {

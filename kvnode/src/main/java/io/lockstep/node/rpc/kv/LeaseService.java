@@ -17,10 +17,10 @@ import io.lockstep.api.LeaseTimeToLiveRequest;
 import io.lockstep.api.LeaseTimeToLiveResponse;
 import io.lockstep.api.ResponseHeader;
 import io.lockstep.node.error.SiteRefusal;
-import io.lockstep.node.rpc.Leases;
+import io.lockstep.node.rpc.LeaseRenewer;
 import io.lockstep.node.rpc.NodeServices;
-import io.lockstep.node.rpc.Rpc;
 import io.lockstep.node.rpc.RpcCall;
+import io.lockstep.node.rpc.RpcDefinition;
 import io.lockstep.node.rpc.StreamRpc;
 import io.lockstep.node.rpc.UnaryRpc;
 import io.lockstep.node.rpc.access.Authorization;
@@ -36,15 +36,19 @@ import java.util.concurrent.TimeUnit;
 
 /** Serves etcd's Lease service: grants, revokes, renews and lists leases, and reports their remaining time. */
 public final class LeaseService {
-    private final AckedWrites writes;
-    private final Reads reads;
-    private final Leases leases;
-    private final Headers headers;
+    private final AckLevelWriter writes;
+    private final ReadExecutor reads;
+    private final LeaseRenewer leases;
+    private final ResponseHeaderFactory headers;
     private final NodeServices services;
     private final Authorization authorization;
 
     public LeaseService(
-            AckedWrites writes, Reads reads, Headers headers, Authorization authorization, NodeServices services) {
+            AckLevelWriter writes,
+            ReadExecutor reads,
+            ResponseHeaderFactory headers,
+            Authorization authorization,
+            NodeServices services) {
         this.writes = writes;
         this.reads = reads;
         this.leases = services.leases();
@@ -53,7 +57,7 @@ public final class LeaseService {
         this.authorization = authorization;
     }
 
-    public List<Rpc> rpcs() {
+    public List<RpcDefinition> rpcs() {
         return List.of(
                 new UnaryRpc<>(LeaseGrpc.getLeaseGrantMethod(), USER, json("lease/grant"), this::grant),
                 new UnaryRpc<>(
@@ -69,8 +73,8 @@ public final class LeaseService {
                         LeaseGrpc.getLeaseKeepAliveMethod(),
                         KEYS,
                         json("lease/keepalive"),
-                        KeepAlives.MAX_OPEN,
-                        call -> new KeepAlives(call, services, headers, authorization)));
+                        LeaseKeepAliveStream.MAX_OPEN,
+                        call -> new LeaseKeepAliveStream(call, services, headers, authorization)));
     }
 
     /** Grants a lease with a random id, and returns that id. */
@@ -88,7 +92,7 @@ public final class LeaseService {
     }
 
     /** Chooses an id if the client has not, and raises the TTL to this member's minimum. */
-    static LeaseGrantRequest completed(LeaseGrantRequest request, Leases leases) {
+    static LeaseGrantRequest completed(LeaseGrantRequest request, LeaseRenewer leases) {
         return request.toBuilder()
                 .setID(request.getID() == 0 ? anyId() : request.getID())
                 .setTTL(Math.max(request.getTTL(), leases.minTtlSeconds()))
@@ -108,7 +112,7 @@ public final class LeaseService {
     }
 
     private CompletableFuture<LeaseTimeToLiveResponse> timeToLive(LeaseTimeToLiveRequest request, RpcCall call) {
-        Reads.Cost cost = request.getKeys() ? Reads.Cost.SCAN : Reads.Cost.POINT;
+        ReadExecutor.Cost cost = request.getKeys() ? ReadExecutor.Cost.SCAN : ReadExecutor.Cost.POINT;
         // Read only this cluster's state, without asking the source. During a switch, the new leading site sends this
         // request to the old one, whose source is now the caller itself.
         return reads.ofCluster(call, cost, (view, header) -> timeToLive(request, view, header));
@@ -136,7 +140,7 @@ public final class LeaseService {
     }
 
     private CompletableFuture<LeaseLeasesResponse> leases(LeaseLeasesRequest request, RpcCall call) {
-        return reads.linearizable(call, Reads.Cost.SCAN, this::leases);
+        return reads.linearizable(call, ReadExecutor.Cost.SCAN, this::leases);
     }
 
     /** Lists the leases in the order in which they expire. */

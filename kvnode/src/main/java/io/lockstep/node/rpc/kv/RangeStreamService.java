@@ -10,15 +10,15 @@ import io.lockstep.api.ResponseHeader;
 import io.lockstep.node.error.KvError;
 import io.lockstep.node.error.KvException;
 import io.lockstep.node.rpc.NodeServices;
-import io.lockstep.node.rpc.Rpc;
 import io.lockstep.node.rpc.RpcCall;
+import io.lockstep.node.rpc.RpcDefinition;
 import io.lockstep.node.rpc.StreamCall;
 import io.lockstep.node.rpc.StreamListener;
 import io.lockstep.node.rpc.StreamRpc;
 import io.lockstep.node.rpc.access.Authorization;
-import io.lockstep.node.rpc.intake.Admission;
-import io.lockstep.node.rpc.intake.OpenCalls;
-import io.lockstep.node.serve.read.Staleness;
+import io.lockstep.node.rpc.intake.CallAdmissionChecks;
+import io.lockstep.node.rpc.intake.OpenCallLimiter;
+import io.lockstep.node.serve.read.StalenessProvider;
 import io.lockstep.node.state.auth.Permissions;
 import io.lockstep.node.state.mvcc.ReadView;
 import java.util.List;
@@ -28,7 +28,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Serves a range as a stream of chunks. The stream starts like any other read ({@link Reads}), with the same choice of
+ * Serves a range as a stream of chunks. The stream starts like any other read ({@link ReadExecutor}), with the same choice of
  * consistency. Each chunk is read once the client has received the one before.
  *
  * <p>So a stream holds about one chunk in memory. All streams together may use half of the memory for unread answers,
@@ -38,8 +38,8 @@ import org.jspecify.annotations.Nullable;
 public final class RangeStreamService {
     private static final int CHUNKS_A_TURN = 4;
 
-    private final RequestChecks checks;
-    private final Reads reads;
+    private final RequestValidator checks;
+    private final ReadExecutor reads;
     private final NodeServices services;
     private final Authorization authorization;
     private final Resources resources;
@@ -48,9 +48,9 @@ public final class RangeStreamService {
     private final AtomicLong unreadBytes = new AtomicLong();
 
     /** @param maxAnswerBytes the limit that {@code openCalls} sets for unread answers */
-    public record Resources(Executor readPool, OpenCalls openCalls, long maxAnswerBytes) {}
+    public record Resources(Executor readPool, OpenCallLimiter openCalls, long maxAnswerBytes) {}
 
-    public RangeStreamService(RequestChecks checks, Reads reads, NodeServices services, Resources resources) {
+    public RangeStreamService(RequestValidator checks, ReadExecutor reads, NodeServices services, Resources resources) {
         this.checks = checks;
         this.reads = reads;
         this.services = services;
@@ -58,13 +58,13 @@ public final class RangeStreamService {
         this.resources = resources;
     }
 
-    public List<Rpc> rpcs() {
+    public List<RpcDefinition> rpcs() {
         return List.of(new StreamRpc<>(KVGrpc.getRangeStreamMethod(), KEYS, NO_JSON, 1, Sending::new));
     }
 
     private final class Sending implements StreamListener<RangeRequest> {
         private final StreamCall<RangeStreamResponse> call;
-        private final PacedAnswers<RangeStreamResponse> answers;
+        private final BackpressuredStreamSender<RangeStreamResponse> answers;
 
         /** The read that starts the stream. Event loop only. */
         private @Nullable RpcCall start;
@@ -79,21 +79,21 @@ public final class RangeStreamService {
 
         Sending(StreamCall<RangeStreamResponse> call) {
             this.call = call;
-            this.answers = new PacedAnswers<>(call, resources.readPool(), CHUNKS_A_TURN);
+            this.answers = new BackpressuredStreamSender<>(call, resources.readPool(), CHUNKS_A_TURN);
         }
 
         @Override
         public CompletableFuture<?> onRequest(RangeRequest request) {
-            Admission.checkRangeStream(services.status(), request, call.opened());
+            CallAdmissionChecks.checkRangeStream(services.status(), request, call.opened());
             checks.rangeStream(request);
             RpcCall read = call.beginRequest();
             start = read;
             answers.sendFrom(reads.read(
                     read,
-                    ReadDial.of(request, read.dial()),
-                    Reads.Cost.POINT,
+                    ReadConsistency.of(request, read.consistency()),
+                    ReadExecutor.Cost.POINT,
                     (view, header) -> open(request, view, header)));
-            return StreamRpc.TAKEN;
+            return StreamRpc.DONE;
         }
 
         private Chunks open(RangeRequest request, ReadView view, ResponseHeader header) {
@@ -103,8 +103,8 @@ public final class RangeStreamService {
             call.opened()
                     .served(
                             header.getServed(),
-                            header.hasStalenessMillis() ? header.getStalenessMillis() : Staleness.UNPROVEN);
-            return new Chunks(new RangeChunks(request, view, header), view.permissions());
+                            header.hasStalenessMillis() ? header.getStalenessMillis() : StalenessProvider.UNPROVEN);
+            return new Chunks(new RangeChunkReader(request, view, header), view.permissions());
         }
 
         @Override
@@ -135,12 +135,12 @@ public final class RangeStreamService {
             }
         }
 
-        private final class Chunks implements PacedAnswers.Source<RangeStreamResponse> {
-            private final RangeChunks chunks;
+        private final class Chunks implements BackpressuredStreamSender.Source<RangeStreamResponse> {
+            private final RangeChunkReader chunks;
             private Permissions judged;
             private boolean begun;
 
-            Chunks(RangeChunks chunks, Permissions judged) {
+            Chunks(RangeChunkReader chunks, Permissions judged) {
                 this.chunks = chunks;
                 this.judged = judged;
             }
@@ -168,7 +168,7 @@ public final class RangeStreamService {
             private void judgeAgain(ReadView newest) {
                 Permissions now = newest.permissions();
                 if (now.revision() != judged.revision() || now.enabled() != judged.enabled()) {
-                    authorization.judge(call.opened(), newest);
+                    authorization.checkRead(call.opened(), newest);
                     judged = now;
                 }
             }

@@ -1,10 +1,10 @@
 package io.lockstep.node.rpc.kv;
 
 import io.lockstep.api.ReadPath;
-import io.lockstep.node.rpc.LiveMetrics;
+import io.lockstep.node.rpc.CallbackMetrics;
 import io.lockstep.node.rpc.NodeServices;
 import io.lockstep.node.rpc.RpcCall;
-import io.lockstep.node.serve.read.Staleness;
+import io.lockstep.node.serve.read.StalenessProvider;
 import io.prometheus.metrics.core.datapoints.CounterDataPoint;
 import io.prometheus.metrics.core.metrics.Counter;
 import java.util.EnumMap;
@@ -33,7 +33,7 @@ public final class ReadMetrics {
                 .help("Reads refused because the bound they asked for could not be proven.")
                 .withoutExemplars()
                 .register(services.metrics());
-        new LiveMetrics(services.metrics())
+        new CallbackMetrics(services.metrics())
                 .gauge(
                         "lockstep_staleness_bound_seconds",
                         "The proven upper bound on how far this member lags; NaN if none is proven.",
@@ -41,7 +41,7 @@ public final class ReadMetrics {
     }
 
     private static double seconds(long millis) {
-        return millis == Staleness.UNPROVEN ? Double.NaN : millis / 1_000.0;
+        return millis == StalenessProvider.UNPROVEN ? Double.NaN : millis / 1_000.0;
     }
 
     void served(ReadPath path) {

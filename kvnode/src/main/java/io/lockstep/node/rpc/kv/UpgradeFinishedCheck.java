@@ -6,7 +6,7 @@ import io.lockstep.node.error.SiteRefusal;
 import io.lockstep.node.rpc.NodeServices;
 import io.lockstep.node.rpc.RpcCall;
 import io.lockstep.proto.site.SiteRecord;
-import io.lockstep.proto.timeline.Timelines;
+import io.lockstep.proto.timeline.TimelineLists;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -29,7 +29,7 @@ public final class UpgradeFinishedCheck {
             return CompletableFuture.completedFuture(null);
         }
         CompletableFuture<?> caughtUp = services.readGate().awaitCluster(call.deadlineNanos());
-        call.follow(caughtUp);
+        call.propagateCancellationTo(caughtUp);
         return caughtUp.thenCompose(there -> services.sites().beginTimeline()).thenRun(() -> {
             if (!hasTimeline()) {
                 throw new KvException.Rejected(KvError.UPGRADE_UNFINISHED);
@@ -40,6 +40,6 @@ public final class UpgradeFinishedCheck {
     private boolean hasTimeline() {
         SiteRecord site = services.status().site();
         SiteRefusal.requireLeading(site);
-        return Timelines.newestId(site.getTimelinesList()) != 0;
+        return TimelineLists.newestId(site.getTimelinesList()) != 0;
     }
 }

@@ -10,14 +10,14 @@ import io.lockstep.api.WatchRequest;
 import io.lockstep.api.WatchResponse;
 import io.lockstep.node.error.KvException;
 import io.lockstep.node.rpc.ErrorMapping;
-import io.lockstep.node.rpc.Rpc;
+import io.lockstep.node.rpc.RpcDefinition;
 import io.lockstep.node.rpc.RpcMetrics;
 import io.lockstep.node.rpc.StreamCall;
 import io.lockstep.node.rpc.StreamListener;
 import io.lockstep.node.rpc.StreamRpc;
 import io.lockstep.node.rpc.access.Authorization;
 import io.lockstep.node.serve.watch.WatchHub;
-import io.lockstep.node.serve.watch.WatchOutlet;
+import io.lockstep.node.serve.watch.WatchResponseSink;
 import io.lockstep.node.serve.watch.WatchStream;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -28,21 +28,21 @@ public final class WatchService {
     private static final int MAX_OPEN_REQUESTS = 64;
 
     private final WatchHub hub;
-    private final Headers headers;
+    private final ResponseHeaderFactory headers;
     private final Authorization authorization;
 
-    public WatchService(WatchHub hub, Headers headers, Authorization authorization) {
+    public WatchService(WatchHub hub, ResponseHeaderFactory headers, Authorization authorization) {
         this.hub = hub;
         this.authorization = authorization;
         this.headers = headers;
     }
 
-    public List<Rpc> rpcs() {
+    public List<RpcDefinition> rpcs() {
         return List.of(
                 new StreamRpc<>(WatchGrpc.getWatchMethod(), KEYS, json("watch"), MAX_OPEN_REQUESTS, Session::new));
     }
 
-    private final class Session implements StreamListener<WatchRequest>, WatchOutlet {
+    private final class Session implements StreamListener<WatchRequest>, WatchResponseSink {
         private final StreamCall<WatchResponse> call;
         private final WatchStream stream;
 
@@ -62,7 +62,7 @@ public final class WatchService {
                 case CANCEL_REQUEST -> stream.cancel(request.getCancelRequest().getWatchId());
                 case PROGRESS_REQUEST -> stream.progress();
                 // As in etcd, an unknown request from a newer client is ignored, so that the stream's watches continue.
-                case REQUESTUNION_NOT_SET -> StreamRpc.TAKEN;
+                case REQUESTUNION_NOT_SET -> StreamRpc.DONE;
             };
         }
 
@@ -100,7 +100,7 @@ public final class WatchService {
         @Override
         public void send(WatchResponse.Builder answer, long revision) {
             if (withTimeline) {
-                headers.nameHistory(answer);
+                headers.addTimeline(answer);
             }
             call.send(answer.setHeader(headers.at(revision)).build());
         }

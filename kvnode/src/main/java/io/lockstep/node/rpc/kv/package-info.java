@@ -1,6 +1,6 @@
 /**
  * The services for keys, watches and leases, and the read and write paths that all services use
- * ({@link io.lockstep.node.rpc.kv.Reads}, {@link io.lockstep.node.rpc.kv.AckedWrites}). Runs on the client port's event
+ * ({@link io.lockstep.node.rpc.kv.ReadExecutor}, {@link io.lockstep.node.rpc.kv.AckLevelWriter}). Runs on the client port's event
  * loops; larger reads run on the read pool. Called by the transports, {@code rpc.lock} and {@code rpc.admin}.
  */
 @NullMarked

@@ -21,30 +21,30 @@ import io.lockstep.api.election.ResignRequest;
 import io.lockstep.api.election.ResignResponse;
 import io.lockstep.node.error.KvError;
 import io.lockstep.node.error.KvException;
-import io.lockstep.node.rpc.Rpc;
 import io.lockstep.node.rpc.RpcCall;
+import io.lockstep.node.rpc.RpcDefinition;
 import io.lockstep.node.rpc.StreamRpc;
 import io.lockstep.node.rpc.UnaryRpc;
-import io.lockstep.node.rpc.kv.Headers;
+import io.lockstep.node.rpc.kv.ResponseHeaderFactory;
 import io.lockstep.node.serve.watch.WatchHub;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Serves leader elections for applications, built on {@link Queueing}. A campaign may take as long as its client waits.
+ * Serves leader elections for applications, built on {@link LockWaitQueue}. A campaign may take as long as its client waits.
  */
 public final class ElectionService {
-    private final Queueing queues;
+    private final LockWaitQueue queues;
     private final WatchHub watches;
-    private final Headers headers;
+    private final ResponseHeaderFactory headers;
 
-    public ElectionService(Queueing queues, WatchHub watches, Headers headers) {
+    public ElectionService(LockWaitQueue queues, WatchHub watches, ResponseHeaderFactory headers) {
         this.queues = queues;
         this.watches = watches;
         this.headers = headers;
     }
 
-    public List<Rpc> rpcs() {
+    public List<RpcDefinition> rpcs() {
         return List.of(
                 new UnaryRpc<>(ElectionGrpc.getCampaignMethod(), KEYS, json("election/campaign"), this::campaign),
                 new UnaryRpc<>(ElectionGrpc.getProclaimMethod(), KEYS, json("election/proclaim"), this::proclaim),
@@ -55,7 +55,7 @@ public final class ElectionService {
                         KEYS,
                         json("election/observe"),
                         1,
-                        call -> new Observation(call, queues, watches, headers)));
+                        call -> new ElectionObserveStream(call, queues, watches, headers)));
     }
 
     private CompletableFuture<CampaignResponse> campaign(CampaignRequest request, RpcCall call) {
@@ -64,7 +64,7 @@ public final class ElectionService {
 
     private CompletableFuture<CampaignResponse> campaign(CampaignRequest request, long lease, RpcCall call) {
         return queues.enqueue(request.getName(), request.getValue(), lease, call)
-                .thenCompose(place -> queues.turn(place, call)
+                .thenCompose(place -> queues.awaitTurn(place, call)
                         .thenApply(turn -> CampaignResponse.newBuilder()
                                 .setHeader(place.header())
                                 .setLeader(LeaderKey.newBuilder()
@@ -94,7 +94,7 @@ public final class ElectionService {
         // If the request names no lease, the key keeps its lease. Without a lease the leadership would never expire.
         boolean known = leader.getLease() != 0;
         TxnRequest.Builder txn = TxnRequest.newBuilder()
-                .addCompare(Queueing.created(leader.getKey(), leader.getRev()))
+                .addCompare(LockWaitQueue.created(leader.getKey(), leader.getRev()))
                 .addSuccess(RequestOp.newBuilder()
                         .setRequestPut(known ? put.setLease(leader.getLease()) : put.setIgnoreLease(true)));
         return queues.txn(txn, call).thenApply(done -> {
@@ -106,10 +106,10 @@ public final class ElectionService {
     }
 
     private CompletableFuture<LeaderResponse> leader(LeaderRequest request, RpcCall call) {
-        return queues.look(Queueing.oldest(Queueing.prefix(request.getName())), call)
-                .thenApply(look -> LeaderResponse.newBuilder()
-                        .setHeader(look.header())
-                        .setKv(look.found().orElseThrow(() -> new KvException.Rejected(KvError.NOBODY_ELECTED)))
+        return queues.readKey(LockWaitQueue.oldest(LockWaitQueue.prefix(request.getName())), call)
+                .thenApply(keyLookup -> LeaderResponse.newBuilder()
+                        .setHeader(keyLookup.header())
+                        .setKv(keyLookup.found().orElseThrow(() -> new KvException.Rejected(KvError.NOBODY_ELECTED)))
                         .build());
     }
 
@@ -117,7 +117,7 @@ public final class ElectionService {
         requireLeader(request.hasLeader());
         LeaderKey leader = request.getLeader();
         TxnRequest.Builder txn = TxnRequest.newBuilder()
-                .addCompare(Queueing.created(leader.getKey(), leader.getRev()))
+                .addCompare(LockWaitQueue.created(leader.getKey(), leader.getRev()))
                 .addSuccess(RequestOp.newBuilder()
                         .setRequestDeleteRange(DeleteRangeRequest.newBuilder().setKey(leader.getKey())));
         return queues.txn(txn, call)

@@ -9,21 +9,21 @@ import io.lockstep.api.lock.LockRequest;
 import io.lockstep.api.lock.LockResponse;
 import io.lockstep.api.lock.UnlockRequest;
 import io.lockstep.api.lock.UnlockResponse;
-import io.lockstep.node.rpc.Rpc;
 import io.lockstep.node.rpc.RpcCall;
+import io.lockstep.node.rpc.RpcDefinition;
 import io.lockstep.node.rpc.UnaryRpc;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
-/** Serves distributed locks, built on {@link Queueing}. A Lock call may take as long as its client waits. */
+/** Serves distributed locks, built on {@link LockWaitQueue}. A Lock call may take as long as its client waits. */
 public final class LockService {
-    private final Queueing queues;
+    private final LockWaitQueue queues;
 
-    public LockService(Queueing queues) {
+    public LockService(LockWaitQueue queues) {
         this.queues = queues;
     }
 
-    public List<Rpc> rpcs() {
+    public List<RpcDefinition> rpcs() {
         return List.of(
                 new UnaryRpc<>(LockGrpc.getLockMethod(), KEYS, json("lock/lock"), this::lock),
                 new UnaryRpc<>(LockGrpc.getUnlockMethod(), KEYS, json("lock/unlock"), this::unlock));
@@ -32,7 +32,7 @@ public final class LockService {
     private CompletableFuture<LockResponse> lock(LockRequest request, RpcCall call) {
         return queues.lease(request.getLease(), call)
                 .thenCompose(lease -> queues.enqueue(request.getName(), ByteString.EMPTY, lease, call))
-                .thenCompose(place -> queues.turn(place, call)
+                .thenCompose(place -> queues.awaitTurn(place, call)
                         .thenApply(header -> LockResponse.newBuilder()
                                 .setHeader(header)
                                 .setKey(place.key())

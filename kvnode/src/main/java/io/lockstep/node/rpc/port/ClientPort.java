@@ -7,19 +7,19 @@ import io.grpc.netty.GrpcHttp2ConnectionHandler;
 import io.grpc.netty.NettyServerBuilder;
 import io.lockstep.node.base.loops.DaemonThreads;
 import io.lockstep.node.base.loops.EventLoops;
-import io.lockstep.node.base.tls.PortTls;
+import io.lockstep.node.base.tls.PortTlsContexts;
 import io.lockstep.node.rpc.NodeServices;
+import io.lockstep.node.rpc.RpcMethodTable;
 import io.lockstep.node.rpc.RpcMetrics;
-import io.lockstep.node.rpc.ServiceTable;
 import io.lockstep.node.rpc.admin.HealthService;
-import io.lockstep.node.rpc.http.HttpSide;
-import io.lockstep.node.rpc.intake.Admission;
-import io.lockstep.node.rpc.intake.CallIntake;
-import io.lockstep.node.rpc.intake.NodeMetrics;
-import io.lockstep.node.rpc.intake.OpenCalls;
-import io.lockstep.node.rpc.intake.OpenStreams;
+import io.lockstep.node.rpc.http.HttpServerHandlers;
+import io.lockstep.node.rpc.intake.AdmissionComponents;
+import io.lockstep.node.rpc.intake.CallAdmissionChecks;
+import io.lockstep.node.rpc.intake.NodeStatusMetrics;
+import io.lockstep.node.rpc.intake.OpenCallLimiter;
+import io.lockstep.node.rpc.intake.OpenStreamTracker;
 import io.lockstep.node.rpc.intake.ReadPool;
-import io.lockstep.node.rpc.intake.UnreadAnswers;
+import io.lockstep.node.rpc.intake.UnreadResponseReaper;
 import io.lockstep.node.rpc.port.ClientPortConfig.Address;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.handler.ssl.ApplicationProtocolNames;
@@ -56,40 +56,41 @@ public final class ClientPort implements AutoCloseable {
 
     private static final int RESET_WINDOW_SECONDS = 10;
     private static final long STREAM_TICK_MILLIS = 100;
-    private static final long CLOSE_PATIENCE_MILLIS = 2_000;
+    private static final long CLOSE_TIMEOUT_MILLIS = 2_000;
 
     private final ClientPortConfig config;
     private final ReadPool readPool;
-    private final HttpSide http;
+    private final HttpServerHandlers http;
     private final HealthService health;
     private final EventLoops loops;
     private final Future<?> ticks;
-    private final GrpcServices services;
+    private final GrpcServiceBinder services;
     private final List<Server> servers = new ArrayList<>();
     private final List<InetSocketAddress> addresses = new ArrayList<>();
     private final InProcessPort inProcess;
-    private final OpenStreams openStreams;
-    private final UnreadAnswers unread;
+    private final OpenStreamTracker openStreams;
+    private final UnreadResponseReaper unread;
 
     private ClientPort(
-            ClientPortConfig config, EventLoops loops, NodeServices node, UnaryOperator<ServiceTable> exchanged) {
+            ClientPortConfig config, EventLoops loops, NodeServices node, UnaryOperator<RpcMethodTable> exchanged) {
         this.config = config;
         this.loops = loops;
         readPool = new ReadPool(config.limits());
-        unread = new UnreadAnswers(node.longAnswers().unreadPatience());
-        OpenCalls openCalls = new OpenCalls(config.limits(), unread);
+        unread = new UnreadResponseReaper(node.spooler().unreadTimeout());
+        OpenCallLimiter openCalls = new OpenCallLimiter(config.limits(), unread);
         health = new HealthService(node.status(), node.memberId());
-        ServiceTable table = exchanged.apply(ClientApi.table(node, config.limits(), openCalls, readPool, health));
-        openStreams = new OpenStreams(node.status(), node.memberId(), config.limits());
-        NodeMetrics.register(node, openCalls, openStreams);
-        CallIntake intake = new CallIntake(
-                new Admission(node.status(), node.clusterId()),
+        RpcMethodTable table =
+                exchanged.apply(ClientServicesFactory.table(node, config.limits(), openCalls, readPool, health));
+        openStreams = new OpenStreamTracker(node.status(), node.memberId(), config.limits());
+        NodeStatusMetrics.register(node, openCalls, openStreams);
+        AdmissionComponents intake = new AdmissionComponents(
+                new CallAdmissionChecks(node.status(), node.clusterId()),
                 new RpcMetrics(node.metrics()),
                 openCalls,
                 openStreams,
                 config.limits());
-        services = new GrpcServices(table, intake);
-        http = new HttpSide(node, table, intake, config.http(), config.access(), readPool);
+        services = new GrpcServiceBinder(table, intake);
+        http = new HttpServerHandlers(node, table, intake, config.http(), config.access(), readPool);
         inProcess = new InProcessPort(services.definitions(), loops.any());
         ticks = loops.any()
                 .scheduleWithFixedDelay(
@@ -111,9 +112,9 @@ public final class ClientPort implements AutoCloseable {
 
     /** @param exchanged lets tests of the transports replace the services */
     static ClientPort start(
-            ClientPortConfig config, EventLoops loops, NodeServices node, UnaryOperator<ServiceTable> exchanged)
+            ClientPortConfig config, EventLoops loops, NodeServices node, UnaryOperator<RpcMethodTable> exchanged)
             throws IOException {
-        Negotiation.requireKnownGrpc();
+        GrpcProtocolNegotiation.requireKnownGrpc();
         ClientPort port = new ClientPort(config, loops, node, exchanged);
         try {
             port.bind();
@@ -126,7 +127,7 @@ public final class ClientPort implements AutoCloseable {
 
     private void bind() throws IOException {
         inProcess.start();
-        HandshakeLog log = new HandshakeLog(LOG::warn, System.nanoTime());
+        TlsHandshakeFailureLog log = new TlsHandshakeFailureLog(LOG::warn, System.nanoTime());
         for (Address address : config.listen()) {
             Server server = bind(address.socket(), address.tls() ? secured(address, log) : plain(address));
             servers.add(server);
@@ -137,19 +138,19 @@ public final class ClientPort implements AutoCloseable {
     }
 
     private ServerCredentials plain(Address address) {
-        return Negotiation.credentials(false, grpc -> sniffer(address, grpc));
+        return GrpcProtocolNegotiation.credentials(false, grpc -> sniffer(address, grpc));
     }
 
-    private ServerCredentials secured(Address address, HandshakeLog log) throws IOException {
+    private ServerCredentials secured(Address address, TlsHandshakeFailureLog log) throws IOException {
         // Prefer HTTP/2: a proxy that offers both protocols sends gRPC and plain requests over the one that is chosen.
         String[] protocols = address.grpc()
                 ? new String[] {ApplicationProtocolNames.HTTP_2, ApplicationProtocolNames.HTTP_1_1}
                 : new String[] {ApplicationProtocolNames.HTTP_1_1};
         ClientTls given = config.tls().orElseThrow();
-        PortTls tls = new PortTls("client port", given.files(), given.rules(), protocols);
+        PortTlsContexts tls = new PortTlsContexts("client port", given.files(), given.rules(), protocols);
         long timeoutMillis = config.http().firstBytesTimeout().toMillis();
-        return Negotiation.credentials(
-                true, grpc -> new TlsThenSniff(tls.server(), sniffer(address, grpc), timeoutMillis, log));
+        return GrpcProtocolNegotiation.credentials(
+                true, grpc -> new TlsConnectionInitializer(tls.server(), sniffer(address, grpc), timeoutMillis, log));
     }
 
     private void onTick() {
@@ -166,12 +167,12 @@ public final class ClientPort implements AutoCloseable {
 
     private ProtocolSniffer sniffer(Address address, GrpcHttp2ConnectionHandler grpc) {
         Consumer<ChannelHandlerContext> http1 = ctx -> {
-            Negotiation.leaveGrpc(ctx.pipeline());
-            http.takeOver(ctx.pipeline(), address.pages());
+            GrpcProtocolNegotiation.leaveGrpc(ctx.pipeline());
+            http.serveHttp1(ctx.pipeline(), address.pages());
         };
         Consumer<ChannelHandlerContext> http2 = ctx -> {
-            http.share(ctx.channel(), grpc, address.pages());
-            Negotiation.becomeGrpc(ctx, grpc, services.direct());
+            http.serveHttp2(ctx.channel(), grpc, address.pages());
+            GrpcProtocolNegotiation.becomeGrpc(ctx, grpc, services.direct());
         };
         return new ProtocolSniffer(
                 address.grpc() ? http2 : http1,
@@ -229,7 +230,7 @@ public final class ClientPort implements AutoCloseable {
         inProcess.shutdown();
         servers.forEach(Server::shutdown);
         http.close();
-        long deadlineNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(CLOSE_PATIENCE_MILLIS);
+        long deadlineNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(CLOSE_TIMEOUT_MILLIS);
         try {
             inProcess.awaitTermination(deadlineNanos);
             for (Server server : servers) {
@@ -248,8 +249,8 @@ public final class ClientPort implements AutoCloseable {
     /** Waits for running reads, because the caller closes the state next. */
     private void awaitReads() {
         try {
-            if (!readPool.awaitTermination(CLOSE_PATIENCE_MILLIS, TimeUnit.MILLISECONDS)) {
-                LOG.warn("client port: a read is still running {} ms after the port was closed", CLOSE_PATIENCE_MILLIS);
+            if (!readPool.awaitTermination(CLOSE_TIMEOUT_MILLIS, TimeUnit.MILLISECONDS)) {
+                LOG.warn("client port: a read is still running {} ms after the port was closed", CLOSE_TIMEOUT_MILLIS);
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

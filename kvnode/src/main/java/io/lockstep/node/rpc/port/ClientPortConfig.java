@@ -1,9 +1,9 @@
 package io.lockstep.node.rpc.port;
 
 import io.lockstep.node.rpc.RpcLimits;
-import io.lockstep.node.rpc.http.HttpAccess;
+import io.lockstep.node.rpc.http.ExposedHttpPaths;
+import io.lockstep.node.rpc.http.HttpAccessConfig;
 import io.lockstep.node.rpc.http.HttpLimits;
-import io.lockstep.node.rpc.http.PageSet;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import java.util.List;
@@ -16,7 +16,7 @@ import java.util.Optional;
  * @param tls required if any address uses TLS
  */
 public record ClientPortConfig(
-        List<Address> listen, Optional<ClientTls> tls, RpcLimits limits, HttpLimits http, HttpAccess access) {
+        List<Address> listen, Optional<ClientTls> tls, RpcLimits limits, HttpLimits http, HttpAccessConfig access) {
     /**
      * One listen URL.
      *
@@ -24,7 +24,7 @@ public record ClientPortConfig(
      * @param grpc whether this address serves gRPC
      * @param pages the HTTP paths that this address serves
      */
-    public record Address(SocketAddress socket, boolean tls, boolean grpc, PageSet pages) {
+    public record Address(SocketAddress socket, boolean tls, boolean grpc, ExposedHttpPaths pages) {
         public Address {
             if (socket instanceof InetSocketAddress tcp && tcp.isUnresolved()) {
                 throw new IllegalArgumentException("listen address " + tcp.getHostString() + " can't be resolved");
@@ -33,12 +33,12 @@ public record ClientPortConfig(
 
         /** Creates an address that serves gRPC and all HTTP paths. */
         public Address(SocketAddress socket, boolean tls) {
-            this(socket, tls, true, PageSet.ALL);
+            this(socket, tls, true, ExposedHttpPaths.ALL);
         }
     }
 
     public ClientPortConfig(List<Address> listen, Optional<ClientTls> tls, RpcLimits limits, HttpLimits http) {
-        this(listen, tls, limits, http, HttpAccess.OPEN);
+        this(listen, tls, limits, http, HttpAccessConfig.OPEN);
     }
 
     public ClientPortConfig {

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Direct access to the HTTP/2 connection, for what gRPC's API can't do: sending a message in pieces, resetting a call
- * whose answer is being sent, and answering {@link DirectCalls}. Runs on the connection's event loop.
+ * whose answer is being sent, and answering {@link UnaryFastPath}. Runs on the connection's event loop.
  */
 final class GrpcConnection {
     /** The size of the prefix of a gRPC message, which holds a compression flag and the length. */
@@ -130,9 +130,11 @@ final class GrpcConnection {
         }
     }
 
-    /** Writes a whole answer of at most {@link SmallAnswer#MAX_BYTES} with the next flush. */
+    /** Writes a whole answer of at most {@link SmallResponseWriter#MAX_BYTES} with the next flush. */
     void writeSmall(Http2Stream stream, byte[] message, Http2Headers trailers) {
-        handler.encoder().flowController().addFlowControlled(stream, new SmallAnswer(this, stream, message, trailers));
+        handler.encoder()
+                .flowController()
+                .addFlowControlled(stream, new SmallResponseWriter(this, stream, message, trailers));
     }
 
     void flush() {

@@ -16,7 +16,7 @@ import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** Translates between HTTP/2's headers and gRPC's metadata and status, for {@link DirectCalls}. */
+/** Translates between HTTP/2's headers and gRPC's metadata and status, for {@link UnaryFastPath}. */
 final class GrpcHeaders {
     static final AsciiString TIMEOUT = AsciiString.cached("grpc-timeout");
 

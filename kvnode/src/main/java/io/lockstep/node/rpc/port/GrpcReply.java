@@ -7,7 +7,7 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /** Answers a call that gRPC has started. */
-record GrpcReply<R>(ServerCall<?, R> call, @Nullable GrpcConnection connection, int stream) implements Reply<R> {
+record GrpcReply<R>(ServerCall<?, R> call, @Nullable GrpcConnection connection, int stream) implements UnaryReply<R> {
     /** Creates the reply for the call that gRPC is starting right now. */
     static <R> GrpcReply<R> of(ServerCall<?, R> call) {
         GrpcConnection connection = GrpcConnection.of(call);

@@ -52,7 +52,7 @@ final class ProtocolSniffer extends ByteToMessageDecoder {
 
     @Override
     public void userEventTriggered(ChannelHandlerContext ctx, Object event) throws Exception {
-        if (!Negotiation.isStart(event)) {
+        if (!GrpcProtocolNegotiation.isStart(event)) {
             super.userEventTriggered(ctx, event);
         }
     }

@@ -14,21 +14,21 @@ import io.lockstep.node.rpc.StreamCall;
 import io.lockstep.node.rpc.StreamListener;
 import io.lockstep.node.rpc.StreamRpc;
 import io.lockstep.node.rpc.auth.Credentials;
-import io.lockstep.node.rpc.intake.Admission;
-import io.lockstep.node.rpc.intake.CallIntake;
-import io.lockstep.node.rpc.intake.OpenStreams;
+import io.lockstep.node.rpc.intake.AdmissionComponents;
+import io.lockstep.node.rpc.intake.CallAdmissionChecks;
+import io.lockstep.node.rpc.intake.OpenStreamTracker;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /** Connects a gRPC stream to its method. The listener's methods run on the call's event loop. */
 final class StreamCallHandler<Q extends Message, R extends Message> implements ServerCallHandler<Q, R> {
     private final StreamRpc<Q, R> rpc;
-    private final Admission admission;
+    private final CallAdmissionChecks admission;
     private final RpcMetrics.ForMethod metrics;
-    private final OpenStreams openStreams;
+    private final OpenStreamTracker openStreams;
     private final long limitNanos;
 
-    StreamCallHandler(StreamRpc<Q, R> rpc, CallIntake intake) {
+    StreamCallHandler(StreamRpc<Q, R> rpc, AdmissionComponents intake) {
         this.rpc = rpc;
         this.admission = intake.admission();
         this.metrics = intake.metrics().of(rpc.method());
@@ -201,7 +201,7 @@ final class StreamCallHandler<Q extends Message, R extends Message> implements S
         private void end() {
             if (!over) {
                 over = true;
-                stream.gone();
+                stream.onTransportClosed();
                 openStreams.end(stream);
                 listener.onEnd();
             }

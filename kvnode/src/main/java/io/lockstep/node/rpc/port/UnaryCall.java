@@ -8,10 +8,10 @@ import io.lockstep.node.rpc.ErrorMapping;
 import io.lockstep.node.rpc.RpcCall;
 import io.lockstep.node.rpc.RpcMetrics;
 import io.lockstep.node.rpc.UnaryRpc;
-import io.lockstep.node.rpc.intake.Admission;
-import io.lockstep.node.rpc.intake.OpenCalls;
-import io.lockstep.node.rpc.intake.UnreadAnswers;
-import io.lockstep.node.state.mvcc.LongAnswer;
+import io.lockstep.node.rpc.intake.CallAdmissionChecks;
+import io.lockstep.node.rpc.intake.OpenCallLimiter;
+import io.lockstep.node.rpc.intake.UnreadResponseReaper;
+import io.lockstep.node.state.mvcc.SpilledResponse;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * Passes a request to its method and sends the answer. Accounts for the answer's memory until the client has read it.
  * The call's event loop starts and ends the call; the answer may arrive on any thread.
  */
-final class UnaryCall<Q extends Message, R> implements UnreadAnswers.Unread {
+final class UnaryCall<Q extends Message, R> implements UnreadResponseReaper.Unread {
     /** The value of {@link #heldBytes} once the call is over. */
     private static final long GONE = -1;
 
@@ -27,11 +27,11 @@ final class UnaryCall<Q extends Message, R> implements UnreadAnswers.Unread {
     private static final int LARGE_BYTES = 64 << 10;
 
     private final UnaryRpc<Q, R> rpc;
-    private final Admission admission;
+    private final CallAdmissionChecks admission;
     private final RpcMetrics.ForMethod metrics;
-    private final OpenCalls openCalls;
+    private final OpenCallLimiter openCalls;
     private final RpcCall call;
-    private final Reply<R> reply;
+    private final UnaryReply<R> reply;
 
     /** The size of the answer, until the connection has sent it. Set by the answering thread, cleared by the loop. */
     private final AtomicLong heldBytes = new AtomicLong();
@@ -39,9 +39,9 @@ final class UnaryCall<Q extends Message, R> implements UnreadAnswers.Unread {
     /** Event loop only, as is {@link #pieces}. */
     private boolean over;
 
-    private @Nullable PieceSender pieces;
+    private @Nullable ChunkedResponseSender pieces;
 
-    UnaryCall(UnaryMethod<Q, R> method, RpcCall call, Reply<R> reply) {
+    UnaryCall(UnaryMethod<Q, R> method, RpcCall call, UnaryReply<R> reply) {
         this.rpc = method.rpc();
         this.admission = method.intake().admission();
         this.metrics = method.metrics();
@@ -77,7 +77,7 @@ final class UnaryCall<Q extends Message, R> implements UnreadAnswers.Unread {
         }
         over = true;
         openCalls.end();
-        if (heldBytes.get() >= UnreadAnswers.MIN_BYTES) {
+        if (heldBytes.get() >= UnreadResponseReaper.MIN_BYTES) {
             openCalls.unread().done(this);
         }
         openCalls.release(heldBytes.getAndSet(GONE));
@@ -91,7 +91,7 @@ final class UnaryCall<Q extends Message, R> implements UnreadAnswers.Unread {
      */
     private void hold(long bytes) {
         openCalls.hold(bytes);
-        if (bytes >= UnreadAnswers.MIN_BYTES && reply.connection() != null) {
+        if (bytes >= UnreadResponseReaper.MIN_BYTES && reply.connection() != null) {
             openCalls.unread().await(this, bytes);
         }
         if (!heldBytes.compareAndSet(0, bytes)) {
@@ -101,7 +101,7 @@ final class UnaryCall<Q extends Message, R> implements UnreadAnswers.Unread {
     }
 
     @Override
-    public void giveUp() {
+    public void abort() {
         GrpcConnection connection = reply.connection();
         if (connection != null) {
             connection.loop().execute(() -> connection.reset(reply.stream()));
@@ -110,9 +110,9 @@ final class UnaryCall<Q extends Message, R> implements UnreadAnswers.Unread {
 
     private void answer(@Nullable R response, @Nullable Throwable failure) {
         GrpcConnection connection = reply.connection();
-        LongAnswer longAnswer = call.longAnswer();
-        if (longAnswer != null && connection != null) {
-            connection.loop().execute(() -> answerInPieces(connection, longAnswer));
+        SpilledResponse spilledResponse = call.spilledResponse();
+        if (spilledResponse != null && connection != null) {
+            connection.loop().execute(() -> answerInPieces(connection, spilledResponse));
             return;
         }
         if (call.isCancelled()) {
@@ -144,17 +144,17 @@ final class UnaryCall<Q extends Message, R> implements UnreadAnswers.Unread {
         }
     }
 
-    private void answerInPieces(GrpcConnection connection, LongAnswer answer) {
+    private void answerInPieces(GrpcConnection connection, SpilledResponse answer) {
         if (over) {
             answer.close();
             countCancelled();
             return;
         }
-        hold(PieceSender.MAX_BYTES);
+        hold(ChunkedResponseSender.MAX_BYTES);
         openCalls.unread().await(this, answer.sizeBytes());
         metrics.sent(answer.sizeBytes());
         reply.sendHeaders();
-        pieces = new PieceSender(connection, reply.stream(), answer, this::close);
+        pieces = new ChunkedResponseSender(connection, reply.stream(), answer, this::close);
         // Start in a later task: gRPC writes the headers in a task of its own, which must run first.
         connection.loop().execute(pieces::start);
     }

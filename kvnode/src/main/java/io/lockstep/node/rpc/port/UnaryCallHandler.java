@@ -16,11 +16,11 @@ import org.jspecify.annotations.Nullable;
 /** Waits for the one request of a call that gRPC has started. Listener methods run on the call's event loop. */
 final class UnaryCallHandler<Q extends Message, R> implements ServerCallHandler<Q, R> {
     private final UnaryMethod<Q, R> method;
-    private final LateRequests lateRequests;
+    private final RequestArrivalTimeouts requestArrivalTimeouts;
 
-    UnaryCallHandler(UnaryMethod<Q, R> method, LateRequests lateRequests) {
+    UnaryCallHandler(UnaryMethod<Q, R> method, RequestArrivalTimeouts requestArrivalTimeouts) {
         this.method = method;
-        this.lateRequests = lateRequests;
+        this.requestArrivalTimeouts = requestArrivalTimeouts;
     }
 
     @Override
@@ -36,11 +36,11 @@ final class UnaryCallHandler<Q extends Message, R> implements ServerCallHandler<
         // Ask for two requests, so that a second one is noticed and rejected.
         grpcCall.request(2);
         Listener listener = new Listener(call, metadata);
-        lateRequests.await(listener);
+        requestArrivalTimeouts.await(listener);
         return listener;
     }
 
-    private final class Listener extends ServerCall.Listener<Q> implements LateRequests.Waiting {
+    private final class Listener extends ServerCall.Listener<Q> implements RequestArrivalTimeouts.Waiting {
         private final UnaryCall<Q, R> call;
 
         /** The call's metadata; cleared once the request has arrived or the call is over, because it may be large. */
@@ -55,7 +55,7 @@ final class UnaryCallHandler<Q extends Message, R> implements ServerCallHandler<
 
         @Override
         public void onMessage(Q message) {
-            if (request != null && lateRequests.take(this)) {
+            if (request != null && requestArrivalTimeouts.take(this)) {
                 call.close(ErrorMapping.protocolViolation("more than one request in a unary call"));
             }
             if (metadata != null) {
@@ -67,7 +67,7 @@ final class UnaryCallHandler<Q extends Message, R> implements ServerCallHandler<
         public void onHalfClose() {
             Metadata said = metadata;
             metadata = null;
-            if (said == null || !lateRequests.take(this)) {
+            if (said == null || !requestArrivalTimeouts.take(this)) {
                 return;
             }
             if (request == null) {
@@ -99,7 +99,7 @@ final class UnaryCallHandler<Q extends Message, R> implements ServerCallHandler<
         }
 
         private void end() {
-            if (metadata != null && lateRequests.take(this)) {
+            if (metadata != null && requestArrivalTimeouts.take(this)) {
                 call.countCancelled();
             }
             // Clear the metadata and the request, because the transport may keep this listener until the client ends

@@ -8,13 +8,13 @@ import io.lockstep.node.rpc.RpcCall;
 import io.lockstep.node.rpc.RpcMetrics;
 import io.lockstep.node.rpc.UnaryRpc;
 import io.lockstep.node.rpc.auth.Credentials;
-import io.lockstep.node.rpc.intake.CallIntake;
+import io.lockstep.node.rpc.intake.AdmissionComponents;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /** A unary method, together with the metrics and limits for its calls. */
-record UnaryMethod<Q extends Message, R>(UnaryRpc<Q, R> rpc, CallIntake intake, RpcMetrics.ForMethod metrics) {
-    UnaryMethod(UnaryRpc<Q, R> rpc, CallIntake intake) {
+record UnaryMethod<Q extends Message, R>(UnaryRpc<Q, R> rpc, AdmissionComponents intake, RpcMetrics.ForMethod metrics) {
+    UnaryMethod(UnaryRpc<Q, R> rpc, AdmissionComponents intake) {
         this(rpc, intake, intake.metrics().of(rpc.method()));
     }
 
@@ -24,7 +24,7 @@ record UnaryMethod<Q extends Message, R>(UnaryRpc<Q, R> rpc, CallIntake intake, 
      * @param clientNanos the time until the client's deadline; {@link Long#MAX_VALUE} if it has none
      */
     @Nullable
-    UnaryCall<Q, R> begin(Reply<R> reply, long clientNanos, Credentials credentials) {
+    UnaryCall<Q, R> begin(UnaryReply<R> reply, long clientNanos, Credentials credentials) {
         metrics.begun();
         if (!intake.openCalls().begin()) {
             Status tooMany = ErrorMapping.of(KvError.TOO_MANY_REQUESTS);
@@ -37,7 +37,7 @@ record UnaryMethod<Q extends Message, R>(UnaryRpc<Q, R> rpc, CallIntake intake, 
         GrpcConnection connection = reply.connection();
         call.setClient(connection == null ? null : connection.client());
         if (connection != null && rpc.mayAnswerInPieces()) {
-            call.takesPieces();
+            call.enableChunkedResponse();
         }
         return new UnaryCall<>(this, call, reply);
     }

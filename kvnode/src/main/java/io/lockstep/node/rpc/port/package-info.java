@@ -1,6 +1,6 @@
 /**
  * The client port: listens with or without TLS, tells gRPC from HTTP/1 by a connection's first bytes, and passes gRPC
- * calls to the services that {@link io.lockstep.node.rpc.port.ClientApi} builds. Runs on each connection's event loop.
+ * calls to the services that {@link io.lockstep.node.rpc.port.ClientServicesFactory} builds. Runs on each connection's event loop.
  * The node starts and closes it.
  */
 @NullMarked

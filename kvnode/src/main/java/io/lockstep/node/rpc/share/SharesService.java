@@ -8,15 +8,15 @@ import static io.lockstep.node.rpc.JsonPaths.json;
 
 import io.lockstep.api.Ack;
 import io.lockstep.node.rpc.NodeServices;
-import io.lockstep.node.rpc.Rpc;
 import io.lockstep.node.rpc.RpcCall;
-import io.lockstep.node.rpc.ShareLinks;
+import io.lockstep.node.rpc.RpcDefinition;
+import io.lockstep.node.rpc.ShareLinkReporter;
 import io.lockstep.node.rpc.UnaryRpc;
-import io.lockstep.node.rpc.kv.AckedWrites;
-import io.lockstep.node.rpc.kv.Reads;
-import io.lockstep.node.rpc.kv.RequestChecks;
+import io.lockstep.node.rpc.kv.AckLevelWriter;
+import io.lockstep.node.rpc.kv.ReadExecutor;
+import io.lockstep.node.rpc.kv.RequestValidator;
 import io.lockstep.node.state.mvcc.ReadView;
-import io.lockstep.node.state.share.Moves;
+import io.lockstep.node.state.share.PeerRelocationRules;
 import io.lockstep.proto.log.Command;
 import io.lockstep.proto.share.ChangeShareRequest;
 import io.lockstep.proto.share.ConflictsRequest;
@@ -35,23 +35,23 @@ import java.util.concurrent.CompletableFuture;
 
 /** Serves the calls of operators, peers and applications about shared prefixes. */
 public final class SharesService {
-    private final ShareChecks checks;
-    private final Reads reads;
-    private final AckedWrites writes;
-    private final ShareStatuses statuses;
-    private final ShareNews news;
-    private final ShareLinks links;
+    private final ShareRequestValidator checks;
+    private final ReadExecutor reads;
+    private final AckLevelWriter writes;
+    private final ShareStatusBuilder statuses;
+    private final ShareLongPollHandler news;
+    private final ShareLinkReporter links;
 
-    public SharesService(NodeServices services, RequestChecks checks, Reads reads, AckedWrites writes) {
-        this.checks = new ShareChecks(checks);
+    public SharesService(NodeServices services, RequestValidator checks, ReadExecutor reads, AckLevelWriter writes) {
+        this.checks = new ShareRequestValidator(checks);
         this.reads = reads;
         this.links = services.shareLinks();
         this.writes = writes;
-        this.statuses = new ShareStatuses(services, reads);
-        this.news = new ShareNews(services.shareWaits(), reads);
+        this.statuses = new ShareStatusBuilder(services, reads);
+        this.news = new ShareLongPollHandler(services.shareWaiters(), reads);
     }
 
-    public List<Rpc> rpcs() {
+    public List<RpcDefinition> rpcs() {
         return List.of(
                 new UnaryRpc<>(SharesGrpc.getStatusMethod(), USER, json("share/status"), statuses::of),
                 new UnaryRpc<>(SharesGrpc.getChangeMethod(), ROOT, json("share/change"), this::change),
@@ -70,7 +70,7 @@ public final class SharesService {
     private CompletableFuture<PullResponse> pull(PullRequest request, RpcCall call) {
         checks.pull(request);
         return news.page(request, call).thenApply(response -> {
-            if (Moves.isAnnounced(request, response.getPage().getReceiver())) {
+            if (PeerRelocationRules.isAnnounced(request, response.getPage().getReceiver())) {
                 links.announce(request);
             }
             return response;
@@ -92,7 +92,7 @@ public final class SharesService {
     }
 
     private CompletableFuture<ResolveResponse> resolve(ResolveRequest request, RpcCall call) {
-        Ack ack = checks.resolve(request, call.dial());
+        Ack ack = checks.resolve(request, call.consistency());
         CompletableFuture<ResolveRequest> whole = request.getKeepsFirstOfCount() == 0
                 ? CompletableFuture.completedFuture(request)
                 : reads.ofKeys(call, (view, header) -> withKeptValue(request, view));

@@ -1,18 +1,18 @@
 package io.lockstep.node.serve.expiry;
 
 import io.lockstep.node.state.lease.Lease;
-import io.lockstep.node.state.lease.LeaseEvents;
+import io.lockstep.node.state.lease.LeaseListener;
 import java.util.List;
 import java.util.OptionalLong;
 import java.util.function.LongSupplier;
 import java.util.function.ObjLongConsumer;
 
-/** The shell around {@link LeaseTimes}: the apply thread reports grants and renewals, and any thread may ask. */
-public final class LeaseClock implements LeaseEvents {
+/** The shell around {@link LeaseDeadlines}: the apply thread reports grants and renewals, and any thread may ask. */
+public final class LeaseClock implements LeaseListener {
     private final LongSupplier nanoTime;
 
     /** Guarded by this. */
-    private final LeaseTimes times = new LeaseTimes();
+    private final LeaseDeadlines times = new LeaseDeadlines();
 
     public LeaseClock(LongSupplier nanoTime) {
         this.nanoTime = nanoTime;
@@ -33,12 +33,12 @@ public final class LeaseClock implements LeaseEvents {
         times.ended(id);
     }
 
-    synchronized List<Lease> over(int most) {
-        return times.over(most, nanoTime.getAsLong());
+    synchronized List<Lease> overdue(int most) {
+        return times.overdue(most, nanoTime.getAsLong());
     }
 
-    synchronized boolean isOver(Lease lease) {
-        return times.isOver(lease, nanoTime.getAsLong());
+    synchronized boolean isOverdue(Lease lease) {
+        return times.isOverdue(lease, nanoTime.getAsLong());
     }
 
     /** The lease's remaining time, never negative; empty if there is no such lease. */
@@ -55,12 +55,12 @@ public final class LeaseClock implements LeaseEvents {
         return times.size();
     }
 
-    /** See {@link LeaseTimes#backdate}. */
+    /** See {@link LeaseDeadlines#backdate}. */
     public synchronized void backdate(Lease lease, long begunNanos) {
         times.backdate(lease, begunNanos);
     }
 
-    /** See {@link LeaseTimes#forEach}. The apply thread may wait meanwhile. */
+    /** See {@link LeaseDeadlines#forEach}. The apply thread may wait meanwhile. */
     public synchronized void forEach(ObjLongConsumer<Lease> visitor) {
         times.forEach(visitor);
     }

@@ -1,6 +1,6 @@
 /**
  * Renews and expires leases. {@link io.lockstep.node.serve.expiry.LeaseClock} knows when each lease was last renewed,
- * {@link io.lockstep.node.serve.expiry.Expiry} expires leases on the leader, and {@link io.lockstep.node.serve.expiry.Renewals}
+ * {@link io.lockstep.node.serve.expiry.LeaseExpirer} expires leases on the leader, and {@link io.lockstep.node.serve.expiry.KeepAliveBatcher}
  * packs keep-alives into commands. Any thread may call.
  */
 @NullMarked

@@ -4,7 +4,7 @@ import com.google.protobuf.ByteString;
 import io.lockstep.node.error.KvError;
 import io.lockstep.node.error.KvException;
 import io.lockstep.node.serve.propose.PendingCall.Attempt;
-import io.lockstep.node.serve.propose.Replication.Leadership;
+import io.lockstep.node.serve.propose.ReplicatedLog.Leadership;
 import io.lockstep.node.state.apply.FeatureLevel;
 import io.lockstep.proto.forward.ForwardRequest;
 import io.lockstep.proto.forward.ForwardResponse;

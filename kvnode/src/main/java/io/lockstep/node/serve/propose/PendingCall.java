@@ -2,7 +2,7 @@ package io.lockstep.node.serve.propose;
 
 import io.lockstep.node.error.KvError;
 import io.lockstep.node.error.KvException;
-import io.lockstep.node.serve.propose.Replication.Leadership;
+import io.lockstep.node.serve.propose.ReplicatedLog.Leadership;
 import io.lockstep.node.state.apply.CommandResult;
 import java.nio.ByteBuffer;
 import java.util.Objects;

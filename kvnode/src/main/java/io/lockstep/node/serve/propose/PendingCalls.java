@@ -18,10 +18,10 @@ import org.jspecify.annotations.Nullable;
  */
 final class PendingCalls {
     /** How long past its deadline an accepted write is still tracked, so that its outcome can be counted. */
-    private static final long ACCEPTED_PATIENCE_NANOS = TimeUnit.MINUTES.toNanos(5);
+    private static final long ACCEPTED_TIMEOUT_NANOS = TimeUnit.MINUTES.toNanos(5);
 
     /** How long past its deadline a command in flight still counts towards the limits once its call has ended. */
-    private static final long LEFT_PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(10);
+    private static final long ABANDONED_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(10);
 
     private final ProposerLimits.Admission limits;
     private final ConcurrentHashMap<Long, PendingCall> calls = new ConcurrentHashMap<>();
@@ -30,17 +30,17 @@ final class PendingCalls {
 
     /**
      * The number of calls whose connection to the leader broke. Their commands may never have arrived, so they do not
-     * count towards the {@link PendingLimit}. Otherwise a link that breaks under load would block this node until those
+     * count towards the {@link AdaptivePendingLimit}. Otherwise a link that breaks under load would block this node until those
      * calls end. Written by the clock thread, read by callers.
      */
     private volatile int cutOff;
 
     /** Used only by the clock thread. */
-    private final LeaderPatience leaderPatience;
+    private final LeaderPatience leaderTimeout;
 
     PendingCalls(ProposerLimits limits, long nowNanos) {
         this.limits = limits.admission();
-        this.leaderPatience = new LeaderPatience(limits.electionTimeout(), nowNanos);
+        this.leaderTimeout = new LeaderPatience(limits.electionTimeout(), nowNanos);
     }
 
     int size() {
@@ -77,19 +77,19 @@ final class PendingCalls {
 
     /** Ends overdue calls and removes those that need no more tracking. Runs on the clock thread. */
     void onTick(boolean leaderKnown, long nowNanos) {
-        leaderPatience.observe(leaderKnown, nowNanos);
+        leaderTimeout.observe(leaderKnown, nowNanos);
         int nowCutOff = 0;
         for (PendingCall call : calls.values()) {
             Attempt attempt = call.attempt();
             nowCutOff += attempt != null && attempt.cutOff ? 1 : 0;
             long lateNanos = nowNanos - call.deadlineNanos;
             if (call.result.isDone()) {
-                if (attempt == null || lateNanos > LEFT_PATIENCE_NANOS) {
+                if (attempt == null || lateNanos > ABANDONED_TIMEOUT_NANOS) {
                     remove(call.counter);
                 }
-            } else if (call.isQueued() && leaderPatience.isOver(call.arrivedNanos, call.deadlineNanos, nowNanos)) {
+            } else if (call.isQueued() && leaderTimeout.isOver(call.arrivedNanos, call.deadlineNanos, nowNanos)) {
                 call.end(KvError.NO_LEADER, KvError.TIMEOUT_LEADER_FAILED);
-            } else if (lateNanos >= (call.isAccepted() ? ACCEPTED_PATIENCE_NANOS : 0)) {
+            } else if (lateNanos >= (call.isAccepted() ? ACCEPTED_TIMEOUT_NANOS : 0)) {
                 call.end(KvError.TIMEOUT, KvError.TIMEOUT);
             }
         }

@@ -2,7 +2,7 @@ package io.lockstep.node.serve.propose;
 
 import io.lockstep.node.error.KvError;
 import io.lockstep.node.serve.propose.PendingCall.Attempt;
-import io.lockstep.node.serve.propose.Replication.Leadership;
+import io.lockstep.node.serve.propose.ReplicatedLog.Leadership;
 import java.nio.ByteBuffer;
 
 /** An item in the {@link SendQueue}: one of this node's commands, or the commands of one forwarded request. */

@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The start of the write path: admits a command if the limits allow, gives it an origin, and passes it to the
- * {@link Sender}. The call waits, without blocking a thread, until this node has applied the command and its effect is
+ * {@link ProposalSender}. The call waits, without blocking a thread, until this node has applied the command and its effect is
  * visible.
  *
  * <p>Any thread may call. Results arrive on the apply thread, which hands them to the callers' executors, in one task
@@ -35,19 +35,19 @@ import org.jspecify.annotations.Nullable;
 public final class Proposer implements AutoCloseable {
     private final Origin origin;
     private final ProposerLimits limits;
-    private final Replication replication;
-    private final Levels levels;
+    private final ReplicatedLog replication;
+    private final FeatureLevelGate levels;
     private final Supplier<Executor> callerExecutor;
-    private final Sender sender;
+    private final ProposalSender sender;
     private final PendingCalls calls;
 
-    private final PendingLimit limit;
+    private final AdaptivePendingLimit limit;
     private final AtomicLong counters = new AtomicLong();
     /** The counters, indexed by the ordinal of {@link Total}. */
     private final LongAdder[] totals = new LongAdder[Total.values().length];
 
     /** Written by the apply thread, read by the node's clock. */
-    private volatile PendingLimit.Results results = PendingLimit.Results.NONE;
+    private volatile AdaptivePendingLimit.Results results = AdaptivePendingLimit.Results.NONE;
 
     /** Used only by the apply thread. */
     private long appliedTerm;
@@ -75,8 +75,8 @@ public final class Proposer implements AutoCloseable {
             long memberId,
             long bootId,
             ProposerLimits limits,
-            Replication replication,
-            Levels levels,
+            ReplicatedLog replication,
+            FeatureLevelGate levels,
             Supplier<Executor> callerExecutor) {
         this.origin =
                 Origin.newBuilder().setMemberId(memberId).setBootId(bootId).build();
@@ -84,13 +84,13 @@ public final class Proposer implements AutoCloseable {
         this.replication = replication;
         this.levels = levels;
         this.callerExecutor = callerExecutor;
-        this.sender = new Sender(limits.sending(), replication, levels);
+        this.sender = new ProposalSender(limits.sending(), replication, levels);
         this.calls = new PendingCalls(limits, System.nanoTime());
-        this.limit = new PendingLimit(limits.admission().maxCalls(), System.nanoTime());
+        this.limit = new AdaptivePendingLimit(limits.admission().maxCalls(), System.nanoTime());
         Arrays.setAll(totals, total -> new LongAdder());
     }
 
-    /** See {@link Replication#wallMillis}. */
+    /** See {@link ReplicatedLog#wallMillis}. */
     public long wallMillis() {
         return replication.wallMillis();
     }
@@ -204,7 +204,7 @@ public final class Proposer implements AutoCloseable {
             return closed
                     ? CompletableFuture.completedFuture(
                             ForwardedCommands.encode(new KvException.Failed(KvError.STOPPED)))
-                    : sender.localLeader.onForwarded(request);
+                    : sender.appender.onForwarded(request);
         } catch (InvalidProtocolBufferException e) {
             return CompletableFuture.failedFuture(e);
         }
@@ -239,11 +239,11 @@ public final class Proposer implements AutoCloseable {
         }
         if (term > appliedTerm) {
             appliedTerm = term;
-            sendAgainWhatIsOlderThan(term);
+            resendOlderThan(term);
         }
     }
 
-    private void sendAgainWhatIsOlderThan(long term) {
+    private void resendOlderThan(long term) {
         for (PendingCall call : calls.all()) {
             Attempt attempt = call.attempt();
             if (attempt != null && attempt.term < term) {

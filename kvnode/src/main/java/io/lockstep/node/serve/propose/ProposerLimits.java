@@ -15,7 +15,7 @@ public record ProposerLimits(Admission admission, Sending sending, Duration elec
     /**
      * The limits beyond which a call is refused at once with {@code TOO_MANY_REQUESTS}.
      *
-     * @param maxCalls the number of pending calls; {@link PendingLimit} allows fewer while results are slow
+     * @param maxCalls the number of pending calls; {@link AdaptivePendingLimit} allows fewer while results are slow
      * @param maxBytes the total size of the pending commands
      * @param maxApplyLagEntries the number of entries that are durable in this node's log but not applied yet
      */

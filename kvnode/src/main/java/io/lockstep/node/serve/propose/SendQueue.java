@@ -2,10 +2,10 @@ package io.lockstep.node.serve.propose;
 
 import io.lockstep.node.error.KvError;
 import io.lockstep.node.error.KvException;
-import io.lockstep.node.serve.propose.Batch.InFlight;
 import io.lockstep.node.serve.propose.PendingCall.Attempt;
-import io.lockstep.node.serve.propose.Replication.Leadership;
-import io.lockstep.node.state.apply.ClusterLevel;
+import io.lockstep.node.serve.propose.ProposalBatch.InFlight;
+import io.lockstep.node.serve.propose.ReplicatedLog.Leadership;
+import io.lockstep.node.state.apply.ClusterFeatureLevel;
 import java.util.ArrayDeque;
 import java.util.Iterator;
 import java.util.List;
@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * <p>One entry per command would cost one fsync per command. So under load, the commands that accumulate while the
  * {@link SendWindow} is closed share the next entry. Without load a command is sent at once.
  *
- * <p>Pure: no threads, no clock, no I/O. The {@link Sender} calls it with the time and reports what happened to each
+ * <p>Pure: no threads, no clock, no I/O. The {@link ProposalSender} calls it with the time and reports what happened to each
  * batch.
  */
 final class SendQueue {
@@ -74,7 +74,7 @@ final class SendQueue {
      *
      * @param level the feature level that all members support
      */
-    List<Batch> next(Leadership leader, ClusterLevel level, long nowNanos) {
+    List<ProposalBatch> next(Leadership leader, ClusterFeatureLevel level, long nowNanos) {
         boolean mustAnnounce = leader.self() && leader.term() != announcedTerm;
         if (queue.isEmpty() && !mustAnnounce) {
             return waitFor(0);
@@ -95,22 +95,22 @@ final class SendQueue {
         }
         if (mustAnnounce) {
             announcedTerm = term;
-            return List.of(new Batch(new Attempt(term), nowNanos));
+            return List.of(new ProposalBatch(new Attempt(term), nowNanos));
         }
         long opensFrom = window.opensFrom();
-        if (queuedBytes < opensFrom && (opensFrom == SendWindow.CLOSED || !hasWaitedForCompany(nowNanos))) {
+        if (queuedBytes < opensFrom && (opensFrom == SendWindow.CLOSED || !hasLingered(nowNanos))) {
             refuseOverdue(nowNanos);
             if (leader.self()) {
                 acceptHead(nowNanos);
             }
             return waitFor(opensFrom - queuedBytes);
         }
-        List<Batch> batches = collect(leader, level, nowNanos);
+        List<ProposalBatch> batches = collect(leader, level, nowNanos);
         batches.forEach(batch -> window.sent(batch.inFlight().bytes()));
         return batches.isEmpty() ? waitFor(0) : batches;
     }
 
-    private List<Batch> waitFor(long bytes) {
+    private List<ProposalBatch> waitFor(long bytes) {
         missingBytes = bytes;
         return List.of();
     }
@@ -124,12 +124,12 @@ final class SendQueue {
     }
 
     /** Removes as many commands from the queue as fit into one entry. */
-    private List<Batch> collect(Leadership leader, ClusterLevel level, long nowNanos) {
+    private List<ProposalBatch> collect(Leadership leader, ClusterFeatureLevel level, long nowNanos) {
         Attempt attempt = new Attempt(term);
-        Batch batch = new Batch(attempt, nowNanos);
+        ProposalBatch batch = new ProposalBatch(attempt, nowNanos);
         // A remote leader answers each request once, for all of its commands. So commands that are acknowledged as soon
         // as they are accepted get a request of their own.
-        Batch accepted = leader.self() ? batch : new Batch(attempt, nowNanos);
+        ProposalBatch accepted = leader.self() ? batch : new ProposalBatch(attempt, nowNanos);
         int maxBytes = Math.min(limits.maxBatchBytes(), window.entryBytes());
         int bytes = 0;
         for (Proposal head = queue.peek();
@@ -158,7 +158,7 @@ final class SendQueue {
      * Whether the oldest command has lingered long enough for others to share its entry. Without this limit, a few
      * commands behind a slow entry would wait until they are refused.
      */
-    private boolean hasWaitedForCompany(long nowNanos) {
+    private boolean hasLingered(long nowNanos) {
         Proposal oldest = queue.peek();
         return oldest != null
                 && nowNanos - oldest.arrivedNanos > limits.maxQueueWait().toNanos() / 10;
@@ -221,7 +221,7 @@ final class SendQueue {
     }
 
     /** If the leader certainly did not append the batch, its commands are sent again. */
-    void failed(Batch batch, KvException failure, long nowNanos) {
+    void failed(ProposalBatch batch, KvException failure, long nowNanos) {
         leftOpen(batch.inFlight(), nowNanos);
         if (!(failure instanceof KvException.Failed)) {
             return;

@@ -31,7 +31,7 @@ public final class ReadGate implements ReadBarrier, AutoCloseable {
     private SiteRecord site = SiteRecord.getDefaultInstance();
 
     /** The position of the published view. Written by the apply thread, read by any thread. */
-    private volatile Position here = Position.START;
+    private volatile ReadPosition position = ReadPosition.START;
 
     /**
      * Whether a round is waiting for the state to advance. Written under the lock by any thread. Read by the apply
@@ -46,7 +46,7 @@ public final class ReadGate implements ReadBarrier, AutoCloseable {
      * @param source asks for the newest revision of the site that this one follows; used only at a standby, in parallel
      *     with {@code committed}
      */
-    public record Questions(RoundQuestion committed, RoundQuestion source) {}
+    public record Questions(ReadPositionQuery committed, ReadPositionQuery source) {}
 
     /**
      * @param callerExecutor returns the executor on which to complete the current thread's reads; must return equal
@@ -73,14 +73,14 @@ public final class ReadGate implements ReadBarrier, AutoCloseable {
 
     @Override
     public CompletableFuture<?> awaitRevision(long revision, long deadlineNanos) {
-        return here.revision() >= revision
+        return position.revision() >= revision
                 ? CompletableFuture.completedFuture(null)
                 : add(revision, deadlineNanos, ReadRounds::add);
     }
 
     /** Completes once this node has applied the index. Fails as {@link #await} does, but needs no leader. */
     public CompletableFuture<Long> awaitApplied(long index, long deadlineNanos) {
-        return here.appliedIndex() >= index
+        return position.appliedIndex() >= index
                 ? CompletableFuture.completedFuture(index)
                 : add(WaitingRead.OF_CLUSTER, deadlineNanos, (to, read) -> to.add(read, index));
     }
@@ -109,7 +109,7 @@ public final class ReadGate implements ReadBarrier, AutoCloseable {
         if (now == before || isSameLeader(now, before)) {
             return;
         }
-        bound.forget();
+        bound.invalidate();
         long nowNanos = System.nanoTime();
         askElsewhere(step(nowNanos, to -> to.siteChanged(now, nowNanos)));
     }
@@ -124,8 +124,8 @@ public final class ReadGate implements ReadBarrier, AutoCloseable {
      * Reports the position of the view that readers now see, and releases the reads that were waiting for it. Called
      * during startup, and then by the apply thread.
      */
-    public void onPublished(Position published) {
-        here = published;
+    public void onPublished(ReadPosition published) {
+        position = published;
         if (awaited) {
             askElsewhere(step(System.nanoTime(), to -> {}));
         }
@@ -147,53 +147,53 @@ public final class ReadGate implements ReadBarrier, AutoCloseable {
      *
      * @return a new round whose questions the caller must ask, or null if none has started
      */
-    private Round.@Nullable Asking step(long nowNanos, Consumer<SiteAwareReadRounds> change) {
-        List<Round> opened;
+    private ReadRound.@Nullable Asking step(long nowNanos, Consumer<SiteAwareReadRounds> change) {
+        List<ReadRound> opened;
         List<WaitingRead> refused;
-        Round.Asking begun = null;
+        ReadRound.Asking begun = null;
         synchronized (rounds) {
             change.accept(rounds);
             if (awaited || rounds.awaitsState()) {
                 // Set the flag before reading the position, so that the apply thread sees it if it publishes a newer
                 // position now.
                 awaited = true;
-                rounds.published(here);
+                rounds.published(position);
                 awaited = rounds.awaitsState();
             }
             opened = rounds.takeOpened();
             refused = rounds.takeRefused();
             if (rounds.isRoundDue(nowNanos)) {
-                begun = rounds.begin(nowNanos, bound.mark());
+                begun = rounds.begin(nowNanos, bound.timestamp());
             }
         }
-        for (Round round : opened) {
-            if (round instanceof Round.OfKeys ofKeys) {
+        for (ReadRound round : opened) {
+            if (round instanceof ReadRound.OfKeys ofKeys) {
                 bound.prove(ofKeys.begun);
             }
-            giveAnswers(round.reads, round instanceof Round.Asking ? this::onAnswersGiven : () -> {});
+            giveAnswers(round.reads, round instanceof ReadRound.Asking ? this::onAnswersGiven : () -> {});
         }
         giveAnswers(refused, () -> {});
         return begun;
     }
 
-    private void ask(Round.@Nullable Asking round) {
+    private void ask(ReadRound.@Nullable Asking round) {
         if (round == null) {
             return;
         }
-        Round ofSource = round.ofSource();
-        CompletableFuture<Position> newest =
+        ReadRound ofSource = round.ofSource();
+        CompletableFuture<ReadPosition> newest =
                 ofSource == null ? null : questions.source().ask();
         var unused = questions.committed().ask().whenComplete((committed, failure) -> {
             end(round, committed, failure);
             if (ofSource != null && newest != null && failure == null) {
                 var unusedToo = newest.whenComplete(
-                        (there, lost) -> end(ofSource, lost == null ? committed.and(there) : null, lost));
+                        (there, lost) -> end(ofSource, lost == null ? committed.max(there) : null, lost));
             }
         });
     }
 
     /** Records the outcome of a round's questions: either the position that its reads need, or a failure. */
-    private void end(Round round, @Nullable Position needed, @Nullable Throwable failure) {
+    private void end(ReadRound round, @Nullable ReadPosition needed, @Nullable Throwable failure) {
         long nowNanos = System.nanoTime();
         askElsewhere(step(nowNanos, to -> {
             if (needed != null && failure == null) {
@@ -205,7 +205,7 @@ public final class ReadGate implements ReadBarrier, AutoCloseable {
     }
 
     /** Asks the round's questions in a separate task, so that the calling Raft or peer thread is not delayed. */
-    private void askElsewhere(Round.@Nullable Asking round) {
+    private void askElsewhere(ReadRound.@Nullable Asking round) {
         if (round != null) {
             callerExecutor.get().execute(() -> ask(round));
         }
@@ -243,7 +243,7 @@ public final class ReadGate implements ReadBarrier, AutoCloseable {
     }
 
     public long appliedIndex() {
-        return here.appliedIndex();
+        return position.appliedIndex();
     }
 
     public boolean hasWaitingReads() {

@@ -9,13 +9,13 @@ import java.time.Duration;
  * <ul>
  *   <li>The read's own deadline ends every wait. It comes with the call: at most 7 s from now
  *       ({@code RpcLimits.Requests.timeout}).
- *   <li>{@code roundPatience} is how long a round may take to find its index. Then its reads join a new round, so that
+ *   <li>{@code roundTimeout} is how long a round may take to find its index. Then its reads join a new round, so that
  *       one lost message does not make them time out. The same timeout applies when the leader finds the index for
  *       another member, because that member would ignore a later answer.
  *   <li>Once the index is known, only the deadline counts: a node that applies slowly answers late, but it answers.
  *   <li>A read that still needs a leader and finds none is refused halfway to its deadline, within limits that
  *       {@link LeaderPatience} derives from {@code electionTimeout}.
- *   <li>{@link #sourcePatience} is how long a standby waits for its source to answer. Other rounds may start meanwhile.
+ *   <li>{@link #sourceTimeout} is how long a standby waits for its source to answer. Other rounds may start meanwhile.
  *   <li>{@code pause} delays the next round after a failure, or while the last round's reads are still being answered.
  * </ul>
  *
@@ -23,18 +23,18 @@ import java.time.Duration;
  * @param maxUnapplied how many rounds may wait for this node to apply their index; at this limit no new round starts
  */
 public record ReadLimits(
-        int maxWaiting, int maxUnapplied, Duration electionTimeout, Duration roundPatience, Duration pause) {
+        int maxWaiting, int maxUnapplied, Duration electionTimeout, Duration roundTimeout, Duration pause) {
     public static ReadLimits of(Duration electionTimeout) {
-        Duration roundPatience = electionTimeout.multipliedBy(3).dividedBy(2);
-        return new ReadLimits(65_536, 1_000, electionTimeout, roundPatience, Duration.ofMillis(10));
+        Duration roundTimeout = electionTimeout.multipliedBy(3).dividedBy(2);
+        return new ReadLimits(65_536, 1_000, electionTimeout, roundTimeout, Duration.ofMillis(10));
     }
 
     /**
-     * How long a standby waits for its source to answer: {@code roundPatience}, but no longer than {@code maxUnapplied}
+     * How long a standby waits for its source to answer: {@code roundTimeout}, but no longer than {@code maxUnapplied}
      * pauses, which limits how many rounds start in the meantime.
      */
-    public Duration sourcePatience() {
+    public Duration sourceTimeout() {
         Duration most = pause.multipliedBy(maxUnapplied);
-        return roundPatience.compareTo(most) < 0 ? roundPatience : most;
+        return roundTimeout.compareTo(most) < 0 ? roundTimeout : most;
     }
 }

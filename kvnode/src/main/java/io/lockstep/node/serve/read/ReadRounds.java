@@ -34,16 +34,16 @@ import org.jspecify.annotations.Nullable;
  */
 class ReadRounds {
     private final ReadLimits limits;
-    private final LeaderPatience leaderPatience;
+    private final LeaderPatience leaderTimeout;
 
     /** Reads that the next round serves. */
     private List<WaitingRead> next = new ArrayList<>();
 
-    private Round.@Nullable Asking inFlight;
+    private ReadRound.@Nullable Asking inFlight;
     /** Rounds that wait for their index to be applied. They then wait in {@link #unpublished} for their revision. */
-    private final Threshold<Round> unapplied = new Threshold<>();
+    private final ThresholdWaitQueue<ReadRound> unapplied = new ThresholdWaitQueue<>();
 
-    private final Threshold<Round> unpublished = new Threshold<>();
+    private final ThresholdWaitQueue<ReadRound> unpublished = new ThresholdWaitQueue<>();
 
     private int waiting;
     private boolean probing;
@@ -55,12 +55,12 @@ class ReadRounds {
     private long begunTotal;
     private long failedTotal;
 
-    private List<Round> opened = new ArrayList<>();
+    private List<ReadRound> opened = new ArrayList<>();
     private List<WaitingRead> refused = new ArrayList<>();
 
     ReadRounds(ReadLimits limits, long nowNanos) {
         this.limits = limits;
-        this.leaderPatience = new LeaderPatience(limits.electionTimeout(), nowNanos);
+        this.leaderTimeout = new LeaderPatience(limits.electionTimeout(), nowNanos);
         begunNanos = nowNanos;
         pausedUntilNanos = nowNanos;
     }
@@ -70,7 +70,7 @@ class ReadRounds {
         if (admit(read)) {
             next.add(read);
             if (read.minRevision > 0) {
-                await(read, new Position(0, read.minRevision));
+                await(read, new ReadPosition(0, read.minRevision));
             }
         }
     }
@@ -78,7 +78,7 @@ class ReadRounds {
     /** Adds a read that waits for a known index, and so needs no round. */
     void add(WaitingRead read, long index) {
         if (admit(read)) {
-            await(read, new Position(index, 0));
+            await(read, new ReadPosition(index, 0));
         }
     }
 
@@ -102,8 +102,8 @@ class ReadRounds {
         return null;
     }
 
-    private void await(WaitingRead read, Position needed) {
-        unapplied.add(needed.appliedIndex(), new Round.Known(new ArrayList<>(List.of(read)), needed));
+    private void await(WaitingRead read, ReadPosition needed) {
+        unapplied.add(needed.appliedIndex(), new ReadRound.Known(new ArrayList<>(List.of(read)), needed));
     }
 
     /** Requests a round to refresh the staleness bound, even without reads. Needs a known leader. */
@@ -119,8 +119,8 @@ class ReadRounds {
     }
 
     /** Starts a round. Its questions must be asked after this call, so that all its reads arrived before them. */
-    Round.Asking begin(long nowNanos, StalenessBound.Mark mark) {
-        Round.Asking round = newRound(next, mark, nowNanos);
+    ReadRound.Asking begin(long nowNanos, StalenessBound.Timestamp timestamp) {
+        ReadRound.Asking round = newRound(next, timestamp, nowNanos);
         next = new ArrayList<>();
         inFlight = round;
         probing = false;
@@ -130,12 +130,12 @@ class ReadRounds {
     }
 
     /** Creates the round that {@link #begin} starts. */
-    Round.Asking newRound(List<WaitingRead> reads, StalenessBound.Mark mark, long nowNanos) {
-        return new Round.OfKeys(reads, mark);
+    ReadRound.Asking newRound(List<WaitingRead> reads, StalenessBound.Timestamp timestamp, long nowNanos) {
+        return new ReadRound.OfKeys(reads, timestamp);
     }
 
     /** Records the answer to a round's question: its reads now wait until this node reaches {@code needed}. */
-    void answered(Round round, Position needed, long nowNanos) {
+    void answered(ReadRound round, ReadPosition needed, long nowNanos) {
         if (round == inFlight) {
             inFlight = null;
             if (round.hasReads()) {
@@ -146,7 +146,7 @@ class ReadRounds {
         }
     }
 
-    final void awaitPosition(Round round, Position needed) {
+    final void awaitPosition(ReadRound round, ReadPosition needed) {
         round.needed = needed;
         unapplied.add(needed.appliedIndex(), round);
     }
@@ -161,7 +161,7 @@ class ReadRounds {
         pausedUntilNanos = nowNanos;
     }
 
-    void failed(Round round, long nowNanos) {
+    void failed(ReadRound round, long nowNanos) {
         failedTotal++;
         if (round == inFlight) {
             abandon(nowNanos + limits.pause().toNanos());
@@ -183,13 +183,13 @@ class ReadRounds {
     }
 
     /** Moves the reads of a round to the next round. */
-    void requeue(Round round) {
+    void requeue(ReadRound round) {
         next.addAll(round.reads);
     }
 
     /** Abandons the matching rounds among those that already know their position. */
-    final void requeueAnswered(Predicate<Round> isObsolete) {
-        for (Threshold<Round> rounds : List.of(unapplied, unpublished)) {
+    final void requeueAnswered(Predicate<ReadRound> isObsolete) {
+        for (ThresholdWaitQueue<ReadRound> rounds : List.of(unapplied, unpublished)) {
             rounds.forEach(round -> next.addAll(isObsolete.test(round) ? round.reads : List.of()));
             rounds.removeIf(isObsolete);
         }
@@ -201,14 +201,14 @@ class ReadRounds {
     }
 
     /** Completes the rounds whose position the published view has now reached. */
-    void published(Position here) {
-        for (Round round : unapplied.reached(here.appliedIndex())) {
+    void published(ReadPosition position) {
+        for (ReadRound round : unapplied.reached(position.appliedIndex())) {
             unpublished.add(round.needed.revision(), round);
         }
-        for (Round round : unpublished.reached(here.revision())) {
+        for (ReadRound round : unpublished.reached(position.revision())) {
             round.reads.removeIf(WaitingRead::hasEnded);
             for (WaitingRead read : round.reads) {
-                boolean isFuture = read.minRevision > here.revision();
+                boolean isFuture = read.minRevision > position.revision();
                 end(
                         read,
                         round.needed.appliedIndex(),
@@ -220,7 +220,7 @@ class ReadRounds {
 
     /** Ends overdue reads and abandons rounds that take too long. Called on every clock tick. */
     void tick(long nowNanos, boolean hasLeader) {
-        leaderPatience.observe(hasLeader, nowNanos);
+        leaderTimeout.observe(hasLeader, nowNanos);
         leaderKnown = hasLeader;
         abandonOverdueRounds(nowNanos);
         failOverdueReads(nowNanos);
@@ -230,7 +230,7 @@ class ReadRounds {
     }
 
     void abandonOverdueRounds(long nowNanos) {
-        if (inFlight != null && nowNanos - begunNanos > limits.roundPatience().toNanos()) {
+        if (inFlight != null && nowNanos - begunNanos > limits.roundTimeout().toNanos()) {
             abandon(nowNanos);
         }
     }
@@ -252,7 +252,7 @@ class ReadRounds {
     /** Returns the error for a read that has waited too long for a server that could answer its round, or null. */
     @Nullable
     KvError unavailableError(WaitingRead read, long nowNanos) {
-        return leaderPatience.isOver(read.arrivedNanos, read.deadlineNanos, nowNanos) ? KvError.NO_LEADER : null;
+        return leaderTimeout.isOver(read.arrivedNanos, read.deadlineNanos, nowNanos) ? KvError.NO_LEADER : null;
     }
 
     /** Ends all reads, and refuses every later one. */
@@ -272,9 +272,9 @@ class ReadRounds {
 
     /** Applies {@link #fail} to the reads that only wait for this node to reach their position. */
     private void failAnswered(Function<WaitingRead, @Nullable KvException> reason) {
-        for (Threshold<Round> rounds : List.of(unapplied, unpublished)) {
+        for (ThresholdWaitQueue<ReadRound> rounds : List.of(unapplied, unpublished)) {
             rounds.forEach(round -> fail(round.reads, reason));
-            rounds.removeIf(round -> round instanceof Round.Known && round.reads.isEmpty());
+            rounds.removeIf(round -> round instanceof ReadRound.Known && round.reads.isEmpty());
         }
     }
 
@@ -299,11 +299,11 @@ class ReadRounds {
      * Rounds that ended since the last call, with the reads that they answer. Nothing is added to the list later: the
      * caller may read it while other threads use the rounds.
      */
-    List<Round> takeOpened() {
+    List<ReadRound> takeOpened() {
         if (opened.isEmpty()) {
             return List.of();
         }
-        List<Round> taken = opened;
+        List<ReadRound> taken = opened;
         opened = new ArrayList<>();
         return taken;
     }
@@ -318,7 +318,7 @@ class ReadRounds {
         return taken;
     }
 
-    final Round.@Nullable Asking inFlight() {
+    final ReadRound.@Nullable Asking inFlight() {
         return inFlight;
     }
 

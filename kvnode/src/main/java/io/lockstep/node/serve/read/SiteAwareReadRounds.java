@@ -32,7 +32,7 @@ final class SiteAwareReadRounds extends ReadRounds {
     private final ReadLimits limits;
 
     /** The parts of rounds that the source has not answered, oldest first, with the times of their questions. */
-    private final Map<Round, Long> atSource = new LinkedHashMap<>();
+    private final Map<ReadRound, Long> atSource = new LinkedHashMap<>();
     /** Decides how long reads wait for the source, which counts as lost from the first unanswered question. */
     private LeaderPatience sourceWait;
 
@@ -65,7 +65,7 @@ final class SiteAwareReadRounds extends ReadRounds {
         abandon(nowNanos);
         atSource.keySet().forEach(super::requeue);
         atSource.clear();
-        requeueAnswered(round -> round instanceof Round.OfKeys);
+        requeueAnswered(round -> round instanceof ReadRound.OfKeys);
         refusal = role == Role.SUPERSEDED ? SiteRefusal.of(site) : null;
         failUnanswered(this::siteRefusal);
     }
@@ -82,30 +82,32 @@ final class SiteAwareReadRounds extends ReadRounds {
     }
 
     @Override
-    Round.Asking newRound(List<WaitingRead> reads, StalenessBound.Mark mark, long nowNanos) {
-        Round.Asking round =
-                role == Role.LEADS ? super.newRound(reads, mark, nowNanos) : newStandbyRound(reads, mark, nowNanos);
+    ReadRound.Asking newRound(List<WaitingRead> reads, StalenessBound.Timestamp timestamp, long nowNanos) {
+        ReadRound.Asking round = role == Role.LEADS
+                ? super.newRound(reads, timestamp, nowNanos)
+                : newStandbyRound(reads, timestamp, nowNanos);
         if (role != Role.FOLLOWS || round.ofSource() != null) {
             proofBegunNanos = nowNanos;
         }
         return round;
     }
 
-    private Round.OfCluster newStandbyRound(List<WaitingRead> reads, StalenessBound.Mark mark, long nowNanos) {
+    private ReadRound.OfCluster newStandbyRound(
+            List<WaitingRead> reads, StalenessBound.Timestamp timestamp, long nowNanos) {
         List<WaitingRead> ofKeys = new ArrayList<>();
         List<WaitingRead> ofCluster = new ArrayList<>();
         reads.forEach(read -> (read.isOfKeys() ? ofKeys : ofCluster).add(read));
         if (role != Role.FOLLOWS || (ofKeys.isEmpty() && !isProbing())) {
-            return new Round.OfCluster(ofCluster, mark, null);
+            return new ReadRound.OfCluster(ofCluster, timestamp, null);
         }
-        Round.OfKeys ofSource = new Round.OfKeys(ofKeys, mark);
+        ReadRound.OfKeys ofSource = new ReadRound.OfKeys(ofKeys, timestamp);
         atSource.put(ofSource, nowNanos);
-        return new Round.OfCluster(ofCluster, mark, ofSource);
+        return new ReadRound.OfCluster(ofCluster, timestamp, ofSource);
     }
 
     /** @param round a round returned by {@link #begin}, or the part of it that also asked the source */
     @Override
-    void answered(Round round, Position needed, long nowNanos) {
+    void answered(ReadRound round, ReadPosition needed, long nowNanos) {
         if (round == inFlight()) {
             super.answered(round, needed, nowNanos);
         } else if (atSource.remove(round) != null) {
@@ -115,7 +117,7 @@ final class SiteAwareReadRounds extends ReadRounds {
     }
 
     @Override
-    void failed(Round round, long nowNanos) {
+    void failed(ReadRound round, long nowNanos) {
         super.failed(round, nowNanos);
         if (atSource.remove(round) != null) {
             sourceWait.observe(false, nowNanos);
@@ -126,9 +128,9 @@ final class SiteAwareReadRounds extends ReadRounds {
 
     /** Also abandons the part of the round that asked the source. */
     @Override
-    void requeue(Round round) {
+    void requeue(ReadRound round) {
         super.requeue(round);
-        Round ofSource = round instanceof Round.Asking asking ? asking.ofSource() : null;
+        ReadRound ofSource = round instanceof ReadRound.Asking asking ? asking.ofSource() : null;
         if (ofSource != null) {
             atSource.remove(ofSource);
             super.requeue(ofSource);
@@ -138,8 +140,8 @@ final class SiteAwareReadRounds extends ReadRounds {
     @Override
     void abandonOverdueRounds(long nowNanos) {
         super.abandonOverdueRounds(nowNanos);
-        long lateNanos = nowNanos - limits.sourcePatience().toNanos();
-        List<Round> late = atSource.entrySet().stream()
+        long lateNanos = nowNanos - limits.sourceTimeout().toNanos();
+        List<ReadRound> late = atSource.entrySet().stream()
                 .filter(asked -> asked.getValue() - lateNanos < 0 && !lacksIndex(asked.getKey()))
                 .map(Map.Entry::getKey)
                 .toList();
@@ -150,7 +152,7 @@ final class SiteAwareReadRounds extends ReadRounds {
     void failOverdueReads(long nowNanos) {
         // These come first. A read with a minimum revision also waits among the answered rounds, where it would get a
         // plain timeout that does not name the source.
-        for (Round round : atSource.keySet()) {
+        for (ReadRound round : atSource.keySet()) {
             if (lacksIndex(round)) {
                 fail(round.reads, read -> reasonToFailUnanswered(read, nowNanos));
             } else {
@@ -181,8 +183,8 @@ final class SiteAwareReadRounds extends ReadRounds {
     }
 
     /** Whether the round that {@code ofSource} is part of is still waiting for the commit index. */
-    private boolean lacksIndex(Round ofSource) {
-        Round.Asking inFlight = inFlight();
+    private boolean lacksIndex(ReadRound ofSource) {
+        ReadRound.Asking inFlight = inFlight();
         return inFlight != null && inFlight.ofSource() == ofSource;
     }
 

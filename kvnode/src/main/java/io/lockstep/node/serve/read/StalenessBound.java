@@ -18,29 +18,29 @@ public class StalenessBound {
 
     private static final double MAX_DRIFT = 0.5;
 
-    private final SuspendWatch watch;
-    private final Clocks clocks;
+    private final SystemSuspendDetector watch;
+    private final ClockSource clocks;
     private final double maxClockDrift;
 
     /** Written by the thread that ends a round, read by every reader. */
-    private volatile @Nullable Mark proven;
+    private volatile @Nullable Timestamp proven;
 
     /** @param maxClockDrift how much the rate of the monotonic clock may be off, as a fraction: 0.01 is 1 % */
     public StalenessBound(double maxClockDrift) {
-        this(maxClockDrift, Clocks.SYSTEM);
+        this(maxClockDrift, ClockSource.SYSTEM);
     }
 
-    StalenessBound(double maxClockDrift, Clocks clocks) {
+    StalenessBound(double maxClockDrift, ClockSource clocks) {
         if (!(maxClockDrift >= 0 && maxClockDrift <= MAX_DRIFT)) {
             throw new IllegalArgumentException("maxClockDrift is " + maxClockDrift + ": it must be 0 to " + MAX_DRIFT);
         }
         this.maxClockDrift = maxClockDrift;
         this.clocks = clocks;
-        this.watch = new SuspendWatch(clocks);
+        this.watch = new SystemSuspendDetector(clocks);
     }
 
     /** A moment in the life of this process. It loses its meaning when the machine sleeps. */
-    public final class Mark {
+    public final class Timestamp {
         private final long epoch = watch.epoch();
         private final long nanos = clocks.nanoTime();
 
@@ -54,18 +54,18 @@ public class StalenessBound {
             return epoch == watch.epoch() ? millis : UNPROVEN;
         }
 
-        private boolean isAfter(@Nullable Mark other) {
+        private boolean isAfter(@Nullable Timestamp other) {
             return other == null || epoch > other.epoch || (epoch == other.epoch && nanos - other.nanos > 0);
         }
     }
 
     /** Returns the current time. Call this before asking a round's questions. */
-    public Mark mark() {
-        return new Mark();
+    public Timestamp timestamp() {
+        return new Timestamp();
     }
 
     /** Records that the published view includes every write that was acknowledged before the timestamp. */
-    public void prove(Mark begun) {
+    public void prove(Timestamp begun) {
         if (!begun.isAfter(proven)) {
             return;
         }
@@ -77,18 +77,18 @@ public class StalenessBound {
     }
 
     /** Invalidates all timestamps when the leading site changes, because they say nothing about that site's writes. */
-    void forget() {
-        watch.forget();
+    void invalidate() {
+        watch.invalidate();
     }
 
     /** The latest moment as of which the published view is proven to be complete; null if there is none. */
-    public @Nullable Mark proven() {
+    public @Nullable Timestamp proven() {
         return proven;
     }
 
     /** The bound as it is now, in milliseconds, or {@link #UNPROVEN}. */
     public long ageMillis() {
-        Mark newest = proven;
+        Timestamp newest = proven;
         return newest == null ? UNPROVEN : newest.ageMillis();
     }
 

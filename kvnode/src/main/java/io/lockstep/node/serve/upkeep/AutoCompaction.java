@@ -4,7 +4,7 @@ import io.lockstep.node.base.clock.Deadlines;
 import io.lockstep.node.config.CompactionRule;
 import io.lockstep.node.error.KvError;
 import io.lockstep.node.error.KvException;
-import io.lockstep.proto.failure.Reason;
+import io.lockstep.proto.failure.ExceptionMessages;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
@@ -16,7 +16,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Compacts history automatically, like etcd's {@code --auto-compaction-mode}. {@link Retention} decides when, and up to
+ * Compacts history automatically, like etcd's {@code --auto-compaction-mode}. {@link RetentionPolicy} decides when, and up to
  * which revision.
  */
 public final class AutoCompaction {
@@ -24,17 +24,17 @@ public final class AutoCompaction {
     private static final long PROPOSAL_NANOS = TimeUnit.SECONDS.toNanos(5);
 
     /** Supplies whether this node leads, its newest revision, and the time on the maintenance clock. */
-    public record Sight(BooleanSupplier leads, LongSupplier revision, LongSupplier nanoTime) {}
+    public record NodeState(BooleanSupplier leads, LongSupplier revision, LongSupplier nanoTime) {}
 
     /** Proposes a compaction up to a revision. The future fails if the command is rejected. */
     @FunctionalInterface
-    public interface Compacting {
+    public interface CompactionProposer {
         CompletableFuture<?> compact(long revision, long deadlineNanos);
     }
 
-    private final Retention retention;
-    private final Sight sight;
-    private final Compacting compacting;
+    private final RetentionPolicy retention;
+    private final NodeState node;
+    private final CompactionProposer proposer;
     /**
      * Whether a proposal is in flight. The clock thread sets it, and the thread that completes the proposal clears it.
      */
@@ -45,16 +45,17 @@ public final class AutoCompaction {
      */
     private volatile long doneTo;
 
-    private AutoCompaction(Retention retention, Sight sight, Compacting compacting) {
+    private AutoCompaction(RetentionPolicy retention, NodeState node, CompactionProposer proposer) {
         this.retention = retention;
-        this.sight = sight;
-        this.compacting = compacting;
+        this.node = node;
+        this.proposer = proposer;
     }
 
     /** Returns the automatic compaction for this setting, or empty if the setting turns it off. */
-    public static Optional<AutoCompaction> of(CompactionRule rule, Sight sight, Compacting compacting, AgeNotes notes) {
-        return Retention.of(rule, notes, sight.nanoTime().getAsLong())
-                .map(retention -> new AutoCompaction(retention, sight, compacting));
+    public static Optional<AutoCompaction> of(
+            CompactionRule rule, NodeState node, CompactionProposer proposer, RetentionAgeStore notes) {
+        return RetentionPolicy.of(rule, notes, node.nanoTime().getAsLong())
+                .map(retention -> new AutoCompaction(retention, node, proposer));
     }
 
     /** Proposes a compaction if one is due. The node's clock calls this every few milliseconds. */
@@ -67,7 +68,7 @@ public final class AutoCompaction {
             doneTo = 0;
         }
         OptionalLong due = retention.due(
-                nowNanos, sight.revision().getAsLong(), sight.leads().getAsBoolean());
+                nowNanos, node.revision().getAsLong(), node.leads().getAsBoolean());
         if (due.isPresent()) {
             compact(due.getAsLong());
         }
@@ -75,7 +76,7 @@ public final class AutoCompaction {
 
     private void compact(long revision) {
         inFlight.set(true);
-        compacting.compact(revision, Deadlines.after(PROPOSAL_NANOS)).whenComplete((done, failure) -> {
+        proposer.compact(revision, Deadlines.after(PROPOSAL_NANOS)).whenComplete((done, failure) -> {
             if (failure == null || isCompacted(failure)) {
                 LOG.info("history is compacted up to revision {}", revision);
                 doneTo = revision;
@@ -83,7 +84,7 @@ public final class AutoCompaction {
                 LOG.warn(
                         "history could not be compacted up to revision {}, will try again: {}",
                         revision,
-                        Reason.of(failure));
+                        ExceptionMessages.of(failure));
             }
             inFlight.set(false);
         });

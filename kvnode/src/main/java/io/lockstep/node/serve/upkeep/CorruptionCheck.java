@@ -1,6 +1,6 @@
 package io.lockstep.node.serve.upkeep;
 
-import io.lockstep.node.base.clock.UpkeepClock;
+import io.lockstep.node.base.clock.MaintenanceClock;
 import io.lockstep.node.error.KvException;
 import io.lockstep.node.state.mvcc.ReadView;
 import java.time.Duration;
@@ -43,13 +43,13 @@ public final class CorruptionCheck {
      * The extra delay before a starting member notifies the leader. If the leader has just started too, it compares all
      * states without a notification.
      */
-    private static final long TELL_NANOS = TimeUnit.SECONDS.toNanos(2);
+    private static final long NOTIFY_NANOS = TimeUnit.SECONDS.toNanos(2);
 
     private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(10);
     private static final int MAX_TRIES = 5;
 
     /** The revisions to hash. Only hashes with the same compact revision cover the same history. */
-    public record Question(long revision, long compactRevision) {}
+    public record HashRequest(long revision, long compactRevision) {}
 
     /** What the check needs from the node. Any thread may call these methods, and they must not block. */
     public interface Cluster {
@@ -67,16 +67,16 @@ public final class CorruptionCheck {
         CompletableFuture<?> caughtUp();
 
         /** Asks another member for its hash. The result is empty if that member can't hash these revisions. */
-        CompletableFuture<Optional<Integer>> ask(long member, Question question, Duration timeout);
+        CompletableFuture<Optional<Integer>> ask(long member, HashRequest request, Duration timeout);
 
         /**
          * Waits until this member has caught up, then makes the leader call {@link CorruptionCheck#onStarted}. May fail
          * silently.
          */
-        void tellLeader();
+        void notifyLeader();
 
         /** Raises the alarm CORRUPT for a member. */
-        CompletableFuture<?> accuse(long member);
+        CompletableFuture<?> raiseAlarm(long member);
     }
 
     private enum Outcome {
@@ -100,7 +100,7 @@ public final class CorruptionCheck {
     private final Cluster cluster;
     private final long intervalNanos;
     private final Executor thread;
-    private final UpkeepClock clock;
+    private final MaintenanceClock clock;
 
     /** The time of the next comparison or notification. Guarded by this, like the next three fields. */
     private long nextNanos;
@@ -114,7 +114,7 @@ public final class CorruptionCheck {
     /**
      * @param interval the time between periodic comparisons; zero means to compare only after a member has started
      */
-    public CorruptionCheck(Cluster cluster, Duration interval, Executor thread, UpkeepClock clock) {
+    public CorruptionCheck(Cluster cluster, Duration interval, Executor thread, MaintenanceClock clock) {
         this.cluster = cluster;
         this.intervalNanos = interval.toNanos();
         this.thread = thread;
@@ -141,9 +141,9 @@ public final class CorruptionCheck {
             wanted = false;
             return underWay;
         }
-        if (wanted && nowNanos - nextNanos >= TELL_NANOS) {
+        if (wanted && nowNanos - nextNanos >= NOTIFY_NANOS) {
             nextNanos = nowNanos + RETRY_NANOS;
-            cluster.tellLeader();
+            cluster.notifyLeader();
         }
         return false;
     }
@@ -180,19 +180,19 @@ public final class CorruptionCheck {
         }
         return cluster.caughtUp().thenCompose(ready -> {
             ReadView view = cluster.view();
-            Question question = new Question(view.revision(), view.compactRevision());
+            HashRequest request = new HashRequest(view.revision(), view.compactRevision());
             view.close();
             SortedMap<Long, CompletableFuture<Answer>> answers = new TreeMap<>();
-            answers.put(cluster.self(), Answer.of(answer(question)));
+            answers.put(cluster.self(), Answer.of(answer(request)));
             for (long other : others) {
-                answers.put(other, Answer.of(cluster.ask(other, question, ANSWER_TIMEOUT)));
+                answers.put(other, Answer.of(cluster.ask(other, request, ANSWER_TIMEOUT)));
             }
             return CompletableFuture.allOf(answers.values().toArray(new CompletableFuture<?>[0]))
-                    .thenCompose(all -> judge(question, answers));
+                    .thenCompose(all -> judge(request, answers));
         });
     }
 
-    private CompletableFuture<Outcome> judge(Question question, SortedMap<Long, CompletableFuture<Answer>> answers) {
+    private CompletableFuture<Outcome> judge(HashRequest request, SortedMap<Long, CompletableFuture<Answer>> answers) {
         SortedMap<Long, Integer> hashes = new TreeMap<>();
         Outcome outcome = Outcome.COMPARED;
         for (var member : answers.entrySet()) {
@@ -202,32 +202,32 @@ public final class CorruptionCheck {
                 outcome = Outcome.INCOMPLETE;
             }
         }
-        List<Long> corrupt = HashVote.corrupt(hashes, answers.size());
+        List<Long> corrupt = StateHashVote.corrupt(hashes, answers.size());
         if (corrupt.isEmpty()) {
             LOG.info(
                     "{} of {} members have the same state at revision {}",
                     hashes.size(),
                     answers.size(),
-                    question.revision());
+                    request.revision());
             return CompletableFuture.completedFuture(outcome);
         }
         LOG.error(
                 "the state of members {} differs from the others' at revision {} (compact revision {}); hashes by member: {}",
                 corrupt,
-                question.revision(),
-                question.compactRevision(),
+                request.revision(),
+                request.compactRevision(),
                 hashes);
         List<CompletableFuture<?>> alarms = new ArrayList<>();
-        corrupt.forEach(member -> alarms.add(cluster.accuse(member)));
+        corrupt.forEach(member -> alarms.add(cluster.raiseAlarm(member)));
         return CompletableFuture.allOf(alarms.toArray(new CompletableFuture<?>[0]))
                 .thenApply(raised -> Outcome.COMPARED);
     }
 
     /** Computes this member's hash, which is empty if it can't hash these revisions. Any thread may call this. */
-    public CompletableFuture<Optional<Integer>> answer(Question question) {
+    public CompletableFuture<Optional<Integer>> answer(HashRequest request) {
         asked();
         try {
-            return CompletableFuture.supplyAsync(() -> hash(question), thread).thenApply(this::answered);
+            return CompletableFuture.supplyAsync(() -> hash(request), thread).thenApply(this::answered);
         } catch (RejectedExecutionException busyOrClosing) {
             return CompletableFuture.completedFuture(Optional.empty());
         }
@@ -249,15 +249,16 @@ public final class CorruptionCheck {
         return hash;
     }
 
-    private Optional<Integer> hash(Question question) {
+    private Optional<Integer> hash(HashRequest request) {
         ReadView view = cluster.view();
         try {
-            if (view.compactRevision() != question.compactRevision() || view.revision() < question.revision()) {
+            if (view.compactRevision() != request.compactRevision() || view.revision() < request.revision()) {
                 return Optional.empty();
             }
-            return Optional.of(view.hashKv(question.revision(), new Breaks()).hash());
+            return Optional.of(
+                    view.hashKv(request.revision(), new CpuThrottle()).hash());
         } catch (KvException tooLate) {
-            LOG.info("revision {} can't be hashed for the comparison: {}", question.revision(), tooLate.getMessage());
+            LOG.info("revision {} can't be hashed for the comparison: {}", request.revision(), tooLate.getMessage());
             return Optional.empty();
         } catch (RuntimeException unreadable) {
             LOG.error("the state can't be read for the comparison with other members", unreadable);

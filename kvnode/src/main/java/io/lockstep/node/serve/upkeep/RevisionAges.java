@@ -24,12 +24,12 @@ final class RevisionAges {
 
     private final long periodNanos;
     private final long spacingNanos;
-    private final AgeNotes notes;
-    private final Rounds noting = new Rounds();
+    private final RetentionAgeStore notes;
+    private final RampUpSchedule noting = new RampUpSchedule();
     /** Oldest first, with rising revisions. Only the first may be a period old. */
     private final Deque<Sample> samples = new ArrayDeque<>();
 
-    RevisionAges(long periodNanos, long spacingNanos, AgeNotes notes, long nowNanos) {
+    RevisionAges(long periodNanos, long spacingNanos, RetentionAgeStore notes, long nowNanos) {
         this.periodNanos = periodNanos;
         this.spacingNanos = Math.max(spacingNanos, periodNanos / MAX_SAMPLES);
         this.notes = notes;

@@ -25,7 +25,7 @@ public final class SpaceGuard {
     private static final long LOOK_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
     private static final long RAISE_NANOS = TimeUnit.SECONDS.toNanos(5);
 
-    /** A burst is measured sooner, so that {@link DeadSpace} can act before it reaches a small quota. */
+    /** A burst is measured sooner, so that {@link DeadSpaceReclaimer} can act before it reaches a small quota. */
     private static final int LOOKS_PER_QUOTA = 64;
 
     /**
@@ -94,7 +94,7 @@ public final class SpaceGuard {
     }
 
     /** Returns whether there is space for a write, and if so counts its cost. Any thread may call this. */
-    public boolean hasRoomFor(long costBytes) {
+    public boolean hasSpaceFor(long costBytes) {
         if (isDiskFull()) {
             return false;
         }
@@ -153,7 +153,7 @@ public final class SpaceGuard {
             lookedNanos = nowNanos;
             thread.execute(() -> {
                 try {
-                    look();
+                    measure();
                 } finally {
                     looking.set(false);
                 }
@@ -162,7 +162,7 @@ public final class SpaceGuard {
     }
 
     /** Measures the sizes, and raises the alarm if a limit is reached. */
-    public void look() {
+    public void measure() {
         long admittedBefore = admittedBytes.sum();
         long stateBytes = gauges.stateBytes().getAsLong();
         baseBytes = stateBytes - admittedBefore;

@@ -29,7 +29,7 @@ final class WatchCore {
     private final WatchLimits limits;
     private final LongSupplier revision;
     private final Jitter jitter;
-    private final Delivery delivery;
+    private final WatchResponsePacker packer;
     private final WatcherIndex synced = new WatcherIndex();
     /** The watchers that wait for a read of history, first come, first served. */
     private final Set<Watcher> unsynced = new LinkedHashSet<>();
@@ -41,7 +41,7 @@ final class WatchCore {
     private long syncedTo;
 
     /** The read of history that is in flight, if any. */
-    private @Nullable CatchUp reading;
+    private @Nullable CatchUpRead reading;
 
     private int watchers;
     private long slowCount;
@@ -60,7 +60,7 @@ final class WatchCore {
         this.limits = limits;
         this.revision = revision;
         this.jitter = jitter;
-        this.delivery = new Delivery(limits);
+        this.packer = new WatchResponsePacker(limits);
     }
 
     int watchers() {
@@ -117,7 +117,7 @@ final class WatchCore {
     private void add(Watcher watcher, long now) {
         if (watchers == 0 && now > syncedTo) {
             // This is the first watcher, so the core can skip ahead to the current revision.
-            goOnFrom(now);
+            continueFrom(now);
         }
         watchers++;
         watcher.stream.watchers.put(watcher.id, watcher);
@@ -183,7 +183,7 @@ final class WatchCore {
             return;
         }
         for (Watcher watcher : stream.watchers.values()) {
-            if (!mayTellProgress(watcher)) {
+            if (!mayNotifyProgress(watcher)) {
                 return;
             }
         }
@@ -194,7 +194,7 @@ final class WatchCore {
      * Returns whether a watcher may get a progress notification. A watcher may not if a read of history has taken it
      * ahead of live delivery: the notification would report an older revision than it has seen.
      */
-    private boolean mayTellProgress(Watcher watcher) {
+    private boolean mayNotifyProgress(Watcher watcher) {
         return watcher.state == Watcher.State.SYNCED
                 && watcher.startRevision <= syncedTo
                 && watcher.next <= syncedTo + 1;
@@ -206,7 +206,7 @@ final class WatchCore {
             if (watcher.progressDueNanos == 0) {
                 watcher.progressDueNanos = nextProgress(nowNanos);
             } else if (nowNanos - watcher.progressDueNanos >= 0
-                    && mayTellProgress(watcher)
+                    && mayNotifyProgress(watcher)
                     && watcher.stream.isReady()) {
                 watcher.stream.send(WatchResponse.newBuilder().setWatchId(watcher.id), syncedTo);
                 watcher.progressDueNanos = nextProgress(nowNanos);
@@ -226,7 +226,7 @@ final class WatchCore {
         }
         if (batch.after() > syncedTo) {
             demoteAll();
-            goOnFrom(batch.after());
+            continueFrom(batch.after());
         }
         long before = syncedTo;
         syncedTo = batch.to();
@@ -265,17 +265,17 @@ final class WatchCore {
     private long deliver(Watcher watcher, List<WatchEvent> events, long to) {
         eventCount += events.size();
         watcher.progressDueNanos = 0;
-        return delivery.send(watcher, events, to);
+        return packer.send(watcher, events, to);
     }
 
     /** Makes all watchers unsynced, because batches were dropped or a snapshot replaced the state. */
     void lost() {
         demoteAll();
-        goOnFrom(Math.max(syncedTo, revision.getAsLong()));
+        continueFrom(Math.max(syncedTo, revision.getAsLong()));
     }
 
     /** Continues live delivery after this revision, skipping the batches up to it. */
-    private void goOnFrom(long seen) {
+    private void continueFrom(long seen) {
         syncedTo = seen;
         if (reading != null) {
             reading.meanwhile().restart(seen);
@@ -304,7 +304,7 @@ final class WatchCore {
 
     /** Returns the next read of history, or null if no watcher needs one or a read is still in flight. */
     @Nullable
-    CatchUp nextCatchUp() {
+    CatchUpRead nextCatchUp() {
         if (reading != null) {
             return null;
         }
@@ -330,13 +330,13 @@ final class WatchCore {
         if (group.isEmpty()) {
             return null;
         }
-        reading = new CatchUp(
-                from, group, new RecentChanges(limits.maxRecentChanges(), limits.maxRecentBytes(), syncedTo));
+        reading = new CatchUpRead(
+                from, group, new CatchUpBuffer(limits.maxRecentChanges(), limits.maxRecentBytes(), syncedTo));
         return reading;
     }
 
     /** Delivers the result of the read that {@link #nextCatchUp} returned. */
-    void caughtUp(CatchUp.Found found) {
+    void caughtUp(CatchUpRead.Found found) {
         if (found.asked() != reading) {
             // This read was started by an earlier WatchCore, which was discarded with its watchers after a bug.
             return;
@@ -358,12 +358,12 @@ final class WatchCore {
                 long oldest = found.asked().isOverwhelmed(watcher)
                         ? Math.max(found.asked().from() + 1, found.compactRevision())
                         : found.compactRevision();
-                goOn(watcher, to, oldest, found.asked().meanwhile());
+                finishCatchUp(watcher, to, oldest, found.asked().meanwhile());
             }
         }
     }
 
-    private void goOn(Watcher watcher, long to, long compactRevision, RecentChanges meanwhile) {
+    private void finishCatchUp(Watcher watcher, long to, long compactRevision, CatchUpBuffer meanwhile) {
         List<WatchEvent> events = watcher.takePending();
         if (watcher.next < compactRevision) {
             compacted(watcher, compactRevision);

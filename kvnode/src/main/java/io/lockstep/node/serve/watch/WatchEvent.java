@@ -2,8 +2,8 @@ package io.lockstep.node.serve.watch;
 
 import io.lockstep.api.mvcc.Event;
 import io.lockstep.api.mvcc.KeyValue;
+import io.lockstep.node.state.mvcc.ChangeStamp;
 import io.lockstep.node.state.mvcc.KeyChange;
-import io.lockstep.node.state.mvcc.Stamp;
 import io.lockstep.node.state.mvcc.StoredKeyValue;
 import org.jspecify.annotations.Nullable;
 
@@ -34,13 +34,13 @@ final class WatchEvent {
         int form = (previous == null ? 0 : 1) + (watcher.stamps ? 2 : 0);
         Event built = forms[form];
         if (built == null) {
-            built = build(previous, watcher.stamps ? change.stamp() : Stamp.UNKNOWN);
+            built = build(previous, watcher.stamps ? change.stamp() : ChangeStamp.UNKNOWN);
             forms[form] = built;
         }
         return built;
     }
 
-    private Event build(@Nullable StoredKeyValue previous, Stamp stamp) {
+    private Event build(@Nullable StoredKeyValue previous, ChangeStamp stamp) {
         Event.Builder event = Event.newBuilder().setTimeMillis(stamp.millis()).setAuthor(stamp.author());
         KeyValue put = change.put();
         if (put == null) {

@@ -134,7 +134,7 @@ public final class WatchHub implements AutoCloseable {
     }
 
     /** Opens a stream of watches. Any thread may call this. */
-    public WatchStream open(WatchOutlet outlet) {
+    public WatchStream open(WatchResponseSink outlet) {
         WatchStream stream = new WatchStream(this, outlet);
         streams.add(stream);
         return stream;
@@ -182,20 +182,20 @@ public final class WatchHub implements AutoCloseable {
     }
 
     private void startReading() {
-        CatchUp next = core.nextCatchUp();
+        CatchUpRead next = core.nextCatchUp();
         if (next != null) {
             reads.execute(() -> read(next));
         }
     }
 
-    private void read(CatchUp asked) {
+    private void read(CatchUpRead asked) {
         ReadView view = views.get();
         try {
-            CatchUp.Found found = asked.read(view, limits.history());
+            CatchUpRead.Found found = asked.read(view, limits.history());
             submit(to -> to.caughtUp(found));
         } catch (RuntimeException e) {
             LOG.warn("history can't be read for watchers that are behind; will try again", e);
-            CatchUp.Found nothing = asked.nothing(view.compactRevision());
+            CatchUpRead.Found nothing = asked.nothing(view.compactRevision());
             reads.schedule(() -> submit(to -> to.caughtUp(nothing)), RETRY_MILLIS, TimeUnit.MILLISECONDS);
         } finally {
             view.close();

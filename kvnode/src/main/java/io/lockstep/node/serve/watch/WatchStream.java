@@ -16,7 +16,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
  */
 public final class WatchStream {
     private final WatchHub hub;
-    private final WatchOutlet outlet;
+    private final WatchResponseSink outlet;
     /** Whether a ready signal is queued. The event loop sets it, and the watch thread clears it. */
     private final AtomicBoolean readySignalled = new AtomicBoolean();
 
@@ -27,7 +27,7 @@ public final class WatchStream {
     private long nextId;
     boolean over;
 
-    WatchStream(WatchHub hub, WatchOutlet outlet) {
+    WatchStream(WatchHub hub, WatchResponseSink outlet) {
         this.hub = hub;
         this.outlet = outlet;
     }

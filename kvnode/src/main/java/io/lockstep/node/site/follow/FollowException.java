@@ -1,7 +1,7 @@
 package io.lockstep.node.site.follow;
 
 import io.lockstep.node.error.KvException;
-import io.lockstep.node.site.source.CallFailure;
+import io.lockstep.node.site.source.CallFailureMessages;
 
 /**
  * Thrown if the source can't be followed or copied. The message tells the operator why. It is empty if nothing is
@@ -20,6 +20,6 @@ public final class FollowException extends RuntimeException {
         if (cause instanceof KvException || cause instanceof FollowException) {
             return String.valueOf(cause.getMessage());
         }
-        return CallFailure.ofSource(cause);
+        return CallFailureMessages.ofSource(cause);
     }
 }

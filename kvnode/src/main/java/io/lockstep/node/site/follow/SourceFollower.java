@@ -1,10 +1,10 @@
 package io.lockstep.node.site.follow;
 
 import io.lockstep.api.CompactionRequest;
-import io.lockstep.node.base.clock.UpkeepClock;
+import io.lockstep.node.base.clock.MaintenanceClock;
 import io.lockstep.node.base.loops.DaemonThreads;
-import io.lockstep.node.site.follow.RevisionFeed.End;
-import io.lockstep.node.site.source.FollowedSite;
+import io.lockstep.node.site.follow.WatchToCommandPipeline.End;
+import io.lockstep.node.site.source.RemoteSiteClients;
 import io.lockstep.node.site.source.SourceClient;
 import io.lockstep.proto.log.Command;
 import io.lockstep.proto.site.SiteRecord;
@@ -25,7 +25,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Replicates the source's changes while this node is the leader of a standby. It follows change by change
- * ({@link Following}), or copies the keys ({@link Copying}) if that is not possible. After any failure it restarts from
+ * ({@link WatchReplication}), or copies the keys ({@link FullResyncThread}) if that is not possible. After any failure it restarts from
  * this site's newest revision, so no position has to be stored.
  *
  * <p>The thread {@code lockstep-site} drives this class, and runs only while the record names a source. A copy has its
@@ -51,9 +51,9 @@ public final class SourceFollower implements AutoCloseable {
      */
     private static final long SILENCE_NANOS = TimeUnit.SECONDS.toNanos(5);
 
-    private final FollowedSite site;
-    private final Standby here;
-    private final UpkeepClock clock;
+    private final RemoteSiteClients site;
+    private final LocalStandbyNode here;
+    private final MaintenanceClock clock;
     /**
      * The pool's queue needs no limit. At most one tick, one check and one watch answer are queued, plus the outcomes
      * of the commands in flight.
@@ -76,12 +76,12 @@ public final class SourceFollower implements AutoCloseable {
     /** Only the clock thread uses this field. */
     private long tickedNanos = System.nanoTime();
 
-    private @Nullable Link link;
+    private @Nullable ReplicationContext link;
     /** Written by {@code lockstep-site}, read by any thread. */
     private volatile @Nullable ReplicationAttempt attempt;
 
-    /** The watch that the last copy started, until a {@link Following} takes it over. */
-    private @Nullable EarlyWatch early;
+    /** The watch that the last copy started, until a {@link WatchReplication} takes it over. */
+    private @Nullable ResyncWatchBuffer early;
 
     private boolean copyNext;
     /** The number of copies completed since this site last made progress change by change. */
@@ -97,7 +97,7 @@ public final class SourceFollower implements AutoCloseable {
     /** The number of completed copies. Written by {@code lockstep-site}, read by any thread. */
     private final AtomicLong copies = new AtomicLong();
 
-    public SourceFollower(FollowedSite site, Standby here, UpkeepClock clock) {
+    public SourceFollower(RemoteSiteClients site, LocalStandbyNode here, MaintenanceClock clock) {
         this.site = site;
         this.here = here;
         this.clock = clock;
@@ -118,7 +118,7 @@ public final class SourceFollower implements AutoCloseable {
     }
 
     private void tick(long nowNanos) {
-        Link known = link;
+        ReplicationContext known = link;
         ReplicationAttempt current = attempt;
         SiteRecord record = site.record();
         boolean follows = here.leads() && record.getRole() == Role.FOLLOWS;
@@ -132,7 +132,7 @@ public final class SourceFollower implements AutoCloseable {
             if (current.isOver()) {
                 attempt = null;
                 end(current, known, nowNanos);
-            } else if (current instanceof Following following) {
+            } else if (current instanceof WatchReplication following) {
                 follow(following, known);
             }
         } else if (!follows) {
@@ -143,7 +143,7 @@ public final class SourceFollower implements AutoCloseable {
         }
     }
 
-    private void follow(Following following, Link known) {
+    private void follow(WatchReplication following, ReplicationContext known) {
         if (following.isConnected()) {
             problem = "";
         }
@@ -154,30 +154,30 @@ public final class SourceFollower implements AutoCloseable {
     }
 
     private void begin(SourceClient source, SiteRecord record) {
-        Link fresh = new Link(here, source, record, new LeaseTtls(source));
+        ReplicationContext fresh = new ReplicationContext(here, source, record, new LeaseTtlCache(source));
         boolean isSame = link != null && link.isCurrent(record);
         copyNext &= isSame;
         problem = isSame ? problem : "";
         link = fresh;
         if (copyNext || record.getCopyFirst() || record.getCopiedRevision() != 0) {
             keep(null);
-            attempt = new Copying(fresh);
+            attempt = new FullResyncThread(fresh);
         } else {
-            attempt = new Following(fresh, thread, early, copiesInRow < MAX_COPIES_IN_ROW);
+            attempt = new WatchReplication(fresh, thread, early, copiesInRow < MAX_COPIES_IN_ROW);
             early = null;
         }
     }
 
-    private void keep(@Nullable EarlyWatch next) {
+    private void keep(@Nullable ResyncWatchBuffer next) {
         if (early != null) {
             early.close();
         }
         early = next;
     }
 
-    private void end(ReplicationAttempt ended, Link known, long nowNanos) {
+    private void end(ReplicationAttempt ended, ReplicationContext known, long nowNanos) {
         ended.stop();
-        if (ended instanceof Copying copying) {
+        if (ended instanceof FullResyncThread copying) {
             copyNext = copying.failure() != null;
             if (copying.failure() == null) {
                 keep(copying.watch());
@@ -186,7 +186,7 @@ public final class SourceFollower implements AutoCloseable {
                 problem = "";
             }
             pause(copying.failure(), copying.failure() == null, nowNanos);
-        } else if (ended instanceof Following following) {
+        } else if (ended instanceof WatchReplication following) {
             copiesInRow = following.hasMoved() ? 0 : copiesInRow;
             boolean onlyWaits = following.end().equals(Optional.of(new End.Interrupted("")));
             pause(following.failure(), following.hasMoved() || onlyWaits, nowNanos);
@@ -194,7 +194,7 @@ public final class SourceFollower implements AutoCloseable {
         }
     }
 
-    private void end(End why, Link known) {
+    private void end(End why, ReplicationContext known) {
         if (why instanceof End.TooMany many) {
             LOG.info("this site is {} revisions behind, so it copies the source's keys", many.revisions());
             copyNext = true;
@@ -214,13 +214,13 @@ public final class SourceFollower implements AutoCloseable {
         } else if (why instanceof End.OutOfOrder gap) {
             // A gap in the revisions can also mean that the source compacted its history while the watch was reading
             // it.
-            var unused = CompactRevision.of(known.source(), gap.expected() - 1)
+            var unused = CompactRevisionProbe.of(known.source(), gap.expected() - 1)
                     .thenAcceptAsync(
                             compacted -> {
                                 if (compacted >= gap.expected()) {
                                     copyNext = true;
                                 } else {
-                                    stand("the source has sent revision " + gap.found() + " instead of "
+                                    reportStall("the source has sent revision " + gap.found() + " instead of "
                                             + gap.expected()
                                             + ": its watch loses changes; update it, or follow it again with"
                                             + " --force to copy its keys");
@@ -228,7 +228,7 @@ public final class SourceFollower implements AutoCloseable {
                             },
                             thread);
         } else if (why instanceof End.Interrupted interrupted) {
-            stand(interrupted.reason());
+            reportStall(interrupted.reason());
         }
     }
 
@@ -247,14 +247,14 @@ public final class SourceFollower implements AutoCloseable {
 
     private void pause(@Nullable String failure, boolean hasMoved, long nowNanos) {
         if (failure != null) {
-            stand(failure);
+            reportStall(failure);
         }
         pauseNanos = hasMoved ? MIN_PAUSE_NANOS : Math.min(2 * pauseNanos, MAX_PAUSE_NANOS);
         pausedUntilNanos = nowNanos + pauseNanos;
     }
 
     /** Records why replication is stalled, and logs the reason if it has changed. */
-    private void stand(String why) {
+    private void reportStall(String why) {
         if (!why.equals(problem) && !why.isEmpty()) {
             LOG.warn("the other site can't be followed: {}", why);
         }
@@ -262,9 +262,9 @@ public final class SourceFollower implements AutoCloseable {
     }
 
     /** Compacts up to the source's compact revision, so that both sites keep the same history. */
-    private void compactLike(Link known) {
+    private void compactLike(ReplicationContext known) {
         long before = here.compactRevision();
-        var unused = CompactRevision.of(known.source(), before).thenAccept(revision -> {
+        var unused = CompactRevisionProbe.of(known.source(), before).thenAccept(revision -> {
             if (revision > before && revision <= here.revision()) {
                 var unusedToo = known.propose(Command.newBuilder()
                         .setCompaction(CompactionRequest.newBuilder().setRevision(revision)));
@@ -296,7 +296,7 @@ public final class SourceFollower implements AutoCloseable {
         if (last != null) {
             last.stop();
         }
-        if (last instanceof Copying copying) {
+        if (last instanceof FullResyncThread copying) {
             copying.join();
         }
     }

@@ -1,13 +1,13 @@
 package io.lockstep.node.site.rules;
 
-import io.lockstep.node.state.apply.RestoredSite;
 import io.lockstep.node.state.apply.SiteRecords;
+import io.lockstep.node.state.apply.SiteRestoreRules;
 import io.lockstep.proto.log.Lead;
 import io.lockstep.proto.log.SetSite;
 import io.lockstep.proto.site.Site;
 import io.lockstep.proto.site.SiteRecord.Role;
 import io.lockstep.proto.site.Timeline;
-import io.lockstep.proto.timeline.Timelines;
+import io.lockstep.proto.timeline.TimelineLists;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
@@ -34,7 +34,7 @@ public final class PromotionRules {
      * The minimum number of revisions that a promotion skips. It exceeds the number of revisions that a source can
      * write after its last contact with this site.
      */
-    private static final long MIN_SKIPPED = RestoredSite.REVISIONS_PER_EPOCH;
+    private static final long MIN_SKIPPED = SiteRestoreRules.REVISIONS_PER_EPOCH;
 
     /**
      * The highest revision that a promotion overtakes. It leaves space for a trillion writes below 2^53, above
@@ -49,18 +49,18 @@ public final class PromotionRules {
      *
      * @param heardRevision the newest revision that the source has reported; 0 if it has not
      */
-    public static Optional<String> objection(SiteState here, SiteAnswer look, long heardRevision) {
+    public static Optional<String> objection(SiteState here, SiteProbeResult look, long heardRevision) {
         SiteState source = look.site();
         if (here.isCopying()) {
             return Optional.of("the copy of the other site is incomplete; with --force it is undone, and this site"
                     + " leads with the data that it had before");
         }
         if (here.record().getRole() == Role.FOLLOWS
-                && here.revision() <= Timelines.EMPTY
-                && heardRevision != Timelines.EMPTY) {
+                && here.revision() <= TimelineLists.EMPTY
+                && heardRevision != TimelineLists.EMPTY) {
             return Optional.of("this site has received nothing from its source; with --force it leads without any key");
         }
-        if (look.reach() == SiteAnswer.Reach.REFUSES) {
+        if (look.reach() == SiteProbeResult.Reachability.REFUSES) {
             return Optional.of("the site that this one follows still answers (" + look.why()
                     + "); with --force this site leads anyway");
         }
@@ -69,11 +69,13 @@ public final class PromotionRules {
         }
         if (!source.leads()) {
             return Optional.of("the site that this one follows answers, but does not lead: "
-                    + OtherSite.whoLeads(source) + "; with --force this site leads anyway");
+                    + RemoteSiteDescriptions.whoLeads(source) + "; with --force this site leads anyway");
         }
         boolean canSwitch = here.follows(source) && !here.relationTo(source).hasOwnChanges();
         return Optional.of("the site that this one follows still answers (revision " + source.revision() + ")"
-                + (canSwitch ? ": to switch without losing writes, run " + AdvisedCommands.switchTo(here.site()) : "")
+                + (canSwitch
+                        ? ": to switch without losing writes, run " + SuggestedCliCommands.switchTo(here.site())
+                        : "")
                 + "; with --force this site leads, and that one stops accepting writes");
     }
 
@@ -91,14 +93,14 @@ public final class PromotionRules {
      * Returns why this site may be promoted only with {@code --force}, judging by the answers of the sites other than
      * the source. Empty if nothing stands in the way.
      */
-    public static Optional<String> objection(SiteState here, List<SiteAnswer> others) {
+    public static Optional<String> objection(SiteState here, List<SiteProbeResult> others) {
         Optional<String> leads = others.stream()
-                .filter(SiteAnswer::serves)
+                .filter(SiteProbeResult::serves)
                 .flatMap(look -> Stream.ofNullable(look.site()))
-                .filter(other -> NextSource.isRelated(here, other))
+                .filter(other -> NextSourceSelector.isRelated(here, other))
                 .findFirst()
                 .map(leader -> leader.name() + " leads already: follow it with "
-                        + AdvisedCommands.follow(
+                        + SuggestedCliCommands.follow(
                                 here.site(),
                                 leader.site(),
                                 here.relationTo(leader).hasOwnChanges())
@@ -118,7 +120,7 @@ public final class PromotionRules {
      * @param looks the answers of the source and the other known sites. The new epoch and revision exceed theirs
      * @param fresh the id and start of a new timeline
      */
-    public static SetSite promote(SiteState here, List<SiteAnswer> looks, Timeline fresh) {
+    public static SetSite promote(SiteState here, List<SiteProbeResult> looks, Timeline fresh) {
         List<SiteState> others =
                 looks.stream().flatMap(look -> Stream.ofNullable(look.site())).toList();
         long epoch = 1 + others.stream().mapToLong(PromotionRules::highestEpoch).reduce(highestEpoch(here), Math::max);
@@ -134,7 +136,7 @@ public final class PromotionRules {
 
     private static Lead.Builder lead(SiteState here, long epoch, long above, Timeline fresh) {
         long nowMicros = TimeUnit.MILLISECONDS.toMicros(fresh.getStartedMillis());
-        long start = RestoredSite.startAbove(Math.max(here.revision(), above), MIN_SKIPPED, epoch, nowMicros);
+        long start = SiteRestoreRules.startAbove(Math.max(here.revision(), above), MIN_SKIPPED, epoch, nowMicros);
         Lead.Builder lead = Lead.newBuilder().setEpoch(epoch).setSkippedRevisions(start - here.revision());
         return here.software().knowsTimelines()
                 ? lead.setTimeline(fresh.toBuilder().setCause(Timeline.Cause.PROMOTION))
@@ -148,26 +150,28 @@ public final class PromotionRules {
      */
     public static SetSite pause(SiteState here, Site returned, long itsRevision) {
         if (itsRevision > MAX_START) {
-            throw OtherSite.refusal("revision " + itsRevision + " is too high to overtake: save that site's data with"
-                    + " \"kv snapshot save\", and start it again with empty data directories");
+            throw RemoteSiteDescriptions.refusal(
+                    "revision " + itsRevision + " is too high to overtake: save that site's data with"
+                            + " \"kv snapshot save\", and start it again with empty data directories");
         }
         if (here.leads() && isCopy(here)) {
-            throw OtherSite.refusal("this site was restored from a backup, and would outrank the one that leads: name"
-                    + " that one, or start the returned site again with empty data directories");
+            throw RemoteSiteDescriptions.refusal(
+                    "this site was restored from a backup, and would outrank the one that leads: name"
+                            + " that one, or start the returned site again with empty data directories");
         }
         if (here.leads()) {
-            return Rivals.giveWay(here, returned, here.epoch());
+            return CompetingLeaderRules.stepDown(here, returned, here.epoch());
         }
         if (here.record().getRole() != Role.SUPERSEDED
                 || !here.record().getSource().equals(returned)) {
-            throw OtherSite.refusal("this site does not lead: " + OtherSite.whoLeads(here));
+            throw RemoteSiteDescriptions.refusal("this site does not lead: " + RemoteSiteDescriptions.whoLeads(here));
         }
         return SiteState.NO_CHANGE;
     }
 
     /** Unlike a recovered site, one that is restored from a backup knows no other site and no promotion. */
     private static boolean isCopy(SiteState here) {
-        return Rivals.newest(here).getCause() == Timeline.Cause.RESTORE
+        return CompetingLeaderRules.newest(here).getCause() == Timeline.Cause.RESTORE
                 && here.record().getPromotedEpoch() == 0
                 && SiteRecords.sitesKnownTo(here.record()).isEmpty();
     }
@@ -193,8 +197,9 @@ public final class PromotionRules {
             return SiteState.NO_CHANGE;
         }
         if (here.isCopying()) {
-            throw OtherSite.refusal("the copy of the other site is incomplete: wait until \"kv site status\" shows"
-                    + " that it is done");
+            throw RemoteSiteDescriptions.refusal(
+                    "the copy of the other site is incomplete: wait until \"kv site status\" shows"
+                            + " that it is done");
         }
         return here.change()
                 .setLead(Lead.newBuilder()

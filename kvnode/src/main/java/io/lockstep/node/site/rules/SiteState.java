@@ -10,8 +10,8 @@ import io.lockstep.proto.site.SiteFitness;
 import io.lockstep.proto.site.SiteRecord;
 import io.lockstep.proto.site.SiteRecord.Role;
 import io.lockstep.proto.site.Timeline;
-import io.lockstep.proto.timeline.Relation;
-import io.lockstep.proto.timeline.Timelines;
+import io.lockstep.proto.timeline.SiteHistoryRelation;
+import io.lockstep.proto.timeline.TimelineLists;
 import java.util.List;
 
 /**
@@ -54,7 +54,7 @@ public record SiteState(Site site, long revision, SiteRecord record, SiteFitness
     }
 
     public String name() {
-        return OtherSite.name(site);
+        return RemoteSiteDescriptions.name(site);
     }
 
     public boolean leads() {
@@ -84,29 +84,29 @@ public record SiteState(Site site, long revision, SiteRecord record, SiteFitness
     }
 
     /** Whether the site uses feature level 4, and so keeps term ids and can inherit shared prefixes. */
-    boolean keepsMarks() {
-        return fitness.getFeatureLevel() >= FeatureLevel.MARKS;
+    boolean keepsTermIds() {
+        return fitness.getFeatureLevel() >= FeatureLevel.TERM_IDS;
     }
 
     /**
      * Returns the history of a source as this site can store it. Term ids are left out if they would raise its level.
      */
     History storable(SiteState source) {
-        return keepsMarks()
+        return keepsTermIds()
                 ? source.history()
                 : source.history().toBuilder().clearMarks().build();
     }
 
     History history() {
-        return Relation.history(record, revision);
+        return SiteHistoryRelation.history(record, revision);
     }
 
-    Relation relationTo(SiteState other) {
-        return Relation.of(record, revision, other.record, other.revision);
+    SiteHistoryRelation relationTo(SiteState other) {
+        return SiteHistoryRelation.of(record, revision, other.record, other.revision);
     }
 
     boolean sharesTimelineWith(SiteState other) {
-        return Timelines.lastShared(timelines(), other.timelines()) >= 0;
+        return TimelineLists.lastShared(timelines(), other.timelines()) >= 0;
     }
 
     SiteState withoutTimelines() {

@@ -19,13 +19,13 @@ final class LinkHealth {
     /** The times and positions in a refusal change with each attempt, although its cause is the same. */
     private static final Pattern NUMBERS = Pattern.compile("\\d+");
 
-    private @Nullable Trouble trouble;
+    private @Nullable LinkFailure trouble;
     private long pauseNanos;
     private boolean answers;
     private long answeredNanos;
 
     /** When {@link #nextLogLine} last found the link healthy. */
-    private long soundNanos;
+    private long healthyNanos;
 
     /** Identifies the failure that was logged last; empty if none was logged, or if its end was. */
     private String logged = "";
@@ -44,7 +44,7 @@ final class LinkHealth {
     record LogLine(boolean warns, String text) {}
 
     LinkHealth(long nowNanos) {
-        soundNanos = nowNanos;
+        healthyNanos = nowNanos;
     }
 
     void onAnswer(long nowNanos) {
@@ -69,11 +69,11 @@ final class LinkHealth {
     }
 
     /** A refusal ends the connection at once, whereas a single lost call does not. */
-    void onNoAnswer(Trouble cause) {
+    void onNoAnswer(LinkFailure cause) {
         answers &= !cause.stops();
     }
 
-    void onTrouble(Trouble cause) {
+    void onTrouble(LinkFailure cause) {
         trouble = cause;
         progressed = false;
     }
@@ -93,7 +93,7 @@ final class LinkHealth {
     }
 
     /** Returns the backoff after a failure. It doubles with each failure in a row, up to the limit for that kind. */
-    long nextPauseNanos(Trouble cause) {
+    long nextPauseNanos(LinkFailure cause) {
         pauseNanos = Math.min(
                 Math.max(FIRST_PAUSE_NANOS, 2 * pauseNanos),
                 cause.kind().longestPause.toNanos());
@@ -115,13 +115,13 @@ final class LinkHealth {
     }
 
     boolean hasLasted(long nowNanos) {
-        return nowNanos - soundNanos >= QUIET_NANOS;
+        return nowNanos - healthyNanos >= QUIET_NANOS;
     }
 
     /** Returns a line for each lasting failure, and one for its end. Call this after every event and on every tick. */
     Optional<LogLine> nextLogLine(long nowNanos) {
         if (trouble == null) {
-            soundNanos = nowNanos;
+            healthyNanos = nowNanos;
             if (logged.isEmpty() || !progressed) {
                 return Optional.empty();
             }

@@ -1,6 +1,6 @@
 /**
  * The leader's work for shared prefixes: it pulls pages from each peer and proposes them, and proposes the garbage
- * collection of the rows. The share thread owns everything here; any thread may ask {@link Links} for the state of a
+ * collection of the rows. The share thread owns everything here; any thread may ask {@link ShareLinkSupervisor} for the state of a
  * link.
  */
 @NullMarked

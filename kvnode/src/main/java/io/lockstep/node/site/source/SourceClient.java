@@ -68,7 +68,7 @@ public final class SourceClient implements AutoCloseable {
     private volatile @Nullable Heard heard;
 
     /** @param nanos when the answer arrived, by {@link System#nanoTime} */
-    public record Heard(Newest newest, long nanos) {}
+    public record Heard(SourceHeadRevision newest, long nanos) {}
 
     /**
      * @param endpoints the other site's addresses: {@code http://host:port}, {@code https://host:port} or
@@ -84,7 +84,7 @@ public final class SourceClient implements AutoCloseable {
                 .map(text -> new SourceEndpoint(address(text), access, loops))
                 .toList();
         this.logIn = new SourceLogIn(access);
-        this.options = CallOptions.DEFAULT.withStreamTracerFactory(new ReceivedBytes(received));
+        this.options = CallOptions.DEFAULT.withStreamTracerFactory(new ReceivedBytesCounter(received));
     }
 
     /** @throws IllegalArgumentException if the endpoint is invalid; the message quotes it and lists the valid forms */
@@ -118,20 +118,20 @@ public final class SourceClient implements AutoCloseable {
     }
 
     /** Fetches the other site's newest revision, which includes every write acknowledged there before this call. */
-    public CompletableFuture<Newest> newest(Duration timeout) {
+    public CompletableFuture<SourceHeadRevision> newest(Duration timeout) {
         return ask(timeout).thenApply(newest -> {
             heard = new Heard(newest, System.nanoTime());
             return newest;
         });
     }
 
-    private CompletableFuture<Newest> ask(Duration timeout) {
+    private CompletableFuture<SourceHeadRevision> ask(Duration timeout) {
         long deadlineNanos = System.nanoTime() + timeout.toNanos();
         if (endpoint().withoutSites) {
             return newestOfEtcd(timeout);
         }
         return call(SitesGrpc.getRevisionMethod(), SiteRevisionRequest.getDefaultInstance(), timeout)
-                .thenApply(answer -> new Newest(
+                .thenApply(answer -> new SourceHeadRevision(
                         answer.getHeader().getRevision(),
                         answer.getHeader().getClusterId(),
                         answer.getEpoch(),
@@ -147,14 +147,14 @@ public final class SourceClient implements AutoCloseable {
                 });
     }
 
-    private CompletableFuture<Newest> newestOfEtcd(Duration timeout) {
+    private CompletableFuture<SourceHeadRevision> newestOfEtcd(Duration timeout) {
         RangeRequest oneKey = RangeRequest.newBuilder()
                 .setKey(FIRST_KEY)
                 .setLimit(1)
                 .setKeysOnly(true)
                 .build();
         return call(KVGrpc.getRangeMethod(), oneKey, timeout)
-                .thenApply(answer -> new Newest(
+                .thenApply(answer -> new SourceHeadRevision(
                         answer.getHeader().getRevision(), answer.getHeader().getClusterId(), 0, true, 0, 0));
     }
 
@@ -242,7 +242,7 @@ public final class SourceClient implements AutoCloseable {
         long nanos = deadlineNanos - System.nanoTime();
         // Use only half of the time, so that the next member can still be tried if this one does not answer.
         CallOptions withDeadline = options.withDeadlineAfter(left > 1 ? nanos / 2 : nanos, TimeUnit.NANOSECONDS);
-        return UnaryAnswer.of(with(token, channel).newCall(method, withDeadline), request);
+        return UnaryCallFuture.of(with(token, channel).newCall(method, withDeadline), request);
     }
 
     private static Channel with(String token, Channel channel) {

@@ -9,7 +9,7 @@ import io.lockstep.node.base.loops.EventLoops;
 import io.lockstep.node.base.tls.OutgoingTls;
 import io.lockstep.node.config.HostPort;
 import io.lockstep.node.config.SiteAccess;
-import io.lockstep.proto.host.HostChannels;
+import io.lockstep.proto.host.GrpcChannelBuilders;
 import java.io.IOException;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -74,7 +74,8 @@ final class SourceEndpoint {
     }
 
     private ManagedChannel open() {
-        NettyChannelBuilder builder = HostChannels.to(address.host(), address.port(), NettyChannelBuilder::forAddress);
+        NettyChannelBuilder builder =
+                GrpcChannelBuilders.to(address.host(), address.port(), NettyChannelBuilder::forAddress);
         loops.configure(builder, CONNECT_TIMEOUT_MILLIS);
         builder.directExecutor()
                 .disableServiceConfigLookUp()

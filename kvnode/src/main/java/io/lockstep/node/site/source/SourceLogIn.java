@@ -89,7 +89,7 @@ final class SourceLogIn {
                     .asRuntimeException());
         }
         CallOptions options = CallOptions.DEFAULT.withDeadlineAfter(TIMEOUT_SECONDS, TimeUnit.SECONDS);
-        return UnaryAnswer.of(channel.newCall(AuthGrpc.getAuthenticateMethod(), options), request)
+        return UnaryCallFuture.of(channel.newCall(AuthGrpc.getAuthenticateMethod(), options), request)
                 .thenApply(AuthenticateResponse::getToken)
                 .exceptionally(failure -> {
                     Status status = Status.fromThrowable(KvException.causeOf(failure));

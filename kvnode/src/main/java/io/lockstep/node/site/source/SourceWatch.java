@@ -48,7 +48,7 @@ public final class SourceWatch implements AutoCloseable {
             return;
         }
         ClientCall<WatchRequest, WatchResponse> begun = channel.newCall(
-                WatchGrpc.getWatchMethod(), options.withStreamTracerFactory(new ReceivedBytes(receivedBytes)));
+                WatchGrpc.getWatchMethod(), options.withStreamTracerFactory(new ReceivedBytesCounter(receivedBytes)));
         begun.start(
                 new ClientCall.Listener<>() {
                     @Override

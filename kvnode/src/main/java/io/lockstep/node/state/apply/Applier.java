@@ -2,7 +2,7 @@ package io.lockstep.node.state.apply;
 
 import io.lockstep.node.state.auth.AuthEvent;
 import io.lockstep.node.state.mvcc.KeyChange;
-import io.lockstep.node.state.mvcc.Revisions;
+import io.lockstep.node.state.mvcc.RevisionBounds;
 import io.lockstep.proto.log.Command;
 import io.lockstep.proto.log.CommandBatch;
 import java.nio.ByteBuffer;
@@ -29,10 +29,10 @@ import java.util.List;
  */
 @ApplyThread
 final class Applier {
-    private final StateSetup setup;
-    private final LiveState state;
-    private final PublishedViews views;
-    private final Housekeeping housekeeping;
+    private final StateDependencies setup;
+    private final OpenStateDatabase state;
+    private final ReadViewPublisher views;
+    private final StateHousekeeping housekeeping;
 
     /**
      * The results of the batch's commands that this node has proposed since it started. No other command has a caller
@@ -47,7 +47,7 @@ final class Applier {
     private AppliedPosition reached;
 
     /** The revisions of the newest view. */
-    private Revisions published;
+    private RevisionBounds published;
 
     private ClusterFingerprint publishedCluster;
 
@@ -55,7 +55,7 @@ final class Applier {
     private boolean hasUnpublished;
     private boolean failed;
 
-    Applier(StateSetup setup, LiveState state, PublishedViews views, Housekeeping housekeeping) {
+    Applier(StateDependencies setup, OpenStateDatabase state, ReadViewPublisher views, StateHousekeeping housekeeping) {
         this.setup = setup;
         this.state = state;
         this.views = views;
@@ -75,7 +75,7 @@ final class Applier {
      * @throws ApplyException this member can't continue: to skip the entry would be to diverge from the other members
      */
     void apply(long index, long term, ByteBuffer entry) {
-        requireSound();
+        requireHealthy();
         if (index <= reached.index()) {
             return;
         }
@@ -83,11 +83,11 @@ final class Applier {
             batchBeganNanos = setup.nanoTime().getAsLong();
         }
         try {
-            CommandBatch batch = LogEntry.decode(entry);
+            CommandBatch batch = LogEntryDecoder.decode(entry);
             state.raiseLevel(batch.getFeatureLevel());
             state.beginEntry(batch.getTimeMillis());
             if (state.database().waitsForDisk()) {
-                setup.readAhead().read(state.database(), NeededKeys.of(batch.getCommandsList()));
+                setup.prefetcher().read(state.database(), PrefetchKeys.of(batch.getCommandsList()));
             }
             execute(batch.getCommandsList(), index, term);
         } catch (RuntimeException e) {
@@ -144,7 +144,7 @@ final class Applier {
      * @throws ApplyException this member can't continue
      */
     void endOfBatch() {
-        requireSound();
+        requireHealthy();
         try {
             publish();
         } catch (RuntimeException e) {
@@ -159,7 +159,7 @@ final class Applier {
         }
         long bytes = state.batchBytes();
         int commands = commandsInBatch;
-        Revisions before = published;
+        RevisionBounds before = published;
         long beginNanos = setup.nanoTime().getAsLong();
         List<KeyChange> changes = views.writeAndPublish(reached);
         long writeNanos = setup.nanoTime().getAsLong() - beginNanos;
@@ -170,7 +170,8 @@ final class Applier {
         report(new AppliedChanges(before.current(), published.current(), changes), writeNanos);
         ClusterFingerprint cluster = cluster();
         boolean changesCluster = !cluster.equals(publishedCluster);
-        housekeeping.written(new FlushRule.Batch(bytes, commands, beginNanos - batchBeganNanos, changesCluster));
+        housekeeping.written(
+                new MemtableFlushPolicy.Batch(bytes, commands, beginNanos - batchBeganNanos, changesCluster));
         publishedCluster = cluster;
         batchBeganNanos = beginNanos + writeNanos;
         if (published.compact() > before.compact()) {
@@ -203,7 +204,7 @@ final class Applier {
     }
 
     /** @throws ApplyException an earlier entry could not be executed */
-    void requireSound() {
+    void requireHealthy() {
         if (failed) {
             throw new ApplyException(
                     "this state accepts no more entries, because an earlier one could not be executed");

@@ -1,14 +1,14 @@
 package io.lockstep.node.state.apply;
 
 import io.lockstep.node.state.auth.AuthEvent;
-import io.lockstep.node.state.lease.LeaseEvents;
+import io.lockstep.node.state.lease.LeaseListener;
 import io.lockstep.node.state.mvcc.ReadView;
 import java.util.List;
 
 /** Called by the apply thread after each batch is visible, in the order of these methods. Must not block and must not throw. */
 public interface ApplyListener {
     /** A listener that ignores everything, for a state that is opened without a node. */
-    ApplyListener NOBODY = new ApplyListener() {
+    ApplyListener NONE = new ApplyListener() {
         @Override
         public void onViewPublished(ReadView view) {}
 
@@ -54,7 +54,7 @@ public interface ApplyListener {
      * Returns the listener that tracks when leases expire, always the same object. It is notified while a batch is
      * executed, before the batch is visible.
      */
-    default LeaseEvents leases() {
-        return LeaseEvents.NONE;
+    default LeaseListener leases() {
+        return LeaseListener.NONE;
     }
 }

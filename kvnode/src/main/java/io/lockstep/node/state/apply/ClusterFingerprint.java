@@ -6,10 +6,10 @@ import java.util.List;
 
 /**
  * The feature level, the members, the state of auth and the site's epoch. A batch that changes any of them is flushed
- * soon: see {@link FlushRule.Batch#changesCluster}.
+ * soon: see {@link MemtableFlushPolicy.Batch#changesCluster}.
  */
 record ClusterFingerprint(int level, List<MemberRecord> members, boolean hasAuth, long authRevision, long epoch) {
-    static ClusterFingerprint of(ClusterLevel level, ReadView view) {
+    static ClusterFingerprint of(ClusterFeatureLevel level, ReadView view) {
         return new ClusterFingerprint(
                 level.inUse(),
                 view.members(),

@@ -5,15 +5,15 @@ import com.google.protobuf.Message;
 import io.lockstep.node.error.KvError;
 import io.lockstep.node.error.KvException;
 import io.lockstep.node.state.auth.AuthTable;
-import io.lockstep.node.state.auth.LeaseKeys;
+import io.lockstep.node.state.auth.LeaseKeyLookup;
 import io.lockstep.node.state.lease.LeaseLimits;
 import io.lockstep.node.state.lease.LeaseTable;
+import io.lockstep.node.state.mvcc.ChangeStamp;
 import io.lockstep.node.state.mvcc.MvccWriter;
-import io.lockstep.node.state.mvcc.Stamp;
-import io.lockstep.node.state.mvcc.TxnReads;
+import io.lockstep.node.state.mvcc.WriteTxnRangeReader;
 import io.lockstep.node.state.share.ShareTable;
 import io.lockstep.node.state.storage.ApplyBatch;
-import io.lockstep.node.state.writer.WriterTable;
+import io.lockstep.node.state.writer.DeduplicationTable;
 import io.lockstep.proto.log.Command;
 import io.lockstep.proto.log.Origin;
 import java.util.ArrayList;
@@ -29,17 +29,17 @@ final class CommandExecutor {
     /** The outcome of a command; see {@link CommandResult}. The response may be incomplete if no answer was wanted. */
     record Outcome(@Nullable Message response, @Nullable KvError rejection, String detail, Runnable delivered) {}
 
-    private final StateSetup setup;
+    private final StateDependencies setup;
     private final MvccWriter writer;
     private final KeyCommands keys;
     private final LeaseCommands leases;
     private final MemberCommands members;
-    private final Alarms alarms;
+    private final AlarmTable alarms;
     private final AuthTable auth;
     private final SiteCommands sites;
     private final ShareCommands shares;
-    private final LeaseKeys leaseKeys;
-    private final WriterTable writers;
+    private final LeaseKeyLookup leaseKeys;
+    private final DeduplicationTable writers;
     private final ApplyBatch batch;
 
     /** The term of the log entry that holds the current command. */
@@ -50,12 +50,12 @@ final class CommandExecutor {
     private boolean answered;
 
     /** The reads of the current command's transactions. A batch may have many. */
-    private final List<TxnReads> reads = new ArrayList<>();
+    private final List<WriteTxnRangeReader> reads = new ArrayList<>();
 
     private long changedBytes;
     private int level;
 
-    CommandExecutor(StateSetup setup, ApplyBatch batch, MvccWriter writer) {
+    CommandExecutor(StateDependencies setup, ApplyBatch batch, MvccWriter writer) {
         LeaseTable leaseTable =
                 new LeaseTable(batch, LeaseLimits.of(setup.limits().batch().commandChangeBytes()));
         this.setup = setup;
@@ -63,24 +63,24 @@ final class CommandExecutor {
         this.keys = new KeyCommands(writer, leaseTable);
         this.leases = new LeaseCommands(leaseTable, writer, setup.listener().leases());
         this.members = new MemberCommands(batch);
-        this.alarms = new Alarms(batch);
+        this.alarms = new AlarmTable(batch);
         this.auth = new AuthTable(batch);
         this.sites = new SiteCommands(
                 batch,
-                new SourceChanges(
-                        writer, new SourceLeases(batch, setup.listener().leases())),
+                new StandbyChangeApplier(
+                        writer, new StandbyLeaseMirror(batch, setup.listener().leases())),
                 setup.config().clusterId());
         this.shares = new ShareCommands(batch, writer);
         this.leaseKeys = leaseTable.reader()::nextKey;
-        this.writers = new WriterTable(batch, setup.limits().writers());
+        this.writers = new DeduplicationTable(batch, setup.limits().writers());
         this.batch = batch;
-        useLevel(StateMeta.levelInUse(batch));
+        useLevel(StateMetadataRows.levelInUse(batch));
     }
 
     /** Whether the command must be the only one in its write to the database. */
     static boolean needsBatchToItself(Command command) {
         return command.hasDeletionBounds()
-                || BatchExecution.mayDeleteMuch(command)
+                || NumberedBatchExecutor.mayDeleteMuch(command)
                 || SiteCommands.skipsRevisions(command)
                 || ShareCommands.mayDropRows(command);
     }
@@ -109,9 +109,9 @@ final class CommandExecutor {
     Outcome execute(Command command, long entryTerm, boolean wantsAnswer) {
         term = entryTerm;
         answered = wantsAnswer;
-        writer.stamp(level >= FeatureLevel.STAMPS ? stampOf(command) : Stamp.UNKNOWN);
-        if (level >= FeatureLevel.MARKS && sites.needsMark(term)) {
-            beginMark(command.getOrigin());
+        writer.stamp(level >= FeatureLevel.STAMPS ? stampOf(command) : ChangeStamp.UNKNOWN);
+        if (level >= FeatureLevel.TERM_IDS && sites.needsTermId(term)) {
+            beginTermId(command.getOrigin());
         }
         try {
             Message response = atomically(command);
@@ -124,18 +124,18 @@ final class CommandExecutor {
     }
 
     /** A standby keeps its source's stamps (invariant A6). */
-    private Stamp stampOf(Command command) {
+    private ChangeStamp stampOf(Command command) {
         if (command.getFollow().getEventsCount() > 0) {
-            return Stamp.of(command.getFollow().getEvents(0));
+            return ChangeStamp.of(command.getFollow().getEvents(0));
         }
-        return entryMillis == 0 ? Stamp.UNKNOWN : new Stamp(entryMillis, Author.of(command));
+        return entryMillis == 0 ? ChangeStamp.UNKNOWN : new ChangeStamp(entryMillis, CommandAuthor.of(command));
     }
 
     /**
      * Derives the term id from the term's first command, whose origin has the proposer's random boot id. A separate
      * command for the term id would not do, because a write could overtake it.
      */
-    private void beginMark(Origin first) {
+    private void beginTermId(Origin first) {
         long mark = 1
                 | Hashing.sha256()
                         .newHasher()
@@ -145,10 +145,10 @@ final class CommandExecutor {
                         .putLong(term)
                         .hash()
                         .asLong();
-        sites.beginMark(mark, term);
+        sites.beginTermId(mark, term);
         shares.table().beginTerm(mark);
-        batch.keepCommand();
-        shares.table().keepCommand();
+        batch.commitCommand();
+        shares.table().commitCommand();
     }
 
     /**
@@ -160,17 +160,17 @@ final class CommandExecutor {
         try {
             alarms.requireAllowed(command);
             sites.requireAllowed(command);
-            CommandAccess.check(command, auth.permissions(), leaseKeys);
+            CommandAuthorizer.check(command, auth.permissions(), leaseKeys);
             Message response = CommandKind.of(command).execute(this, command);
             changedBytes = batch.commandBytes();
-            leases.keepCommand();
-            writer.keepCommand();
-            shares.table().keepCommand();
+            leases.commitCommand();
+            writer.commitCommand();
+            shares.table().commitCommand();
             return response;
         } catch (KvException.Rejected e) {
-            leases.dropCommand();
-            writer.dropCommand();
-            shares.table().dropCommand();
+            leases.rollBackCommand();
+            writer.rollBackCommand();
+            shares.table().rollBackCommand();
             throw e;
         }
     }
@@ -199,13 +199,13 @@ final class CommandExecutor {
         if (reads.isEmpty()) {
             return () -> {};
         }
-        List<TxnReads> taken = List.copyOf(reads);
+        List<WriteTxnRangeReader> taken = List.copyOf(reads);
         reads.clear();
-        return () -> taken.forEach(TxnReads::close);
+        return () -> taken.forEach(WriteTxnRangeReader::close);
     }
 
     Message batch(Command command) {
-        return new BatchExecution(this, command, setup.limits().writers().batchChangeBytes()).execute(writers);
+        return new NumberedBatchExecutor(this, command, setup.limits().writers().batchChangeBytes()).execute(writers);
     }
 
     Message add(Command command) {
@@ -236,9 +236,9 @@ final class CommandExecutor {
     }
 
     Message txn(Command command) {
-        TxnReads own = new TxnReads(writer, setup.nanoTime());
+        WriteTxnRangeReader own = new WriteTxnRangeReader(writer, setup.nanoTime());
         reads.add(own);
-        return new TxnExecution(writer, keys, own, answered).execute(command.getTxn());
+        return new TxnExecutor(writer, keys, own, answered).execute(command.getTxn());
     }
 
     void recordWrites(Command command) {
@@ -253,12 +253,12 @@ final class CommandExecutor {
     Message changeShare(Command command) {
         Message response = shares.change(command, sites.record());
         if (command.getChangeShare().hasJoin()) {
-            sites.endMark();
+            sites.endTermId();
         }
         return response;
     }
 
-    WriterTable writers() {
+    DeduplicationTable writers() {
         return writers;
     }
 
@@ -278,7 +278,7 @@ final class CommandExecutor {
         return members;
     }
 
-    Alarms alarms() {
+    AlarmTable alarms() {
         return alarms;
     }
 

@@ -8,7 +8,7 @@ import static io.lockstep.node.state.apply.CommandKind.Effect.WRITES;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
-import io.lockstep.node.state.mvcc.WriteCost;
+import io.lockstep.node.state.mvcc.WriteQuotaCost;
 import io.lockstep.proto.log.Command;
 import io.lockstep.proto.log.Command.CommandCase;
 import io.lockstep.proto.log.CommandOrBuilder;
@@ -56,7 +56,7 @@ public record CommandKind(
     /** Throws if the user who sent the command lacks the permission for it. */
     @FunctionalInterface
     private interface Permission {
-        void require(CommandAccess user, CommandOrBuilder command);
+        void require(CommandAuthorizer user, CommandOrBuilder command);
     }
 
     @FunctionalInterface
@@ -76,18 +76,19 @@ public record CommandKind(
         return switch (command) {
             case PUT ->
                 row(WRITES, (user, c) -> user.keys().put(c.getPut()), CommandExecutor::put)
-                        .withCost(c -> WriteCost.of(c.getPut()))
+                        .withCost(c -> WriteQuotaCost.of(c.getPut()))
                         .withLevel(c -> c.hasTtlLease() ? 3 : FeatureLevel.FIRST);
             case DELETE_RANGE ->
                 row(WRITES, (user, c) -> user.keys().deleteRange(c.getDeleteRange()), CommandExecutor::deleteRange)
                         .withLevel(c -> c.hasDeletionBounds() ? 2 : FeatureLevel.FIRST);
             case TXN ->
                 row(WRITES, (user, c) -> user.keys().txn(c.getTxn()), CommandExecutor::txn)
-                        .withCost(c -> WriteCost.of(c.getTxn()));
+                        .withCost(c -> WriteQuotaCost.of(c.getTxn()));
             case COMPACTION -> row(KEYS, ROOT, (on, c) -> on.keys().compact(c.getCompaction()));
 
             case LEASE_GRANT ->
-                row(KEYS, USER, (on, c) -> on.leases().grant(c.getLeaseGrant())).withCost(c -> WriteCost.LEASE_BYTES);
+                row(KEYS, USER, (on, c) -> on.leases().grant(c.getLeaseGrant()))
+                        .withCost(c -> WriteQuotaCost.LEASE_BYTES);
             case LEASE_REVOKE ->
                 row(
                         KEYS,
@@ -135,24 +136,26 @@ public record CommandKind(
             case BATCH ->
                 row(KEYS, (user, c) -> user.keys(), CommandExecutor::batch).withLevel(c -> 3);
             case FORGET_WRITERS ->
-                row(OTHER, MEMBERS_ONLY, (on, c) -> on.writers().forget(c.getForgetWriters()))
+                row(OTHER, MEMBERS_ONLY, (on, c) -> on.writers().expire(c.getForgetWriters()))
                         .withLevel(c -> 3);
             case ADD ->
                 row(WRITES, (user, c) -> user.keys().add(c.getAdd()), CommandExecutor::add)
-                        .withCost(c -> WriteCost.of(c.getAdd()))
+                        .withCost(c -> WriteQuotaCost.of(c.getAdd()))
                         .withLevel(c -> c.getAdd().getTtl() == 0 ? 3 : 4);
 
             // The next two groups serve standby sites and shared prefixes, and a single cluster works without them.
             case SET_SITE ->
-                row(CLUSTER, ROOT, CommandExecutor::setSite).withLevel(c -> SiteRules.levelOf(c.getSetSite()));
+                row(CLUSTER, ROOT, CommandExecutor::setSite)
+                        .withLevel(c -> SiteRoleTransitions.levelOf(c.getSetSite()));
             case FOLLOW ->
                 row(KEYS, MEMBERS_ONLY, (on, c) -> on.sites().follow(c.getFollow()))
-                        .withCost(c -> WriteCost.ofChanges(c.getFollow().getEventsList()))
-                        .withLevel(SourceChanges::featureLevel);
+                        .withCost(c -> WriteQuotaCost.ofChanges(c.getFollow().getEventsList()))
+                        .withLevel(StandbyChangeApplier::featureLevel);
             case PLACE ->
                 row(KEYS, MEMBERS_ONLY, (on, c) -> on.sites().place(c.getPlace()))
-                        .withCost(c -> WriteCost.ofCopies(c.getPlace().getKeys().getPresentList()))
-                        .withLevel(SourceChanges::featureLevel);
+                        .withCost(c ->
+                                WriteQuotaCost.ofCopies(c.getPlace().getKeys().getPresentList()))
+                        .withLevel(StandbyChangeApplier::featureLevel);
             case COPY_USERS ->
                 row(OTHER, MEMBERS_ONLY, (on, c) -> on.sites().copyUsers(c.getCopyUsers(), on.auth()))
                         .withLevel(c -> 3);
@@ -161,24 +164,25 @@ public record CommandKind(
                         .withCost(c -> c.getInherit().getRows().getPagesList().stream()
                                 .mapToLong(page -> page.getRowsCount() == 0 ? 0 : page.getSerializedSize())
                                 .sum())
-                        .withLevel(c -> FeatureLevel.MARKS);
+                        .withLevel(c -> FeatureLevel.TERM_IDS);
 
             case CHANGE_SHARE ->
                 row(CLUSTER, ROOT, CommandExecutor::changeShare)
                         .withLevel(c -> c.getChangeShare().hasTerms() ? 4 : 3);
             case MERGE_PAGE ->
                 row(KEYS, MEMBERS_ONLY, (on, c) -> on.shares().merge(c))
-                        .withCost(c -> WriteCost.of(c.getMergePage()))
+                        .withCost(c -> WriteQuotaCost.of(c.getMergePage()))
                         .withLevel(c -> 3);
             case TEND_SHARE ->
-                row(KEYS, MEMBERS_ONLY, (on, c) -> on.shares().tend(c)).withLevel(c -> 3);
+                row(KEYS, MEMBERS_ONLY, (on, c) -> on.shares().collectGarbage(c))
+                        .withLevel(c -> 3);
             case RESOLVE ->
                 row(
                                 KEYS,
                                 (user, c) ->
                                         user.keys().requireWrite(c.getResolve().getKey(), ByteString.EMPTY),
                                 (on, c) -> on.shares().resolve(c))
-                        .withCost(c -> WriteCost.of(c.getResolve()))
+                        .withCost(c -> WriteQuotaCost.of(c.getResolve()))
                         .withLevel(c -> 3);
 
             case COMMAND_NOT_SET ->
@@ -241,7 +245,7 @@ public record CommandKind(
         return level.applyAsInt(command);
     }
 
-    void requirePermission(CommandAccess user, CommandOrBuilder command) {
+    void requirePermission(CommandAuthorizer user, CommandOrBuilder command) {
         permission.require(user, command);
     }
 

@@ -7,7 +7,7 @@ import io.lockstep.proto.log.CommandOrBuilder;
  *
  * <p>During an upgrade, members of two releases execute the same log and must come to the same state. So a command that an older release
  * would execute differently, or not at all, needs a higher level. It goes into the log only once every member has published that it knows
- * that level: see {@link ClusterLevel}. {@link CommandKind} says which level each command needs.
+ * that level: see {@link ClusterFeatureLevel}. {@link CommandKind} says which level each command needs.
  */
 public final class FeatureLevel {
     /** The level of the first release. Level 0 in a batch means the same. */
@@ -17,7 +17,7 @@ public final class FeatureLevel {
     public static final int TIMELINES = 3;
 
     /** The level from which a store records a random id for each term, and a standby inherits shared prefixes. */
-    public static final int MARKS = 4;
+    public static final int TERM_IDS = 4;
 
     /** The level from which the log is kept in segments, and the state keeps large values apart from their keys. */
     public static final int WRITTEN_ONCE = 4;

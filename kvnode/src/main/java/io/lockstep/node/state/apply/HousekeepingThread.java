@@ -1,6 +1,6 @@
 package io.lockstep.node.state.apply;
 
-import io.lockstep.node.base.clock.UpkeepClock;
+import io.lockstep.node.base.clock.MaintenanceClock;
 import io.lockstep.node.base.loops.DaemonThreads;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -22,7 +22,7 @@ final class HousekeepingThread implements Executor, AutoCloseable {
         executor.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
     }
 
-    void drive(Runnable tick, UpkeepClock clock) {
+    void drive(Runnable tick, MaintenanceClock clock) {
         executor.scheduleWithFixedDelay(guarded(tick), TICK_MILLIS, TICK_MILLIS, TimeUnit.MILLISECONDS);
         clock.onAdvance(() -> CompletableFuture.runAsync(tick, executor)
                 .thenRunAsync(() -> {}, executor) // after the tasks that the tick has queued

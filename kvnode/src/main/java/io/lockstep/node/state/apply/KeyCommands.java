@@ -14,7 +14,7 @@ import io.lockstep.node.state.mvcc.KeyRange;
 import io.lockstep.node.state.mvcc.LargeDeletion;
 import io.lockstep.node.state.mvcc.MvccWriter;
 import io.lockstep.node.state.mvcc.StoredKeyValue;
-import io.lockstep.proto.batch.Sums;
+import io.lockstep.proto.batch.CounterArithmetic;
 import io.lockstep.proto.log.DeletionBounds;
 import io.lockstep.proto.write.AddRequest;
 import io.lockstep.proto.write.AddResponse;
@@ -64,7 +64,7 @@ final class KeyCommands {
         ByteString value = put.getIgnoreValue() && old != null ? old.value() : put.getValue();
         long lease = put.getIgnoreLease() && old != null ? old.lease() : put.getLease();
         int storedBytes = writer.put(put.getKey(), value, lease, old);
-        leases.moved(put.getKey(), load(old), new LeaseTable.Load(lease, storedBytes));
+        leases.moved(put.getKey(), load(old), new LeaseTable.Attachment(lease, storedBytes));
         PutResponse.Builder response = PutResponse.newBuilder();
         if (answer && put.getPrevKv() && old != null) {
             response.setPrevKv(old.message());
@@ -75,7 +75,8 @@ final class KeyCommands {
     /** Whether the addition would create its key. */
     boolean creates(AddRequest add) {
         requireKey(add.getKey());
-        return writer.newest(add.getKey()) == null && Sums.add(0, add).getAdded();
+        return writer.newest(add.getKey()) == null
+                && CounterArithmetic.add(0, add).getAdded();
     }
 
     /**
@@ -88,7 +89,7 @@ final class KeyCommands {
         StoredKeyValue old = writer.newest(add.getKey());
         AddResponse sum;
         try {
-            sum = Sums.add(old == null ? 0 : Sums.number(old.value()), add);
+            sum = CounterArithmetic.add(old == null ? 0 : CounterArithmetic.number(old.value()), add);
         } catch (ArithmeticException impossible) {
             throw new KvException.Rejected(KvError.CANNOT_ADD, "its value " + impossible.getMessage());
         }
@@ -106,8 +107,10 @@ final class KeyCommands {
         return sum;
     }
 
-    static LeaseTable.Load load(@Nullable StoredKeyValue stored) {
-        return stored == null ? LeaseTable.Load.NONE : new LeaseTable.Load(stored.lease(), stored.sizeBytes());
+    static LeaseTable.Attachment load(@Nullable StoredKeyValue stored) {
+        return stored == null
+                ? LeaseTable.Attachment.NONE
+                : new LeaseTable.Attachment(stored.lease(), stored.sizeBytes());
     }
 
     private static void requireKey(ByteString key) {

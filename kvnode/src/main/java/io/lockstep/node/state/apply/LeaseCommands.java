@@ -9,7 +9,7 @@ import io.lockstep.api.LeaseRevokeResponse;
 import io.lockstep.node.error.KvError;
 import io.lockstep.node.error.KvException;
 import io.lockstep.node.state.lease.Lease;
-import io.lockstep.node.state.lease.LeaseEvents;
+import io.lockstep.node.state.lease.LeaseListener;
 import io.lockstep.node.state.lease.LeaseTable;
 import io.lockstep.node.state.mvcc.MvccWriter;
 import io.lockstep.proto.log.ExpireLease;
@@ -28,12 +28,12 @@ import org.jspecify.annotations.Nullable;
 final class LeaseCommands {
     private final LeaseTable table;
     private final MvccWriter writer;
-    private final LeaseEvents events;
+    private final LeaseListener events;
 
     /** The lease of the current command's put. Its TTL starts only if the command is committed. */
     private @Nullable Lease ofPut;
 
-    LeaseCommands(LeaseTable table, MvccWriter writer, LeaseEvents events) {
+    LeaseCommands(LeaseTable table, MvccWriter writer, LeaseListener events) {
         this.table = table;
         this.writer = writer;
         this.events = events;
@@ -65,14 +65,14 @@ final class LeaseCommands {
         return put.apply(id);
     }
 
-    void keepCommand() {
+    void commitCommand() {
         if (ofPut != null) {
             events.begins(ofPut);
             ofPut = null;
         }
     }
 
-    void dropCommand() {
+    void rollBackCommand() {
         ofPut = null;
     }
 

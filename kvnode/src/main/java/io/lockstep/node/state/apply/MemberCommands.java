@@ -27,7 +27,7 @@ final class MemberCommands {
     }
 
     MemberRecord publish(PublishMember published) {
-        MemberRecord known = StateMeta.member(batch, published.getMemberId());
+        MemberRecord known = StateMetadataRows.member(batch, published.getMemberId());
         if (known == null) {
             throw new KvException.Rejected(KvError.MEMBER_NOT_FOUND);
         }
@@ -38,16 +38,16 @@ final class MemberCommands {
                 .setMaxFeatureLevel(published.getMaxFeatureLevel())
                 .setProductVersion(published.getProductVersion())
                 .build();
-        StateMeta.putMember(batch, updated);
+        StateMetadataRows.putMember(batch, updated);
         noteLevelKnown();
         return updated;
     }
 
     /** @throws KvException.Rejected NOT_ENOUGH_STARTED, MEMBER_CHANGE_UNFINISHED, MEMBER_EXISTS, PEER_URL_EXISTS, TOO_MANY_LEARNERS */
     MemberList add(AddMember add) {
-        requireAddable(StateMeta.members(batch), add);
-        int incarnation = StateMeta.countAdded(batch) + 1;
-        StateMeta.putCountAdded(batch, incarnation);
+        requireAddable(StateMetadataRows.members(batch), add);
+        int incarnation = StateMetadataRows.countAdded(batch) + 1;
+        StateMetadataRows.putCountAdded(batch, incarnation);
         return store(MemberRecord.newBuilder()
                 .setMemberId(add.getMemberId())
                 .addAllPeerUrls(add.getPeerUrlsList())
@@ -58,10 +58,11 @@ final class MemberCommands {
 
     private void requireAddable(List<MemberRecord> members, AddMember add) {
         if (!add.getLearner()) {
-            MemberRules.requireEnoughStartedWithOneMore(members);
-            MemberRules.requireNoneUnfinished(members);
+            MembershipQuorumChecks.requireEnoughStartedWithOneMore(members);
+            MembershipQuorumChecks.requireNoneUnfinished(members);
         }
-        if (StateMeta.member(batch, add.getMemberId()) != null || StateMeta.isGone(batch, add.getMemberId())) {
+        if (StateMetadataRows.member(batch, add.getMemberId()) != null
+                || StateMetadataRows.isGone(batch, add.getMemberId())) {
             throw new KvException.Rejected(KvError.MEMBER_EXISTS);
         }
         requireFree(members, add.getPeerUrlsList(), add.getMemberId());
@@ -76,11 +77,12 @@ final class MemberCommands {
      * URLs that differ only in their scheme count as equal, since they name the same port.
      */
     private static void requireFree(List<MemberRecord> members, List<String> urls, long except) {
-        List<String> wanted = urls.stream().map(MemberRules::withoutScheme).toList();
+        List<String> wanted =
+                urls.stream().map(MembershipQuorumChecks::withoutScheme).toList();
         for (MemberRecord member : members) {
             if (member.getMemberId() != except
                     && member.getPeerUrlsList().stream()
-                            .map(MemberRules::withoutScheme)
+                            .map(MembershipQuorumChecks::withoutScheme)
                             .anyMatch(wanted::contains)) {
                 throw new KvException.Rejected(KvError.PEER_URL_EXISTS);
             }
@@ -89,25 +91,27 @@ final class MemberCommands {
 
     /** @throws KvException.Rejected NOT_ENOUGH_STARTED, MEMBER_NOT_FOUND, MEMBER_CHANGE_UNFINISHED */
     MemberList remove(RemoveMember remove) {
-        MemberRules.requireEnoughStartedWithout(StateMeta.members(batch), remove.getMemberId());
+        MembershipQuorumChecks.requireEnoughStartedWithout(StateMetadataRows.members(batch), remove.getMemberId());
         MemberRecord member = present(remove.getMemberId());
         if (!member.getLearner() && member.getStage() == MemberRecord.Stage.SETTLED) {
-            MemberRules.requireNoneUnfinished(remove.getDead() ? staying() : StateMeta.members(batch));
+            MembershipQuorumChecks.requireNoneUnfinished(
+                    remove.getDead() ? staying() : StateMetadataRows.members(batch));
         }
         return store(member.toBuilder().setStage(MemberRecord.Stage.LEAVING));
     }
 
     private List<MemberRecord> staying() {
-        return MemberRules.staying(StateMeta.members(batch)).toList();
+        return MembershipQuorumChecks.staying(StateMetadataRows.members(batch)).toList();
     }
 
     /** @throws KvException.Rejected MEMBER_NOT_FOUND, PEER_URL_EXISTS, PEER_URL_FIXED */
     MemberList update(UpdateMember update) {
         MemberRecord member = present(update.getMemberId());
-        requireFree(StateMeta.members(batch), update.getPeerUrlsList(), update.getMemberId());
+        requireFree(StateMetadataRows.members(batch), update.getPeerUrlsList(), update.getMemberId());
         boolean same = member.getPeerUrlsList().equals(update.getPeerUrlsList());
-        boolean onlyScheme = update.getOnlyScheme() && MemberRules.needsOtherScheme(member, update.getPeerUrlsList());
-        if (!same && !onlyScheme && MemberRules.hasFixedAddress(member)) {
+        boolean onlyScheme =
+                update.getOnlyScheme() && MembershipQuorumChecks.needsOtherScheme(member, update.getPeerUrlsList());
+        if (!same && !onlyScheme && MembershipQuorumChecks.hasFixedAddress(member)) {
             throw new KvException.Rejected(KvError.PEER_URL_FIXED);
         }
         return store(member.toBuilder().clearPeerUrls().addAllPeerUrls(update.getPeerUrlsList()));
@@ -119,9 +123,9 @@ final class MemberCommands {
         if (!member.getLearner()) {
             throw new KvException.Rejected(KvError.NOT_A_LEARNER);
         }
-        List<MemberRecord> members = StateMeta.members(batch);
-        MemberRules.requireEnoughStartedWithOneMoreThatStarted(members);
-        MemberRules.requireNoneUnfinished(members);
+        List<MemberRecord> members = StateMetadataRows.members(batch);
+        MembershipQuorumChecks.requireEnoughStartedWithOneMoreThatStarted(members);
+        MembershipQuorumChecks.requireNoneUnfinished(members);
         return store(member.toBuilder().setLearner(false).setStage(MemberRecord.Stage.JOINING));
     }
 
@@ -131,7 +135,7 @@ final class MemberCommands {
      * @throws KvException.Rejected MEMBER_NOT_FOUND, MEMBER_CLAIMED, MEMBER_TOO_OLD
      */
     MemberList advance(AdvanceMember advance) {
-        MemberRecord member = StateMeta.member(batch, advance.getMemberId());
+        MemberRecord member = StateMetadataRows.member(batch, advance.getMemberId());
         if (member == null || member.getIncarnation() != advance.getIncarnation()) {
             throw new KvException.Rejected(KvError.MEMBER_NOT_FOUND);
         }
@@ -150,8 +154,8 @@ final class MemberCommands {
     }
 
     private MemberList delete(MemberRecord member) {
-        StateMeta.deleteMember(batch, member.getMemberId());
-        StateMeta.putGone(batch, member.getMemberId());
+        StateMetadataRows.deleteMember(batch, member.getMemberId());
+        StateMetadataRows.putGone(batch, member.getMemberId());
         noteLevelKnown();
         return list();
     }
@@ -180,12 +184,12 @@ final class MemberCommands {
      */
     private boolean isTooOld(ClaimMember claim) {
         return claim.getExecutesLevel() == 0
-                ? Integer.compareUnsigned(claim.getMaxFeatureLevel(), StateMeta.levelOnceKnown(batch)) < 0
-                : Integer.compareUnsigned(claim.getExecutesLevel(), StateMeta.levelInUse(batch)) < 0;
+                ? Integer.compareUnsigned(claim.getMaxFeatureLevel(), StateMetadataRows.levelOnceKnown(batch)) < 0
+                : Integer.compareUnsigned(claim.getExecutesLevel(), StateMetadataRows.levelInUse(batch)) < 0;
     }
 
     private MemberRecord present(long memberId) {
-        MemberRecord member = StateMeta.member(batch, memberId);
+        MemberRecord member = StateMetadataRows.member(batch, memberId);
         if (member == null || member.getStage() == MemberRecord.Stage.LEAVING) {
             throw new KvException.Rejected(KvError.MEMBER_NOT_FOUND);
         }
@@ -193,12 +197,14 @@ final class MemberCommands {
     }
 
     private MemberList store(MemberRecord.Builder member) {
-        StateMeta.putMember(batch, member.build());
+        StateMetadataRows.putMember(batch, member.build());
         return list();
     }
 
     private MemberList list() {
-        return MemberList.newBuilder().addAllMembers(StateMeta.members(batch)).build();
+        return MemberList.newBuilder()
+                .addAllMembers(StateMetadataRows.members(batch))
+                .build();
     }
 
     /**
@@ -206,13 +212,13 @@ final class MemberCommands {
      * falls. Only claims without {@code executes_level} need it, but all members must store the same rows.
      */
     private void noteLevelKnown() {
-        List<MemberRecord> members = StateMeta.members(batch);
+        List<MemberRecord> members = StateMetadataRows.members(batch);
         int lowest = members.stream()
                 .mapToInt(MemberRecord::getMaxFeatureLevel)
                 .min()
                 .orElse(0);
-        if (lowest > StateMeta.levelOnceKnown(batch)) {
-            StateMeta.putLevelOnceKnown(batch, lowest);
+        if (lowest > StateMetadataRows.levelOnceKnown(batch)) {
+            StateMetadataRows.putLevelOnceKnown(batch, lowest);
         }
     }
 }

@@ -3,18 +3,18 @@ package io.lockstep.node.state.apply;
 import com.google.protobuf.ByteString;
 import io.lockstep.api.AlarmMember;
 import io.lockstep.api.RangeRequest;
-import io.lockstep.node.base.clock.UpkeepClock;
+import io.lockstep.node.base.clock.MaintenanceClock;
 import io.lockstep.node.state.auth.AuthEvent;
-import io.lockstep.node.state.mvcc.HistorySize;
+import io.lockstep.node.state.mvcc.HistorySizeEstimator;
 import io.lockstep.node.state.mvcc.KeyRange;
 import io.lockstep.node.state.mvcc.ReadView;
-import io.lockstep.node.state.storage.Damage;
+import io.lockstep.node.state.storage.ColumnFamily;
+import io.lockstep.node.state.storage.CorruptionMarker;
 import io.lockstep.node.state.storage.Database;
-import io.lockstep.node.state.storage.Family;
+import io.lockstep.node.state.storage.SstVerifier;
 import io.lockstep.node.state.storage.StorageException;
-import io.lockstep.node.state.storage.Tables;
-import io.lockstep.node.state.writer.WriterSummary;
-import io.lockstep.proto.failure.Reason;
+import io.lockstep.node.state.writer.DeduplicationSummary;
+import io.lockstep.proto.failure.ExceptionMessages;
 import io.lockstep.proto.share.Share;
 import io.lockstep.proto.site.SiteRecord;
 import java.io.IOException;
@@ -44,10 +44,10 @@ public final class ReplicatedState implements AutoCloseable {
             .setCountOnly(true)
             .build();
 
-    private final StateSetup setup;
-    private final StateDatabases databases;
-    private final PublishedViews views;
-    private final Housekeeping housekeeping;
+    private final StateDependencies setup;
+    private final StateDatabaseOpener databases;
+    private final ReadViewPublisher views;
+    private final StateHousekeeping housekeeping;
     private final ApplyThreadGuard applyThread = new ApplyThreadGuard();
 
     /** Held by the apply thread during each change. The thread that closes the state takes it to wait until the change is complete. */
@@ -57,10 +57,10 @@ public final class ReplicatedState implements AutoCloseable {
     /** Guarded by {@link #changing}. The applier is replaced whenever a snapshot is installed. */
     private Applier applier;
 
-    private ReplicatedState(StateSetup setup, Executor background) {
+    private ReplicatedState(StateDependencies setup, Executor background) {
         this.setup = setup;
-        this.databases = new StateDatabases(setup);
-        LiveState live;
+        this.databases = new StateDatabaseOpener(setup);
+        OpenStateDatabase live;
         try {
             live = databases.openOrCreate();
             setup.listener().leases().loaded(live.leases());
@@ -68,8 +68,8 @@ public final class ReplicatedState implements AutoCloseable {
             databases.close();
             throw e;
         }
-        this.views = new PublishedViews(setup, live);
-        this.housekeeping = new Housekeeping(setup, views, background);
+        this.views = new ReadViewPublisher(setup, live);
+        this.housekeeping = new StateHousekeeping(setup, views, background);
         this.applier = new Applier(setup, live, views, housekeeping);
         housekeeping.compactTo(live, live.revisions().compact());
     }
@@ -78,11 +78,11 @@ public final class ReplicatedState implements AutoCloseable {
      * Opens or creates the state. Starts a thread that flushes, compacts, and invalidates views that are held too long.
      */
     public static ReplicatedState open(StateConfig config, ApplyListener listener) {
-        return open(config, listener, UpkeepClock.SYSTEM);
+        return open(config, listener, MaintenanceClock.SYSTEM);
     }
 
     /** Like {@link #open(StateConfig, ApplyListener)}, with the clock of a node. */
-    public static ReplicatedState open(StateConfig config, ApplyListener listener, UpkeepClock clock) {
+    public static ReplicatedState open(StateConfig config, ApplyListener listener, MaintenanceClock clock) {
         HousekeepingThread thread = new HousekeepingThread("lockstep-state");
         try {
             ReplicatedState state = open(config, listener, clock::nanoTime, thread);
@@ -105,9 +105,9 @@ public final class ReplicatedState implements AutoCloseable {
             StateConfig config, ApplyListener listener, LongSupplier nanoTime, Executor background) {
         StateDirectory directory = StateDirectory.open(config.directory());
         try {
-            return new ReplicatedState(new StateSetup(config, listener, nanoTime, directory), background);
+            return new ReplicatedState(new StateDependencies(config, listener, nanoTime, directory), background);
         } catch (StorageException | UncheckedIOException e) {
-            throw new StateOpenException(Reason.of(e), e);
+            throw new StateOpenException(ExceptionMessages.of(e), e);
         }
     }
 
@@ -139,7 +139,7 @@ public final class ReplicatedState implements AutoCloseable {
     @ApplyThread
     public void endOfReplay() {
         endOfBatch();
-        setup.listener().onAuthEvents(List.of(new AuthEvent.AllEnded()));
+        setup.listener().onAuthEvents(List.of(new AuthEvent.AllTokensRevoked()));
         handOver();
     }
 
@@ -164,9 +164,9 @@ public final class ReplicatedState implements AutoCloseable {
         applyThread.check();
         synchronized (changing) {
             requireOpen();
-            applier.requireSound();
-            LiveState before = views.live();
-            LiveState installed = databases.install(checkpoint, before);
+            applier.requireHealthy();
+            OpenStateDatabase before = views.live();
+            OpenStateDatabase installed = databases.install(checkpoint, before);
             views.replaceState(installed);
             applier.dropResults();
             applier = new Applier(setup, installed, views, housekeeping);
@@ -178,7 +178,7 @@ public final class ReplicatedState implements AutoCloseable {
         }
     }
 
-    private void reportReplaced(LiveState installed) {
+    private void reportReplaced(OpenStateDatabase installed) {
         ApplyListener listener = setup.listener();
         listener.onViewPublished(views.newest());
         listener.leases().loaded(installed.leases());
@@ -236,12 +236,12 @@ public final class ReplicatedState implements AutoCloseable {
     }
 
     /** The summary of the deduplication table, as readers see it. Any thread. */
-    public WriterSummary writers() {
+    public DeduplicationSummary writers() {
         return views.live().writers();
     }
 
     /** Which commands may go into the log, as readers see it. Any thread. */
-    public ClusterLevel level() {
+    public ClusterFeatureLevel level() {
         return views.live().level();
     }
 
@@ -259,8 +259,8 @@ public final class ReplicatedState implements AutoCloseable {
     }
 
     /** Counts the starts and ends of background flushes, so it is odd during a flush. Any thread may call this. */
-    public long flushMark() {
-        return housekeeping.flushMark();
+    public long flushCounter() {
+        return housekeeping.flushCounter();
     }
 
     /**
@@ -269,14 +269,15 @@ public final class ReplicatedState implements AutoCloseable {
      * @param keys the number of keys at the newest revision
      * @param format which software can read it: see {@link #requireFormat}
      */
-    public record Frozen(long revision, long compactRevision, long appliedIndex, long term, long keys, int format) {}
+    public record CheckpointInfo(
+            long revision, long compactRevision, long appliedIndex, long term, long keys, int format) {}
 
     /**
      * @param holder where the state is, such as "the state in the backup"; the error message starts with it
      * @throws StateOpenException this software can't read the format
      */
     public static void requireFormat(int format, String holder) {
-        StateFormat.require(format, holder);
+        StateFormatVersion.require(format, holder);
     }
 
     /**
@@ -285,26 +286,26 @@ public final class ReplicatedState implements AutoCloseable {
      *
      * @throws StorageException if that fails. After damage the state {@link #isDamaged}
      */
-    public Frozen freeze(Path target) {
+    public CheckpointInfo freeze(Path target) {
         return freeze(target, view -> {});
     }
 
     /** Like {@link #freeze(Path)}, but passes a view of the checkpoint to the caller before the slow verification. */
-    public Frozen freeze(Path target, Consumer<ReadView> atOnce) {
+    public CheckpointInfo freeze(Path target, Consumer<ReadView> atOnce) {
         flush(); // first, so that the apply thread hardly waits for the checkpoint
-        Damage damage = views.live().database().damage();
-        PublishedViews.Checkpoint frozen = views.checkpoint(target);
-        Frozen contents;
+        CorruptionMarker damage = views.live().database().damage();
+        ReadViewPublisher.Checkpoint frozen = views.checkpoint(target);
+        CheckpointInfo contents;
         try (ReadView view = frozen.view()) {
             atOnce.accept(view);
             long keys = view.range(COUNT_ALL_KEYS).count();
-            contents = new Frozen(
+            contents = new CheckpointInfo(
                     view.revision(), view.compactRevision(), view.appliedIndex(), view.term(), keys, frozen.format());
         }
         try {
-            Tables.verify(target);
+            SstVerifier.verify(target);
             return contents;
-        } catch (Tables.Damaged e) {
+        } catch (SstVerifier.Damaged e) {
             damage.note(e);
             throw new StorageException("the state is damaged: " + e.getMessage(), e);
         } catch (IOException e) {
@@ -336,7 +337,7 @@ public final class ReplicatedState implements AutoCloseable {
      * @return false if the disk has too little free space
      */
     public boolean compactFiles() {
-        LiveState state = views.live();
+        OpenStateDatabase state = views.live();
         boolean[] hadSpace = {true};
         state.use(() -> hadSpace[0] = state.compactor().rewriteAll(views::refresh));
         return hadSpace[0];
@@ -354,7 +355,7 @@ public final class ReplicatedState implements AutoCloseable {
 
     /** Roughly how much disk the newest versions of a range of keys take. Any thread. */
     public long diskBytes(KeyRange range) {
-        return views.live().database().approximateBytes(Family.CURRENT, range.start(), range.end());
+        return views.live().database().approximateBytes(ColumnFamily.CURRENT, range.start(), range.end());
     }
 
     /** The number of RocksDB's table files. Any thread. */
@@ -363,12 +364,12 @@ public final class ReplicatedState implements AutoCloseable {
     }
 
     /** What flushes and merges have written since the start, or since a snapshot was installed. Any thread. */
-    public long upkeepBytes() {
+    public long maintenanceBytes() {
         return views.live().database().writtenBytes();
     }
 
     public StateSizes sizes() {
-        LiveState state = views.live();
+        OpenStateDatabase state = views.live();
         // Read first: the old total without the old dead space would raise a false alarm when a rewrite ends.
         long removed = state.compactor().removedBytes();
         long inherited = state.compactor().inheritedBytes();
@@ -377,19 +378,19 @@ public final class ReplicatedState implements AutoCloseable {
                 database.fileBytes(), database.memtableBytes(), database.inUseBytes(), removed, inherited);
     }
 
-    /** See {@link HistorySize}. Any thread that may wait for the disk. */
+    /** See {@link HistorySizeEstimator}. Any thread that may wait for the disk. */
     public long historyBytes() {
-        LiveState state = views.live();
+        OpenStateDatabase state = views.live();
         long[] bytes = new long[1];
-        state.use(() -> bytes[0] =
-                new HistorySize(state.database()).estimate(state.compactor().doneTo(), revision()));
+        state.use(() -> bytes[0] = new HistorySizeEstimator(state.database())
+                .estimate(state.compactor().doneTo(), revision()));
         return bytes[0];
     }
 
     /** Flushes and closes the state. Later changes fail, and views that are still held become invalid. */
     @Override
     public void close() {
-        close(Housekeeping::flush);
+        close(StateHousekeeping::flush);
     }
 
     /** Closes without a flush: the next start finds what a crash would have left. */
@@ -397,7 +398,7 @@ public final class ReplicatedState implements AutoCloseable {
         close(unused -> views.live().database().forgetUnflushed());
     }
 
-    private void close(Consumer<Housekeeping> last) {
+    private void close(Consumer<StateHousekeeping> last) {
         synchronized (changing) {
             if (closed) {
                 return;
@@ -405,7 +406,7 @@ public final class ReplicatedState implements AutoCloseable {
             closed = true;
             applier.dropResults();
         }
-        setup.readAhead().close();
+        setup.prefetcher().close();
         housekeeping.close();
         try {
             last.accept(housekeeping);

@@ -11,11 +11,11 @@ import io.lockstep.node.state.mvcc.KeyRange;
 import io.lockstep.node.state.mvcc.MvccWriter;
 import io.lockstep.node.state.mvcc.StoredKeyValue;
 import io.lockstep.node.state.share.ShareTable;
-import io.lockstep.node.state.share.VisibleKeys;
+import io.lockstep.node.state.share.VisibleKeyWriter;
 import io.lockstep.node.state.storage.ApplyBatch;
+import io.lockstep.node.state.storage.ColumnFamily;
 import io.lockstep.node.state.storage.Cursor;
-import io.lockstep.node.state.storage.Family;
-import io.lockstep.node.state.storage.Reader;
+import io.lockstep.node.state.storage.RowReader;
 import io.lockstep.proto.log.Command;
 import io.lockstep.proto.log.FollowSource;
 import io.lockstep.proto.log.SetSite;
@@ -26,7 +26,7 @@ import java.util.Arrays;
 
 /** Connects shared prefixes to the key space: a client's write updates the key's row, and a merge updates the key. */
 @ApplyThread
-final class ShareCommands implements VisibleKeys {
+final class ShareCommands implements VisibleKeyWriter {
     private final ApplyBatch batch;
     private final MvccWriter writer;
     private final ShareTable table;
@@ -60,7 +60,7 @@ final class ShareCommands implements VisibleKeys {
         }
         for (KeyChange change : writer.commandChanges()) {
             if (table.isShared(change.key())) {
-                table.wrote(writeOf(change), command);
+                table.recordWrite(writeOf(change), command);
                 writer.requireWithinBound(batch.commandBytes());
             }
         }
@@ -84,11 +84,11 @@ final class ShareCommands implements VisibleKeys {
         for (Share share : table.shares()) {
             byte[] prefix = share.getPrefix().toByteArray();
             byte[] from = Arrays.compareUnsigned(prefix, range.start()) > 0 ? prefix : range.start();
-            byte[] to = range.single() ? Reader.successor(range.start()) : range.end();
+            byte[] to = range.single() ? RowReader.successor(range.start()) : range.end();
             if (to != null && Arrays.compareUnsigned(from, to) >= 0) {
                 continue;
             }
-            try (Cursor keys = batch.cursor(Family.CURRENT, from, to)) {
+            try (Cursor keys = batch.cursor(ColumnFamily.CURRENT, from, to)) {
                 if (keys.valid() && ByteString.copyFrom(keys.key()).startsWith(share.getPrefix())) {
                     throw new KvException.Rejected(
                             KvError.SHARED_WRITE_REFUSED,
@@ -107,7 +107,7 @@ final class ShareCommands implements VisibleKeys {
                     "this site accepts no writes, so it can't share a prefix: use the site that leads, "
                             + SiteRefusal.addresses(site));
         }
-        if (site.getRole() == SiteRecord.Role.FOLLOWS && table.level() >= FeatureLevel.MARKS) {
+        if (site.getRole() == SiteRecord.Role.FOLLOWS && table.level() >= FeatureLevel.TERM_IDS) {
             throw new KvException.Rejected(
                     KvError.SHARE_REFUSED,
                     "this site is a standby, and takes its shared prefixes from the site that leads: change them there, at "
@@ -126,7 +126,7 @@ final class ShareCommands implements VisibleKeys {
             beforeFollowing(change.getFollow(), site);
         } else if (change.getSuperseded().getWillDropShares()) {
             table.requireMayFollow(false);
-        } else if (change.hasLead() && table.level() >= FeatureLevel.MARKS) {
+        } else if (change.hasLead() && table.level() >= FeatureLevel.TERM_IDS) {
             if (change.getLead().getTimeline().getCause() == Timeline.Cause.DETACH) {
                 table.dropAll(); // the source continues to share under this name
             } else {

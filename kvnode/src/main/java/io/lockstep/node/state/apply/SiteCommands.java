@@ -14,7 +14,7 @@ import io.lockstep.proto.log.SetSite;
 import io.lockstep.proto.site.SharedRowsResponse;
 import io.lockstep.proto.site.SiteRecord;
 import io.lockstep.proto.site.SiteRecord.Role;
-import io.lockstep.proto.timeline.Marks;
+import io.lockstep.proto.timeline.TermIdLists;
 
 /**
  * Executes the commands that change this site's role or replicate its source's changes. Each command returns the
@@ -23,17 +23,17 @@ import io.lockstep.proto.timeline.Marks;
 @ApplyThread
 final class SiteCommands {
     private final ApplyBatch batch;
-    private final SourceChanges changes;
+    private final StandbyChangeApplier changes;
     private final long clusterId;
     /** The site record, including any change by the current command. */
     private SiteRecord record;
 
     /** @param clusterId the cluster id of this site */
-    SiteCommands(ApplyBatch batch, SourceChanges changes, long clusterId) {
+    SiteCommands(ApplyBatch batch, StandbyChangeApplier changes, long clusterId) {
         this.batch = batch;
         this.changes = changes;
         this.clusterId = clusterId;
-        this.record = StateMeta.site(batch);
+        this.record = StateMetadataRows.site(batch);
     }
 
     SiteRecord record() {
@@ -94,12 +94,12 @@ final class SiteCommands {
     }
 
     /** Whether this site writes its own revisions, and has no term id for this term yet. */
-    boolean needsMark(long term) {
+    boolean needsTermId(long term) {
         return record.getMarkedTerm() != term && record.getRole() == Role.LEADS;
     }
 
-    void beginMark(long id, long term) {
-        put(SiteRecords.marked(record, id, changes.revision())
+    void beginTermId(long id, long term) {
+        put(SiteRecords.withTermId(record, id, changes.revision())
                 .setMarkedTerm(term)
                 .build());
     }
@@ -107,19 +107,19 @@ final class SiteCommands {
     /**
      * Makes the next command start a new term id. A standby then checks this site again before it applies later writes.
      */
-    void endMark() {
+    void endTermId() {
         if (record.getMarkedTerm() != 0) {
             put(record.toBuilder().clearMarkedTerm().build());
         }
     }
 
-    private SiteRules rules() {
-        return new SiteRules(record, clusterId, changes.revision());
+    private SiteRoleTransitions rules() {
+        return new SiteRoleTransitions(record, clusterId, changes.revision());
     }
 
     private SiteRecord put(SiteRecord next) {
         record = next;
-        StateMeta.putSite(batch, record);
+        StateMetadataRows.putSite(batch, record);
         return record;
     }
 
@@ -128,11 +128,12 @@ final class SiteCommands {
         requireFollowing(revision.getEpoch());
         requireHistory(revision.getTimeline(), revision.getMark(), revision.getPreviousRevision() + 1);
         if (record.getCopiedRevision() != 0) {
-            throw SiteRules.refused("a copy of the source at revision " + record.getCopiedRevision() + " is under way");
+            throw SiteRoleTransitions.refused(
+                    "a copy of the source at revision " + record.getCopiedRevision() + " is under way");
         }
         if (record.getCopyFirst()) {
             // Until the copy is made, the same revision may mean different states at the two sites.
-            throw SiteRules.refused("this site must become a copy of the source first");
+            throw SiteRoleTransitions.refused("this site must become a copy of the source first");
         }
         changes.follow(revision);
         return record;
@@ -154,7 +155,7 @@ final class SiteCommands {
                 yield put(rules().afterCopy());
             }
             case UNDO_CHANGES -> record.getCopiedRevision() == 0 ? record : undo(piece.getUndoChanges());
-            case PIECE_NOT_SET -> throw SiteRules.refused("the piece is empty");
+            case PIECE_NOT_SET -> throw SiteRoleTransitions.refused("the piece is empty");
         };
     }
 
@@ -182,18 +183,18 @@ final class SiteCommands {
 
     private void requireFollowing(long epoch) {
         if (record.getRole() != Role.FOLLOWS) {
-            throw SiteRules.refused("this site does not follow another one");
+            throw SiteRoleTransitions.refused("this site does not follow another one");
         }
         if (record.getEpoch() != epoch) {
-            throw SiteRules.refused("this site is in epoch " + record.getEpoch() + ", and not in " + epoch);
+            throw SiteRoleTransitions.refused("this site is in epoch " + record.getEpoch() + ", and not in " + epoch);
         }
     }
 
     /** Rejects changes that were fetched before this site learned of another history, to which they may not belong. */
     private void requireHistory(long timeline, long mark, long revision) {
         if (timeline != SiteRecords.followedTimeline(record)
-                || mark != Marks.at(SiteRecords.followedMarks(record), revision)) {
-            throw SiteRules.refused("the timeline that this site follows has changed in the meantime");
+                || mark != TermIdLists.at(SiteRecords.followedTermIds(record), revision)) {
+            throw SiteRoleTransitions.refused("the timeline that this site follows has changed in the meantime");
         }
     }
 
@@ -201,7 +202,7 @@ final class SiteCommands {
     SiteRecord copyUsers(CopyUsers request, AuthTable auth) {
         requireFollowing(request.getEpoch());
         if (!record.getCopiesUsers()) {
-            throw SiteRules.refused("this site has users of its own");
+            throw SiteRoleTransitions.refused("this site has users of its own");
         }
         auth.replace(request.getUsers());
         return record;
@@ -214,11 +215,11 @@ final class SiteCommands {
     private void requireNextPiece(Place piece) {
         requireHistory(piece.getTimeline(), piece.getMark(), piece.getCopiedRevision());
         if (piece.getPreviousPieces() != record.getCopiedPieces()) {
-            throw SiteRules.refused("the copy has " + record.getCopiedPieces() + " pieces, and not "
+            throw SiteRoleTransitions.refused("the copy has " + record.getCopiedPieces() + " pieces, and not "
                     + piece.getPreviousPieces() + ": another member has continued it, or it was undone");
         }
         if (piece.getCopiedRevision() < record.getCopiedRevision()) {
-            throw SiteRules.refused("a copy at revision " + record.getCopiedRevision()
+            throw SiteRoleTransitions.refused("a copy at revision " + record.getCopiedRevision()
                     + " can't continue at an earlier one, " + piece.getCopiedRevision());
         }
         changes.requireAhead(piece.getCopiedRevision());

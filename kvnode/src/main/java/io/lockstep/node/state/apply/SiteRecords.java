@@ -5,9 +5,9 @@ import io.lockstep.proto.site.History;
 import io.lockstep.proto.site.Site;
 import io.lockstep.proto.site.SiteRecord;
 import io.lockstep.proto.site.Timeline;
-import io.lockstep.proto.timeline.Marks;
-import io.lockstep.proto.timeline.Relation;
-import io.lockstep.proto.timeline.Timelines;
+import io.lockstep.proto.timeline.SiteHistoryRelation;
+import io.lockstep.proto.timeline.TermIdLists;
+import io.lockstep.proto.timeline.TimelineLists;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -19,7 +19,7 @@ public final class SiteRecords {
     private static final int MAX_TIMELINES = 1_000;
 
     /** The most term ids that a record keeps. A store whose term ids were all dropped is compared by its timelines. */
-    private static final int MAX_MARKS = 1_000;
+    private static final int MAX_TERM_IDS = 1_000;
 
     private static final int MAX_OTHERS = 32;
 
@@ -29,8 +29,9 @@ public final class SiteRecords {
      * Returns the history that a standby's source must have. That is the standby's own, including an unfinished copy.
      * If an operator has ordered a copy, it is what the source held then.
      */
-    public static History needed(SiteRecord standby, long revision) {
-        History held = standby.getCopyFirst() ? standby.getOrderedCopy() : Relation.history(standby, revision);
+    public static History requiredHistory(SiteRecord standby, long revision) {
+        History held =
+                standby.getCopyFirst() ? standby.getOrderedCopy() : SiteHistoryRelation.history(standby, revision);
         return held.toBuilder()
                 .setRevision(Math.max(held.getRevision(), standby.getCopiedRevision()))
                 .build();
@@ -38,18 +39,20 @@ public final class SiteRecords {
 
     /** Returns the id of the newest timeline that a standby has learned from its source; 0 if it knows none. */
     public static long followedTimeline(SiteRecord standby) {
-        return Timelines.newestId(
+        return TimelineLists.newestId(
                 standby.getCopyFirst() ? standby.getOrderedCopy().getTimelinesList() : standby.getTimelinesList());
     }
 
     /** Returns the term ids that a standby has learned from its source. */
-    public static List<Mark> followedMarks(SiteRecord standby) {
+    public static List<Mark> followedTermIds(SiteRecord standby) {
         return standby.getCopyFirst() ? standby.getOrderedCopy().getMarksList() : standby.getMarksList();
     }
 
     /** Returns the record with a new term id, which covers the revisions after this one. */
-    public static SiteRecord.Builder marked(SiteRecord now, long id, long revision) {
-        return now.toBuilder().clearMarks().addAllMarks(Marks.begun(now.getMarksList(), id, revision, MAX_MARKS));
+    public static SiteRecord.Builder withTermId(SiteRecord now, long id, long revision) {
+        return now.toBuilder()
+                .clearMarks()
+                .addAllMarks(TermIdLists.appended(now.getMarksList(), id, revision, MAX_TERM_IDS));
     }
 
     /** Returns the sites that a record names, apart from its source. */
@@ -76,7 +79,7 @@ public final class SiteRecords {
     }
 
     /** Copies the fields that outlast a change of role. */
-    static SiteRecord.Builder lasting(SiteRecord now) {
+    static SiteRecord.Builder roleIndependentFields(SiteRecord now) {
         return SiteRecord.newBuilder()
                 .addAllTimelines(now.getTimelinesList())
                 .addAllMarks(now.getMarksList())

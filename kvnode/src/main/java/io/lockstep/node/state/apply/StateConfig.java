@@ -10,11 +10,16 @@ import java.util.List;
  * @param directory the state's directory, which is created if absent
  * @param bootId a random number, drawn at each start of the node. Results are reported only for commands with this
  * member id and boot id
- * @param founders the initial member list; used for a new state only
+ * @param initialMembers the initial member list; used for a new state only
  */
 public record StateConfig(
-        Path directory, long clusterId, long memberId, long bootId, List<MemberRecord> founders, StateLimits limits) {
+        Path directory,
+        long clusterId,
+        long memberId,
+        long bootId,
+        List<MemberRecord> initialMembers,
+        StateLimits limits) {
     public StateConfig {
-        founders = List.copyOf(founders);
+        initialMembers = List.copyOf(initialMembers);
     }
 }

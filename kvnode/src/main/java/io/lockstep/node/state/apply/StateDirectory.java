@@ -1,9 +1,9 @@
 package io.lockstep.node.state.apply;
 
-import io.lockstep.node.base.layout.DataEntry;
-import io.lockstep.proto.failure.Reason;
+import io.lockstep.node.base.layout.DataDirEntry;
+import io.lockstep.proto.failure.ExceptionMessages;
 import io.lockstep.proto.file.DurableFiles;
-import io.lockstep.proto.file.Posix;
+import io.lockstep.proto.file.PosixFiles;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
@@ -25,8 +25,8 @@ import java.util.stream.Stream;
  * an interrupted install, and is deleted at the next start.
  */
 final class StateDirectory {
-    private static final String FORMAT_FILE = DataEntry.STATE_FORMAT.fileName();
-    private static final String CURRENT_FILE = DataEntry.STATE_CURRENT.fileName();
+    private static final String FORMAT_FILE = DataDirEntry.STATE_FORMAT.fileName();
+    private static final String CURRENT_FILE = DataDirEntry.STATE_CURRENT.fileName();
     private static final String FORMAT_PREFIX = "lockstep-state ";
     private static final String REPAIR =
             "if the directory has just one db-N, write that name into CURRENT; otherwise see docs/operate/recovery.md";
@@ -45,7 +45,8 @@ final class StateDirectory {
             opened.checkFormat();
             return opened;
         } catch (IOException e) {
-            throw new StateOpenException("cannot use the state directory " + directory + ": " + Reason.of(e), e);
+            throw new StateOpenException(
+                    "cannot use the state directory " + directory + ": " + ExceptionMessages.of(e), e);
         }
     }
 
@@ -60,7 +61,7 @@ final class StateDirectory {
             throw new StateOpenException(file + " does not hold a state format but '" + firstOf(text)
                     + "': this is not a state directory, or it is damaged");
         }
-        StateFormat.require(Integer.parseInt(number), "the state in " + directory);
+        StateFormatVersion.require(Integer.parseInt(number), "the state in " + directory);
     }
 
     private static String firstOf(String text) {
@@ -85,7 +86,7 @@ final class StateDirectory {
             }
             return Optional.empty();
         } catch (IOException e) {
-            throw new StateOpenException("cannot read " + file + ": " + Reason.of(e), e);
+            throw new StateOpenException("cannot read " + file + ": " + ExceptionMessages.of(e), e);
         }
     }
 
@@ -93,7 +94,7 @@ final class StateDirectory {
     void clear() throws IOException {
         for (String file : List.of(FORMAT_FILE, CURRENT_FILE)) {
             Files.deleteIfExists(directory.resolve(file));
-            Posix.sync(directory);
+            PosixFiles.sync(directory);
         }
         sweepAllBut(Optional.empty());
     }
@@ -118,7 +119,7 @@ final class StateDirectory {
     Path newDatabase() throws IOException {
         Path database = nextDatabase();
         Files.createDirectory(database);
-        Posix.sync(directory);
+        PosixFiles.sync(directory);
         return database;
     }
 
@@ -143,7 +144,7 @@ final class StateDirectory {
      * Copies a checkpoint into a new database, which is not current yet. Tables never change, so they are hard-linked if the file system
      * can do that. RocksDB appends to the other files, so these are copied. Everything is synchronised on return.
      */
-    Path bringIn(Path checkpoint) {
+    Path importCheckpoint(Path checkpoint) {
         Path target = nextDatabase();
         try {
             Files.createDirectory(target);
@@ -151,11 +152,11 @@ final class StateDirectory {
                 for (Path file : files.sorted().toList()) {
                     Path copy = target.resolve(file.getFileName());
                     linkOrCopy(file, copy);
-                    Posix.sync(copy);
+                    PosixFiles.sync(copy);
                 }
             }
-            Posix.sync(target);
-            Posix.sync(directory);
+            PosixFiles.sync(target);
+            PosixFiles.sync(directory);
             return target;
         } catch (IOException e) {
             throw new UncheckedIOException("cannot copy the checkpoint " + checkpoint + " into " + directory, e);
@@ -164,7 +165,7 @@ final class StateDirectory {
 
     private static void linkOrCopy(Path file, Path copy) throws IOException {
         if (file.getFileName().toString().endsWith(".sst")) {
-            Posix.linkOrCopy(file, copy);
+            PosixFiles.linkOrCopy(file, copy);
         } else {
             Files.copy(file, copy);
         }
@@ -178,12 +179,12 @@ final class StateDirectory {
     /** Marks a new state as complete: from now on a missing CURRENT file means damage. */
     void markCreated(int format) {
         if (!Files.exists(directory.resolve(FORMAT_FILE))) {
-            mark(format);
+            writeFormat(format);
         }
     }
 
     /** Durably records the format, so that only software that can read it opens the state. */
-    void mark(int format) {
+    void writeFormat(int format) {
         replace(FORMAT_FILE, FORMAT_PREFIX + format + "\n");
     }
 

@@ -1,12 +1,13 @@
 package io.lockstep.node.state.apply;
 
-import io.lockstep.node.state.writer.WriterLimits;
+import io.lockstep.node.state.writer.DeduplicationLimits;
 import java.time.Duration;
 
 /** The limits of a state, by subject. */
-public record StateLimits(Batch batch, Flush flush, Memory memory, Upkeep upkeep, WriterLimits writers) {
-    public StateLimits(Batch batch, Flush flush, Memory memory, Upkeep upkeep) {
-        this(batch, flush, memory, upkeep, WriterLimits.DEFAULT);
+public record StateLimits(
+        Batch batch, Flush flush, Memory memory, Maintenance maintenance, DeduplicationLimits writers) {
+    public StateLimits(Batch batch, Flush flush, Memory memory, Maintenance maintenance) {
+        this(batch, flush, memory, maintenance, DeduplicationLimits.DEFAULT);
     }
 
     /**
@@ -24,7 +25,7 @@ public record StateLimits(Batch batch, Flush flush, Memory memory, Upkeep upkeep
      *
      * @param bytes the size of the changes since the last flush
      * @param commands the number of commands since the last flush
-     * @param interval the age of the oldest unflushed write, unless there is little to flush ({@link FlushRule})
+     * @param interval the age of the oldest unflushed write, unless there is little to flush ({@link MemtableFlushPolicy})
      */
     public record Flush(long bytes, long commands, Duration interval) {}
 
@@ -43,7 +44,7 @@ public record StateLimits(Batch batch, Flush flush, Memory memory, Upkeep upkeep
      * @param compactionStepChanges how many changes one step of physical compaction handles, rounded up to whole
      *     revisions. Other writes wait while a step writes to the database
      */
-    public record Upkeep(Duration viewAge, int compactionStepChanges) {}
+    public record Maintenance(Duration viewAge, int compactionStepChanges) {}
 
     private static final long MIB = 1L << 20;
 
@@ -52,6 +53,6 @@ public record StateLimits(Batch batch, Flush flush, Memory memory, Upkeep upkeep
                 new Batch(MIB, 1_000, 64 * MIB),
                 new Flush(64 * MIB, 25_000, Duration.ofSeconds(3)),
                 new Memory(256 * MIB, 128 * MIB),
-                new Upkeep(Duration.ofSeconds(60), 5_000));
+                new Maintenance(Duration.ofSeconds(60), 5_000));
     }
 }

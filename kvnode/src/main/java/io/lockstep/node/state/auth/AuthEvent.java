@@ -12,8 +12,8 @@ public sealed interface AuthEvent {
     record LoggedIn(String user, ByteString tokenHash, ByteString password) implements AuthEvent {}
 
     /** The user's tokens are invalid, because the user was deleted or the password changed. */
-    record UserEnded(String user) implements AuthEvent {}
+    record UserTokensRevoked(String user) implements AuthEvent {}
 
     /** All tokens are invalid, because auth was disabled. */
-    record AllEnded() implements AuthEvent {}
+    record AllTokensRevoked() implements AuthEvent {}
 }

@@ -7,9 +7,9 @@ import com.google.protobuf.Parser;
 import io.lockstep.api.auth.Role;
 import io.lockstep.api.auth.User;
 import io.lockstep.node.state.storage.ApplyBatch;
+import io.lockstep.node.state.storage.ColumnFamily;
 import io.lockstep.node.state.storage.Cursor;
-import io.lockstep.node.state.storage.Family;
-import io.lockstep.node.state.storage.Reader;
+import io.lockstep.node.state.storage.RowReader;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.NavigableMap;
@@ -28,8 +28,8 @@ final class AuthRows {
 
     private AuthRows() {}
 
-    static Permissions load(Reader reader) {
-        byte[] settings = reader.get(Family.AUTH, SETTINGS_ROW);
+    static Permissions load(RowReader reader) {
+        byte[] settings = reader.get(ColumnFamily.AUTH, SETTINGS_ROW);
         ByteBuffer in =
                 settings == null ? ByteBuffer.allocate(9).putLong(1, FIRST_REVISION) : ByteBuffer.wrap(settings);
         boolean enabled = in.get() != 0;
@@ -46,9 +46,9 @@ final class AuthRows {
     }
 
     private static <M extends Message> NavigableMap<ByteString, M> rows(
-            Reader reader, ByteString from, ByteString to, Parser<M> parser) throws InvalidProtocolBufferException {
-        NavigableMap<ByteString, M> found = new TreeMap<>(Names.ORDER);
-        try (Cursor rows = reader.cursor(Family.AUTH, from.toByteArray(), to.toByteArray())) {
+            RowReader reader, ByteString from, ByteString to, Parser<M> parser) throws InvalidProtocolBufferException {
+        NavigableMap<ByteString, M> found = new TreeMap<>(UserAndRoleNames.ORDER);
+        try (Cursor rows = reader.cursor(ColumnFamily.AUTH, from.toByteArray(), to.toByteArray())) {
             for (; rows.valid(); rows.next()) {
                 ByteString name = ByteString.copyFrom(rows.key()).substring(from.size());
                 found.put(name, parser.parseFrom(rows.value()));
@@ -59,7 +59,7 @@ final class AuthRows {
 
     static void putSettings(ApplyBatch batch, boolean enabled, long revision) {
         batch.put(
-                Family.AUTH,
+                ColumnFamily.AUTH,
                 SETTINGS_ROW,
                 ByteBuffer.allocate(9)
                         .put((byte) (enabled ? 1 : 0))
@@ -68,18 +68,18 @@ final class AuthRows {
     }
 
     static void putUser(ApplyBatch batch, User user) {
-        batch.put(Family.AUTH, USERS.concat(user.getName()).toByteArray(), user.toByteArray());
+        batch.put(ColumnFamily.AUTH, USERS.concat(user.getName()).toByteArray(), user.toByteArray());
     }
 
     static void deleteUser(ApplyBatch batch, ByteString name) {
-        batch.delete(Family.AUTH, USERS.concat(name).toByteArray());
+        batch.delete(ColumnFamily.AUTH, USERS.concat(name).toByteArray());
     }
 
     static void putRole(ApplyBatch batch, Role role) {
-        batch.put(Family.AUTH, ROLES.concat(role.getName()).toByteArray(), role.toByteArray());
+        batch.put(ColumnFamily.AUTH, ROLES.concat(role.getName()).toByteArray(), role.toByteArray());
     }
 
     static void deleteRole(ApplyBatch batch, ByteString name) {
-        batch.delete(Family.AUTH, ROLES.concat(name).toByteArray());
+        batch.delete(ColumnFamily.AUTH, ROLES.concat(name).toByteArray());
     }
 }

@@ -52,10 +52,10 @@ public final class AuthTable {
 
     public AuthEnableResponse enable() {
         if (!permissions.enabled()) {
-            var root = permissions.user(Names.ROOT);
+            var root = permissions.user(UserAndRoleNames.ROOT);
             refuseIf(root == null, KvError.ROOT_USER_NOT_EXIST);
             refuseIf(
-                    root != null && !root.getRolesList().asByteStringList().contains(Names.ROOT),
+                    root != null && !root.getRolesList().asByteStringList().contains(UserAndRoleNames.ROOT),
                     KvError.ROOT_ROLE_NOT_EXIST);
             settle(true, permissions.revision());
         }
@@ -65,7 +65,7 @@ public final class AuthTable {
     public AuthDisableResponse disable() {
         if (permissions.enabled()) {
             settle(false, permissions.revision() + 1);
-            events.add(new AuthEvent.AllEnded());
+            events.add(new AuthEvent.AllTokensRevoked());
         }
         return AuthDisableResponse.getDefaultInstance();
     }
@@ -96,7 +96,7 @@ public final class AuthTable {
             }
         }
         if (before.getEnabled() && !next.getEnabled()) {
-            events.add(new AuthEvent.AllEnded());
+            events.add(new AuthEvent.AllTokensRevoked());
         }
     }
 
@@ -111,7 +111,7 @@ public final class AuthTable {
     }
 
     void ended(ByteString user) {
-        events.add(new AuthEvent.UserEnded(user.toStringUtf8()));
+        events.add(new AuthEvent.UserTokensRevoked(user.toStringUtf8()));
     }
 
     /** Returns and clears the events since the last call, in order. */

@@ -76,7 +76,7 @@ final class KeyIntervals {
     }
 
     /** Returns whether all keys of a lease are covered, with one lookup for each interval instead of each key. */
-    boolean coverAll(long lease, LeaseKeys keys) {
+    boolean coverAll(long lease, LeaseKeyLookup keys) {
         ByteString key = keys.next(lease, ByteString.EMPTY);
         while (key != null) {
             Map.@Nullable Entry<ByteString, Interval> around = merged.floorEntry(key);

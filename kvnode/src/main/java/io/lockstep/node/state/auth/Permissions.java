@@ -18,15 +18,19 @@ import org.jspecify.annotations.Nullable;
 /** The users and roles at one applied index, and whether auth is enabled. Immutable, so any thread may use it. */
 public final class Permissions {
     /** The permissions of a new cluster: no users, no roles, and auth disabled. */
-    public static final Permissions NONE =
-            new Permissions(false, AuthRows.FIRST_REVISION, new TreeMap<>(Names.ORDER), new TreeMap<>(Names.ORDER));
+    public static final Permissions NONE = new Permissions(
+            false,
+            AuthRows.FIRST_REVISION,
+            new TreeMap<>(UserAndRoleNames.ORDER),
+            new TreeMap<>(UserAndRoleNames.ORDER));
 
     private final boolean enabled;
     private final long revision;
     private final NavigableMap<ByteString, User> users;
     private final NavigableMap<ByteString, Role> roles;
     /** Caches each user's combined grants. The first thread that needs an entry computes it. */
-    private final ConcurrentSkipListMap<ByteString, Grants> grants = new ConcurrentSkipListMap<>(Names.ORDER);
+    private final ConcurrentSkipListMap<ByteString, EffectivePermissions> grants =
+            new ConcurrentSkipListMap<>(UserAndRoleNames.ORDER);
 
     Permissions(
             boolean enabled,
@@ -50,7 +54,7 @@ public final class Permissions {
 
     /** Returns the user, or null. The result contains the password hash, so keep it out of responses and logs. */
     public @Nullable User user(String name) {
-        return users.get(Names.of(name));
+        return users.get(UserAndRoleNames.of(name));
     }
 
     @Nullable
@@ -59,7 +63,7 @@ public final class Permissions {
     }
 
     public @Nullable Role role(String name) {
-        return roles.get(Names.of(name));
+        return roles.get(UserAndRoleNames.of(name));
     }
 
     NavigableMap<ByteString, User> users() {
@@ -88,67 +92,67 @@ public final class Permissions {
     /**
      * @throws KvException.Rejected USER_EMPTY or PERMISSION_DENIED, if auth is on and the caller is no existing user
      */
-    public void requireUser(Asker asker) {
+    public void requireUser(Principal principal) {
         if (enabled) {
-            grants(asker);
+            grants(principal);
         }
     }
 
     /**
      * @throws KvException.Rejected USER_EMPTY or PERMISSION_DENIED, if auth is on and the caller lacks the root role
      */
-    public void requireRoot(Asker asker) {
-        if (enabled && !isRoot(asker)) {
+    public void requireRoot(Principal principal) {
+        if (enabled && !isRoot(principal)) {
             throw new KvException.Rejected(KvError.PERMISSION_DENIED);
         }
     }
 
     /** Whether the caller has the root role. Only meaningful while auth is enabled. */
-    public boolean isRoot(Asker asker) {
-        return grants(asker).root();
+    public boolean isRoot(Principal principal) {
+        return grants(principal).root();
     }
 
     /**
      * @throws KvException.Rejected if auth is on, and the caller is not this user and lacks the root role
      */
-    public void requireSelfOrRoot(Asker asker, String user) {
-        if (enabled && (asker.user().isEmpty() || !asker.user().equals(user))) {
-            requireRoot(asker);
+    public void requireSelfOrRoot(Principal principal, String user) {
+        if (enabled && (principal.user().isEmpty() || !principal.user().equals(user))) {
+            requireRoot(principal);
         }
     }
 
     /**
      * @throws KvException.Rejected if auth is on, and the caller has neither this role nor the root role
      */
-    public void requireRoleOrRoot(Asker asker, String role) {
-        User user = user(asker.user());
+    public void requireRoleOrRoot(Principal principal, String role) {
+        User user = user(principal.user());
         if (enabled && (user == null || !user.getRolesList().contains(role))) {
-            requireRoot(asker);
+            requireRoot(principal);
         }
     }
 
     /** Returns the caller's combined grants. Only meaningful while auth is enabled. */
-    Grants grants(Asker asker) {
-        if (asker.user().isEmpty()) {
+    EffectivePermissions grants(Principal principal) {
+        if (principal.user().isEmpty()) {
             throw new KvException.Rejected(KvError.USER_EMPTY);
         }
-        User user = user(asker.user());
+        User user = user(principal.user());
         if (user == null) {
             throw new KvException.Rejected(KvError.PERMISSION_DENIED);
         }
         return grants.computeIfAbsent(user.getName(), name -> grantsOf(user));
     }
 
-    private Grants grantsOf(User user) {
+    private EffectivePermissions grantsOf(User user) {
         List<Permission> all = new ArrayList<>();
         boolean root = false;
         for (ByteString name : user.getRolesList().asByteStringList()) {
-            root |= name.equals(Names.ROOT);
+            root |= name.equals(UserAndRoleNames.ROOT);
             Role role = roles.get(name);
             if (role != null) {
                 all.addAll(role.getKeyPermissionList());
             }
         }
-        return Grants.of(root, all);
+        return EffectivePermissions.of(root, all);
     }
 }

@@ -29,13 +29,16 @@ public final class RoleCommands {
         AuthTable.refuseIf(request.getName().isEmpty(), KvError.ROLE_EMPTY);
         AuthTable.refuseIf(table.permissions().role(request.getName()) != null, KvError.ROLE_ALREADY_EXISTS);
         return stored(
-                Role.newBuilder().setName(Names.of(request.getName())).build(),
+                Role.newBuilder()
+                        .setName(UserAndRoleNames.of(request.getName()))
+                        .build(),
                 AuthRoleAddResponse.getDefaultInstance());
     }
 
     public AuthRoleDeleteResponse delete(AuthRoleDeleteRequest request) {
-        ByteString name = Names.of(request.getRole());
-        AuthTable.refuseIf(table.permissions().enabled() && name.equals(Names.ROOT), KvError.INVALID_AUTH_MANAGEMENT);
+        ByteString name = UserAndRoleNames.of(request.getRole());
+        AuthTable.refuseIf(
+                table.permissions().enabled() && name.equals(UserAndRoleNames.ROOT), KvError.INVALID_AUTH_MANAGEMENT);
         existing(request.getRole());
         AuthRows.deleteRole(table.batch(), name);
         table.users().forgetRole(name);
@@ -66,7 +69,7 @@ public final class RoleCommands {
             permissions.set(at, granted);
         } else {
             permissions.add(granted);
-            permissions.sort((a, b) -> Names.ORDER.compare(a.getKey(), b.getKey()));
+            permissions.sort((a, b) -> UserAndRoleNames.ORDER.compare(a.getKey(), b.getKey()));
         }
         return stored(withPermissions(role, permissions), AuthRoleGrantPermissionResponse.getDefaultInstance());
     }
@@ -81,7 +84,8 @@ public final class RoleCommands {
         AuthTable.refuseIf(!request.hasPerm(), KvError.PERMISSION_NOT_GIVEN);
         ByteString key = request.getPerm().getKey();
         ByteString end = request.getPerm().getRangeEnd();
-        boolean valid = !key.isEmpty() && (end.isEmpty() || end.equals(ZERO) || Names.ORDER.compare(key, end) < 0);
+        boolean valid =
+                !key.isEmpty() && (end.isEmpty() || end.equals(ZERO) || UserAndRoleNames.ORDER.compare(key, end) < 0);
         AuthTable.refuseIf(!valid, KvError.INVALID_AUTH_MANAGEMENT);
     }
 

@@ -28,8 +28,9 @@ public final class UserCommands {
         requireHashed(request.getPassword());
         AuthTable.refuseIf(request.getName().isEmpty(), KvError.USER_EMPTY);
         AuthTable.refuseIf(table.permissions().user(request.getName()) != null, KvError.USER_ALREADY_EXISTS);
-        User.Builder user =
-                User.newBuilder().setName(Names.of(request.getName())).setOptions(request.getOptions());
+        User.Builder user = User.newBuilder()
+                .setName(UserAndRoleNames.of(request.getName()))
+                .setOptions(request.getOptions());
         if (!request.getOptions().getNoPassword()) {
             user.setPassword(request.getHashedPasswordBytes());
         }
@@ -48,8 +49,9 @@ public final class UserCommands {
     }
 
     public AuthUserDeleteResponse delete(AuthUserDeleteRequest request) {
-        ByteString name = Names.of(request.getName());
-        AuthTable.refuseIf(table.permissions().enabled() && name.equals(Names.ROOT), KvError.INVALID_AUTH_MANAGEMENT);
+        ByteString name = UserAndRoleNames.of(request.getName());
+        AuthTable.refuseIf(
+                table.permissions().enabled() && name.equals(UserAndRoleNames.ROOT), KvError.INVALID_AUTH_MANAGEMENT);
         existing(request.getName());
         AuthRows.deleteUser(table.batch(), name);
         table.ended(name);
@@ -61,7 +63,7 @@ public final class UserCommands {
     public AuthUserGrantRoleResponse grantRole(AuthUserGrantRoleRequest request) {
         User user = existing(request.getUser());
         ByteString role = request.getRoleBytes();
-        if (!role.equals(Names.ROOT)) {
+        if (!role.equals(UserAndRoleNames.ROOT)) {
             AuthTable.require(table.permissions().role(request.getRole()), KvError.ROLE_NOT_FOUND);
         }
         List<ByteString> roles = new ArrayList<>(user.getRolesList().asByteStringList());
@@ -69,15 +71,15 @@ public final class UserCommands {
             return AuthUserGrantRoleResponse.getDefaultInstance();
         }
         roles.add(role);
-        roles.sort(Names.ORDER);
+        roles.sort(UserAndRoleNames.ORDER);
         return stored(withRoles(user, roles), AuthUserGrantRoleResponse.getDefaultInstance());
     }
 
     public AuthUserRevokeRoleResponse revokeRole(AuthUserRevokeRoleRequest request) {
         AuthTable.refuseIf(
                 table.permissions().enabled()
-                        && request.getNameBytes().equals(Names.ROOT)
-                        && request.getRoleBytes().equals(Names.ROOT),
+                        && request.getNameBytes().equals(UserAndRoleNames.ROOT)
+                        && request.getRoleBytes().equals(UserAndRoleNames.ROOT),
                 KvError.INVALID_AUTH_MANAGEMENT);
         User user = existing(request.getName());
         List<ByteString> roles = new ArrayList<>(user.getRolesList().asByteStringList());

@@ -3,9 +3,9 @@ package io.lockstep.node.state.lease;
 import com.google.protobuf.ByteString;
 import io.lockstep.node.error.KvError;
 import io.lockstep.node.error.KvException;
+import io.lockstep.node.state.storage.ColumnFamily;
 import io.lockstep.node.state.storage.Cursor;
-import io.lockstep.node.state.storage.Family;
-import io.lockstep.node.state.storage.Reader;
+import io.lockstep.node.state.storage.RowReader;
 import io.lockstep.proto.log.LeaseRecord;
 import java.util.ArrayList;
 import java.util.List;
@@ -21,9 +21,9 @@ public final class LeaseReader {
 
     private static final int KEY_OVERHEAD_BYTES = 48;
 
-    private final Reader reader;
+    private final RowReader reader;
 
-    public LeaseReader(Reader reader) {
+    public LeaseReader(RowReader reader) {
         this.reader = reader;
     }
 
@@ -36,7 +36,7 @@ public final class LeaseReader {
     /** Returns all leases, sorted by unsigned id. */
     public List<Lease> all() {
         List<Lease> found = new ArrayList<>();
-        try (Cursor rows = reader.cursor(Family.LEASE, FIRST, null)) {
+        try (Cursor rows = reader.cursor(ColumnFamily.LEASE, FIRST, null)) {
             for (; rows.valid(); rows.next()) {
                 found.add(LeaseRows.lease(LeaseRows.idOf(rows.key()), LeaseRows.parse(rows.value())));
             }
@@ -47,7 +47,7 @@ public final class LeaseReader {
     /** Returns the leases that have no keys attached, sorted by unsigned id. */
     public List<Lease> withoutKeys() {
         List<Lease> found = new ArrayList<>();
-        try (Cursor rows = reader.cursor(Family.LEASE, FIRST, null)) {
+        try (Cursor rows = reader.cursor(ColumnFamily.LEASE, FIRST, null)) {
             for (; rows.valid(); rows.next()) {
                 LeaseRecord record = LeaseRows.parse(rows.value());
                 if (record.getKeys() == 0) {
@@ -61,7 +61,7 @@ public final class LeaseReader {
     /** Returns the lease's first key at or after {@code from}, or null if there is none. */
     public @Nullable ByteString nextKey(long id, ByteString from) {
         byte[] first = LeaseRows.key(id, from.toByteArray());
-        try (Cursor rows = reader.cursor(Family.LEASE_KEY, first, LeaseRows.afterKeysOf(id))) {
+        try (Cursor rows = reader.cursor(ColumnFamily.LEASE_KEY, first, LeaseRows.afterKeysOf(id))) {
             return rows.valid() ? ByteString.copyFrom(LeaseRows.userKeyOf(rows.key())) : null;
         }
     }
@@ -74,7 +74,7 @@ public final class LeaseReader {
     public List<ByteString> keys(long id) {
         long bytes = 0;
         List<ByteString> found = new ArrayList<>();
-        try (Cursor rows = reader.cursor(Family.LEASE_KEY, LeaseRows.lease(id), LeaseRows.afterKeysOf(id))) {
+        try (Cursor rows = reader.cursor(ColumnFamily.LEASE_KEY, LeaseRows.lease(id), LeaseRows.afterKeysOf(id))) {
             for (; rows.valid(); rows.next()) {
                 byte[] key = LeaseRows.userKeyOf(rows.key());
                 bytes += key.length + KEY_OVERHEAD_BYTES;

@@ -2,8 +2,8 @@ package io.lockstep.node.state.lease;
 
 import com.google.common.primitives.Longs;
 import com.google.protobuf.InvalidProtocolBufferException;
-import io.lockstep.node.state.storage.Family;
-import io.lockstep.node.state.storage.Reader;
+import io.lockstep.node.state.storage.ColumnFamily;
+import io.lockstep.node.state.storage.RowReader;
 import io.lockstep.proto.log.LeaseRecord;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
@@ -47,8 +47,8 @@ final class LeaseRows {
         return id == -1 ? null : lease(id + 1);
     }
 
-    static @Nullable LeaseRecord record(Reader reader, long id) {
-        byte[] value = reader.get(Family.LEASE, lease(id));
+    static @Nullable LeaseRecord record(RowReader reader, long id) {
+        byte[] value = reader.get(ColumnFamily.LEASE, lease(id));
         return value == null ? null : parse(value);
     }
 
@@ -57,8 +57,8 @@ final class LeaseRows {
     }
 
     /** Returns how many leases were ever granted. */
-    static long grants(Reader reader) {
-        byte[] value = reader.get(Family.META, GRANTS_ROW);
+    static long grants(RowReader reader) {
+        byte[] value = reader.get(ColumnFamily.META, GRANTS_ROW);
         return value == null ? 0 : ByteBuffer.wrap(value).getLong();
     }
 

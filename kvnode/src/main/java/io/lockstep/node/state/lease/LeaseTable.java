@@ -5,9 +5,9 @@ import com.google.protobuf.ByteString;
 import io.lockstep.node.error.KvError;
 import io.lockstep.node.error.KvException;
 import io.lockstep.node.state.storage.ApplyBatch;
+import io.lockstep.node.state.storage.ColumnFamily;
 import io.lockstep.node.state.storage.Cursor;
-import io.lockstep.node.state.storage.Family;
-import io.lockstep.node.state.storage.Reader;
+import io.lockstep.node.state.storage.RowReader;
 import io.lockstep.proto.log.LeaseRecord;
 import java.util.List;
 import java.util.Map;
@@ -43,7 +43,7 @@ public final class LeaseTable {
     }
 
     public boolean has(long id) {
-        return batch.get(Family.LEASE, LeaseRows.lease(id)) != null;
+        return batch.get(ColumnFamily.LEASE, LeaseRows.lease(id)) != null;
     }
 
     /** Returns whether the lease exists and has no keys. */
@@ -77,7 +77,7 @@ public final class LeaseTable {
         // The proposing member has already raised the TTL to its own minimum. This only guards against invalid values.
         long ttl = Math.max(1, ttlSeconds);
         long grant = LeaseRows.grants(batch) + 1;
-        batch.put(Family.META, LeaseRows.GRANTS_ROW, Longs.toByteArray(grant));
+        batch.put(ColumnFamily.META, LeaseRows.GRANTS_ROW, Longs.toByteArray(grant));
         return write(id, LeaseRecord.newBuilder().setTtl(ttl).setGrant(grant));
     }
 
@@ -102,17 +102,17 @@ public final class LeaseTable {
 
     /** Removes the lease from the table. Its keys must have been deleted. */
     public void remove(long id) {
-        batch.delete(Family.LEASE, LeaseRows.lease(id));
+        batch.delete(ColumnFamily.LEASE, LeaseRows.lease(id));
     }
 
     /**
      * Updates the leases of a key that was put.
      *
-     * @param before the key's previous lease and size, or {@link Load#NONE} if the key was absent
+     * @param before the key's previous lease and size, or {@link Attachment#NONE} if the key was absent
      * @param now the key's new lease and size
      * @throws KvException.Rejected LEASE_FULL
      */
-    public void moved(ByteString key, Load before, Load now) {
+    public void moved(ByteString key, Attachment before, Attachment now) {
         if (before.lease() == now.lease()) {
             if (now.lease() != 0 && now.storedBytes() != before.storedBytes()) {
                 weigh(now.lease(), 0, now.storedBytes() - before.storedBytes());
@@ -122,22 +122,22 @@ public final class LeaseTable {
         detach(key, before);
         if (now.lease() != 0) {
             weigh(now.lease(), 1, cost(key.size(), now));
-            batch.put(Family.LEASE_KEY, LeaseRows.key(now.lease(), key.toByteArray()), LeaseRows.NOTHING);
+            batch.put(ColumnFamily.LEASE_KEY, LeaseRows.key(now.lease(), key.toByteArray()), LeaseRows.NOTHING);
         }
     }
 
     /** Detaches a key from its lease, because the key was deleted or put without that lease. */
-    public void detach(ByteString key, Load before) {
+    public void detach(ByteString key, Attachment before) {
         if (before.lease() != 0) {
             weigh(before.lease(), -1, -cost(key.size(), before));
-            batch.delete(Family.LEASE_KEY, LeaseRows.key(before.lease(), key.toByteArray()));
+            batch.delete(ColumnFamily.LEASE_KEY, LeaseRows.key(before.lease(), key.toByteArray()));
         }
     }
 
     /** Detaches all keys of a lease that is about to be revoked. */
     public void detachAll(long id, List<ByteString> keys) {
         for (ByteString key : keys) {
-            batch.delete(Family.LEASE_KEY, LeaseRows.key(id, key.toByteArray()));
+            batch.delete(ColumnFamily.LEASE_KEY, LeaseRows.key(id, key.toByteArray()));
         }
     }
 
@@ -145,14 +145,14 @@ public final class LeaseTable {
     public void detachMany(long id, Consumer<byte[]> keys) {
         byte[] first = LeaseRows.lease(id);
         byte[] last = first;
-        try (Cursor rows = batch.cursor(Family.LEASE_KEY, first, LeaseRows.afterKeysOf(id))) {
+        try (Cursor rows = batch.cursor(ColumnFamily.LEASE_KEY, first, LeaseRows.afterKeysOf(id))) {
             for (; rows.valid(); rows.next()) {
                 last = rows.key();
-                batch.deleteIfChanged(Family.LEASE_KEY, last);
+                batch.deleteIfChanged(ColumnFamily.LEASE_KEY, last);
                 keys.accept(LeaseRows.userKeyOf(last));
             }
         }
-        batch.deleteRange(Family.LEASE_KEY, first, Reader.successor(last));
+        batch.deleteRange(ColumnFamily.LEASE_KEY, first, RowReader.successor(last));
     }
 
     /**
@@ -172,7 +172,7 @@ public final class LeaseTable {
          *
          * @throws KvException.Rejected DELETES_TOO_MUCH if the keys belong to too many leases
          */
-        public void add(byte[] key, Load before) {
+        public void add(byte[] key, Attachment before) {
             Share share = shares.get(before.lease());
             if (share == null) {
                 if (shares.size() >= maxLeases) {
@@ -192,10 +192,10 @@ public final class LeaseTable {
                 weigh(lease, -share.keys, -share.bytes);
                 byte[] first = LeaseRows.key(lease, share.first);
                 if (share.keys == 1) {
-                    batch.delete(Family.LEASE_KEY, first);
+                    batch.delete(ColumnFamily.LEASE_KEY, first);
                 } else {
                     byte[] last = LeaseRows.key(lease, share.last);
-                    batch.deleteRange(Family.LEASE_KEY, first, Reader.successor(last));
+                    batch.deleteRange(ColumnFamily.LEASE_KEY, first, RowReader.successor(last));
                 }
             });
         }
@@ -219,8 +219,8 @@ public final class LeaseTable {
         return new RangeDetachment(maxLeases);
     }
 
-    static long cost(int keyBytes, Load load) {
-        return load.storedBytes() + (long) KEY_COPIES * keyBytes + REVOKE_OVERHEAD_BYTES;
+    static long cost(int keyBytes, Attachment attachment) {
+        return attachment.storedBytes() + (long) KEY_COPIES * keyBytes + REVOKE_OVERHEAD_BYTES;
     }
 
     private void weigh(long id, int keys, long bytes) {
@@ -238,7 +238,7 @@ public final class LeaseTable {
 
     private Lease write(long id, LeaseRecord.Builder changed) {
         LeaseRecord record = changed.build();
-        batch.put(Family.LEASE, LeaseRows.lease(id), record.toByteArray());
+        batch.put(ColumnFamily.LEASE, LeaseRows.lease(id), record.toByteArray());
         return LeaseRows.lease(id, record);
     }
 
@@ -248,7 +248,7 @@ public final class LeaseTable {
      * @param lease the lease id, or 0 if the key has no lease
      * @param storedBytes the stored size of the key-value pair
      */
-    public record Load(long lease, int storedBytes) {
-        public static final Load NONE = new Load(0, 0);
+    public record Attachment(long lease, int storedBytes) {
+        public static final Attachment NONE = new Attachment(0, 0);
     }
 }

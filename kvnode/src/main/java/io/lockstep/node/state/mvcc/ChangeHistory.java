@@ -5,7 +5,7 @@ import com.google.protobuf.ByteString;
 /** The changes of all keys since the compact revision. */
 public interface ChangeHistory {
     /** Selects what a reader wants from each change. Called on the reading thread. */
-    interface Wanted {
+    interface ChangeFilter {
         enum Part {
             NOTHING,
             CHANGE,
@@ -36,8 +36,8 @@ public interface ChangeHistory {
     /**
      * Reads history, starting at the given revision. A future revision gives an empty chunk.
      *
-     * @param wanted called for each key that changed
+     * @param filter called for each key that changed
      * @throws io.lockstep.node.error.KvException.Rejected COMPACTED
      */
-    ChangeChunk changes(long from, ChangeChunk.Limit limit, Wanted wanted);
+    ChangeChunk changes(long from, ChangeChunk.Limit limit, ChangeFilter filter);
 }

@@ -1,11 +1,11 @@
 package io.lockstep.node.state.mvcc;
 
 import com.google.common.primitives.Longs;
+import io.lockstep.node.state.storage.ColumnFamily;
 import io.lockstep.node.state.storage.Cursor;
 import io.lockstep.node.state.storage.Database;
-import io.lockstep.node.state.storage.Family;
 import io.lockstep.node.state.storage.LargeValues;
-import io.lockstep.node.state.storage.Mutations;
+import io.lockstep.node.state.storage.MutationBatch;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
@@ -31,7 +31,7 @@ public final class Compactor {
 
     private final Database database;
     private final int changesPerStep;
-    private final DeadValues deadValues;
+    private final LargeValueGarbageCollector valueCollector;
     /** Written by the compacting thread, read by the threads that wait for a compaction. */
     private volatile long doneTo;
     /** The value of {@link #doneTo} at the last merge, which is not tried twice. Only the merging thread uses it. */
@@ -49,8 +49,8 @@ public final class Compactor {
     public Compactor(Database database, int changesPerStep) {
         this.database = database;
         this.changesPerStep = changesPerStep;
-        this.deadValues = new DeadValues(database);
-        byte[] row = database.get(Family.META, PROGRESS_ROW);
+        this.valueCollector = new LargeValueGarbageCollector(database);
+        byte[] row = database.get(ColumnFamily.META, PROGRESS_ROW);
         this.doneTo = row == null ? 0 : ByteBuffer.wrap(row).getLong();
         this.inheritedBytes = doneTo == 0 ? 0 : database.fileBytes();
     }
@@ -71,7 +71,7 @@ public final class Compactor {
     /** See {@link Database#compact}. Any thread; calls run one at a time. */
     public synchronized boolean rewriteAll(Runnable releaseViews) {
         long removed = removedBytes.get();
-        deadValues.forget();
+        valueCollector.forget();
         releaseViews.run();
         try {
             return database.compact();
@@ -81,8 +81,8 @@ public final class Compactor {
         }
     }
 
-    public DeadValues deadValues() {
-        return deadValues;
+    public LargeValueGarbageCollector valueCollector() {
+        return valueCollector;
     }
 
     /** Returns the compact revision up to which history has been deleted from the database. */
@@ -95,13 +95,13 @@ public final class Compactor {
         if (target <= doneTo) {
             return;
         }
-        try (Mutations mutations = database.newMutations()) {
+        try (MutationBatch mutations = database.newMutations()) {
             long reached = removeLandmarks(target, mutations);
-            mutations.deleteRange(Family.HISTORY, Change.firstKeyOf(doneTo), Change.firstKeyOf(reached));
+            mutations.deleteRange(ColumnFamily.HISTORY, HistoryRow.firstKeyOf(doneTo), HistoryRow.firstKeyOf(reached));
             if (reached == target) {
                 removeReplacedAt(target, mutations);
             }
-            mutations.put(Family.META, PROGRESS_ROW, Longs.toByteArray(reached));
+            mutations.put(ColumnFamily.META, PROGRESS_ROW, Longs.toByteArray(reached));
             database.write(mutations);
             removedBytes.addAndGet(stepBytes);
             stepBytes = 0;
@@ -114,32 +114,32 @@ public final class Compactor {
         if (doneTo == mergedTo) {
             return false;
         }
-        byte[] firstKept = Change.firstKeyOf(doneTo + 1);
-        long dead = database.approximateBytes(Family.HISTORY, Change.firstKeyOf(0), firstKept);
-        return dead >= Math.max(MIN_DEAD_BYTES, database.approximateBytes(Family.HISTORY, firstKept, null));
+        byte[] firstKept = HistoryRow.firstKeyOf(doneTo + 1);
+        long dead = database.approximateBytes(ColumnFamily.HISTORY, HistoryRow.firstKeyOf(0), firstKept);
+        return dead >= Math.max(MIN_DEAD_BYTES, database.approximateBytes(ColumnFamily.HISTORY, firstKept, null));
     }
 
     /** Frees the disk space of deleted history, in a time that grows with the rest. It may run next to {@link #step}. */
     public void merge() {
         mergedTo = doneTo;
-        database.merge(Family.HISTORY);
-        database.merge(Family.LANDMARKS);
+        database.merge(ColumnFamily.HISTORY);
+        database.merge(ColumnFamily.LANDMARKS);
     }
 
     /**
      * Deletes the next batch of compacted landmarks and large values. Returns the revision reached: the target, or an earlier revision
      * if the batch is full.
      */
-    private long removeLandmarks(long target, Mutations mutations) {
+    private long removeLandmarks(long target, MutationBatch mutations) {
         int seen = 0;
         long bytes = 0;
         long last = doneTo;
-        byte[] head = new byte[Change.HEAD_BYTES + LargeValues.HEAD_BYTES];
-        try (Cursor changes =
-                database.longWalk(Family.HISTORY, Change.firstKeyOf(doneTo), Change.firstKeyOf(target + 1))) {
+        byte[] head = new byte[HistoryRow.HEAD_BYTES + LargeValues.HEAD_BYTES];
+        try (Cursor changes = database.longScan(
+                ColumnFamily.HISTORY, HistoryRow.firstKeyOf(doneTo), HistoryRow.firstKeyOf(target + 1))) {
             for (; changes.valid(); changes.next()) {
                 int rowBytes = changes.copyValue(head);
-                Change change = Change.decode(changes.key(), head);
+                HistoryRow change = HistoryRow.decode(changes.key(), head);
                 if (change.revision() > last) {
                     if ((seen >= changesPerStep || bytes >= BYTES_A_STEP) && last > doneTo) {
                         return last;
@@ -152,13 +152,14 @@ public final class Compactor {
                 stepBytes += change.revision() > doneTo
                         ? (long) change.userKey().length + rowBytes + change.replacedBytes()
                         : 0;
-                byte[] replaced =
-                        rowBytes > Change.headBytesIn(head) + LargeValues.HEAD_BYTES ? Change.replacedIn(head) : null;
+                byte[] replaced = rowBytes > HistoryRow.headBytesIn(head) + LargeValues.HEAD_BYTES
+                        ? HistoryRow.replacedIn(head)
+                        : null;
                 if (replaced != null && LargeValues.isStub(replaced)) {
-                    deadValues.delete(replaced, mutations);
+                    valueCollector.delete(replaced, mutations);
                 }
                 if (change.landmark()) {
-                    mutations.delete(Family.LANDMARKS, LandmarkKey.of(change.userKey(), change.revision()));
+                    mutations.delete(ColumnFamily.LANDMARKS, HistoryIndexKey.of(change.userKey(), change.revision()));
                 }
                 if (mutations.sizeBytes() > BYTES_A_STEP) {
                     // Write part of the deletions now, because one revision may have changed millions of keys. That is
@@ -175,12 +176,12 @@ public final class Compactor {
      * Drops the old versions that this revision replaced. A compaction to the revision of a large deletion then frees
      * the space of the deleted keys.
      */
-    private void removeReplacedAt(long revision, Mutations mutations) {
-        try (Cursor changes =
-                database.cursor(Family.HISTORY, Change.firstKeyOf(revision), Change.firstKeyOf(revision + 1))) {
+    private void removeReplacedAt(long revision, MutationBatch mutations) {
+        try (Cursor changes = database.cursor(
+                ColumnFamily.HISTORY, HistoryRow.firstKeyOf(revision), HistoryRow.firstKeyOf(revision + 1))) {
             for (; changes.valid(); changes.next()) {
-                byte[] head = changes.valueHead(Change.HEAD_BYTES);
-                mutations.put(Family.HISTORY, changes.key(), Arrays.copyOf(head, Change.headBytesIn(head)));
+                byte[] head = changes.valueHead(HistoryRow.HEAD_BYTES);
+                mutations.put(ColumnFamily.HISTORY, changes.key(), Arrays.copyOf(head, HistoryRow.headBytesIn(head)));
             }
         }
     }

@@ -25,11 +25,11 @@ final class CompareEvaluator {
 
     private static final long MAX_BYTES = 1 << 30;
 
-    private final Versions versions;
+    private final VersionedKeyReader versions;
     private long keys;
     private long bytes;
 
-    CompareEvaluator(Versions versions) {
+    CompareEvaluator(VersionedKeyReader versions) {
         this.versions = versions;
     }
 

@@ -1,9 +1,9 @@
 package io.lockstep.node.state.mvcc;
 
+import io.lockstep.node.state.storage.ColumnFamily;
 import io.lockstep.node.state.storage.Cursor;
-import io.lockstep.node.state.storage.Family;
 import io.lockstep.node.state.storage.LargeValues;
-import io.lockstep.node.state.storage.Reader;
+import io.lockstep.node.state.storage.RowReader;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 final class HistoricalScan implements KeyValueScan {
     private static final int KEYS_PER_CHECK = 256;
 
-    private final Reader reader;
+    private final RowReader reader;
     private final PastRevision revision;
     private final Cursor current;
     private final Cursor landmarks;
@@ -26,14 +26,14 @@ final class HistoricalScan implements KeyValueScan {
     /**
      * @param stillAllowed called periodically, even while no key matches; it throws to abort the scan
      */
-    HistoricalScan(Reader reader, KeyRange range, PastRevision revision, Runnable stillAllowed) {
+    HistoricalScan(RowReader reader, KeyRange range, PastRevision revision, Runnable stillAllowed) {
         this.reader = reader;
         this.stillAllowed = stillAllowed;
         this.revision = revision;
-        this.current = reader.cursor(Family.CURRENT, range.start(), range.end());
-        byte[] end = range.end() == null ? null : LandmarkKey.first(range.end());
+        this.current = reader.cursor(ColumnFamily.CURRENT, range.start(), range.end());
+        byte[] end = range.end() == null ? null : HistoryIndexKey.first(range.end());
         try {
-            this.landmarks = reader.cursor(Family.LANDMARKS, LandmarkKey.first(range.start()), end);
+            this.landmarks = reader.cursor(ColumnFamily.LANDMARKS, HistoryIndexKey.first(range.start()), end);
         } catch (RuntimeException e) {
             current.close(); // an open cursor would pin its tables forever
             throw e;
@@ -53,7 +53,7 @@ final class HistoricalScan implements KeyValueScan {
             byte[] value = newest;
             if (!revision.has(newest)) {
                 byte[] later = marked ? replacedAtLandmark(key, newest) : newest;
-                value = KeyHistory.back(reader, key, later, revision.number());
+                value = OldVersionLookup.walkBack(reader, key, later, revision.number());
             }
             if (marked) {
                 skipLandmarksOf(key);
@@ -73,7 +73,7 @@ final class HistoricalScan implements KeyValueScan {
         if (!landmarks.valid()) {
             return current.key();
         }
-        byte[] landmarksKey = LandmarkKey.userKeyOf(landmarks.key());
+        byte[] landmarksKey = HistoryIndexKey.userKeyOf(landmarks.key());
         if (!current.valid()) {
             return landmarksKey;
         }
@@ -89,7 +89,7 @@ final class HistoricalScan implements KeyValueScan {
         if (atLandmarkOf(key)) {
             landmarks.next();
             if (atLandmarkOf(key)) {
-                landmarks.seek(LandmarkKey.after(key));
+                landmarks.seek(HistoryIndexKey.after(key));
             }
         }
     }
@@ -99,14 +99,16 @@ final class HistoricalScan implements KeyValueScan {
      * first landmark after the revision. Without such a landmark, returns the newest version.
      */
     private byte @Nullable [] replacedAtLandmark(byte[] key, byte @Nullable [] newest) {
-        if (LandmarkKey.revisionOf(landmarks.key()) <= revision.number()) {
-            landmarks.seek(LandmarkKey.of(key, revision.number() + 1));
+        if (HistoryIndexKey.revisionOf(landmarks.key()) <= revision.number()) {
+            landmarks.seek(HistoryIndexKey.of(key, revision.number() + 1));
         }
-        return atLandmarkOf(key) ? KeyHistory.replacedAt(reader, key, LandmarkKey.revisionOf(landmarks.key())) : newest;
+        return atLandmarkOf(key)
+                ? OldVersionLookup.replacedAt(reader, key, HistoryIndexKey.revisionOf(landmarks.key()))
+                : newest;
     }
 
     private boolean atLandmarkOf(byte[] key) {
-        return landmarks.valid() && Arrays.equals(LandmarkKey.userKeyOf(landmarks.key()), key);
+        return landmarks.valid() && Arrays.equals(HistoryIndexKey.userKeyOf(landmarks.key()), key);
     }
 
     @Override

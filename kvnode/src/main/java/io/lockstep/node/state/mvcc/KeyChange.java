@@ -15,12 +15,12 @@ public record KeyChange(
         ByteString key,
         @Nullable KeyValue put,
         @Nullable StoredKeyValue previous,
-        Stamp stamp) {
+        ChangeStamp stamp) {
     static final int OVERHEAD_BYTES = 128;
 
     /** A change whose time and author are unknown. */
     public KeyChange(long revision, ByteString key, @Nullable KeyValue put, @Nullable StoredKeyValue previous) {
-        this(revision, key, put, previous, Stamp.UNKNOWN);
+        this(revision, key, put, previous, ChangeStamp.UNKNOWN);
     }
 
     /**

@@ -1,7 +1,7 @@
 package io.lockstep.node.state.mvcc;
 
+import io.lockstep.node.state.storage.ColumnFamily;
 import io.lockstep.node.state.storage.Cursor;
-import io.lockstep.node.state.storage.Family;
 import io.lockstep.node.state.storage.LargeValues;
 import java.util.zip.CRC32C;
 
@@ -16,13 +16,13 @@ final class KvHash {
     private static final KeyRange ALL_KEYS = new KeyRange(new byte[0], null, false);
 
     private final CRC32C crc = new CRC32C();
-    private final Versions versions;
+    private final VersionedKeyReader versions;
     private final long revision;
     private final Runnable nowAndThen;
     private long rows;
     private int sum;
 
-    private KvHash(Versions versions, long revision, Runnable nowAndThen) {
+    private KvHash(VersionedKeyReader versions, long revision, Runnable nowAndThen) {
         this.versions = versions;
         this.revision = revision;
         this.nowAndThen = nowAndThen;
@@ -31,7 +31,7 @@ final class KvHash {
     /**
      * @param nowAndThen called periodically; it throws to abort the hashing
      */
-    static int of(Versions versions, long revision, Runnable nowAndThen) {
+    static int of(VersionedKeyReader versions, long revision, Runnable nowAndThen) {
         KvHash hash = new KvHash(versions, revision, nowAndThen);
         hash.addNewest();
         hash.addHistory();
@@ -49,17 +49,17 @@ final class KvHash {
 
     private void addHistory() {
         long compactRevision = versions.revisions().compact();
-        byte[] from = Change.firstKeyOf(Math.max(0, compactRevision));
-        byte[] to = Change.firstKeyOf(versions.revisions().current() + 1);
-        try (Cursor history = versions.reader().cursor(Family.HISTORY, from, to)) {
+        byte[] from = HistoryRow.firstKeyOf(Math.max(0, compactRevision));
+        byte[] to = HistoryRow.firstKeyOf(versions.revisions().current() + 1);
+        try (Cursor history = versions.reader().cursor(ColumnFamily.HISTORY, from, to)) {
             for (; history.valid(); history.next()) {
                 byte[] row = history.value();
-                Change change = Change.decode(history.key(), row);
+                HistoryRow change = HistoryRow.decode(history.key(), row);
                 if (change.deletion() && change.revision() <= revision) {
                     add(history.key());
                 }
                 // A version that was replaced at the compact revision can't be read any more.
-                byte[] replaced = change.revision() > compactRevision ? Change.replacedIn(row) : null;
+                byte[] replaced = change.revision() > compactRevision ? HistoryRow.replacedIn(row) : null;
                 if (replaced != null) {
                     addVersion(LargeValues.whole(versions.reader(), replaced));
                 }

@@ -3,13 +3,13 @@ package io.lockstep.node.state.mvcc;
 import io.lockstep.node.error.KvError;
 import io.lockstep.node.error.KvException;
 import io.lockstep.node.state.storage.ApplyBatch;
+import io.lockstep.node.state.storage.ColumnFamily;
 import io.lockstep.node.state.storage.Cursor;
 import io.lockstep.node.state.storage.Database;
-import io.lockstep.node.state.storage.Family;
 import io.lockstep.node.state.storage.LargeValues;
-import io.lockstep.node.state.storage.Mutations;
-import io.lockstep.node.state.storage.Reader;
-import io.lockstep.node.state.storage.SortedRows;
+import io.lockstep.node.state.storage.MutationBatch;
+import io.lockstep.node.state.storage.RowReader;
+import io.lockstep.node.state.storage.SstIngestWriter;
 import java.util.Objects;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -39,13 +39,13 @@ public final class LargeDeletion {
 
     private final ApplyBatch batch;
     private final long revision;
-    private final Stamp stamp;
+    private final ChangeStamp stamp;
     private final Bounds bounds;
     private final Consumer<StoredKeyValue> leased;
     private long keys;
     private long bytes;
 
-    LargeDeletion(ApplyBatch batch, long revision, Stamp stamp, Bounds bounds, Consumer<StoredKeyValue> leased) {
+    LargeDeletion(ApplyBatch batch, long revision, ChangeStamp stamp, Bounds bounds, Consumer<StoredKeyValue> leased) {
         this.batch = batch;
         this.revision = revision;
         this.stamp = stamp;
@@ -60,14 +60,14 @@ public final class LargeDeletion {
     /** Deletes the keys. Returns the range from the first deleted key to the last, or null if there were none. */
     @Nullable
     KeyRange delete(KeyRange range) {
-        byte[] end = range.single() ? Reader.successor(range.start()) : range.end();
+        byte[] end = range.single() ? RowReader.successor(range.start()) : range.end();
         if (range.isEmpty()) {
             return null;
         }
         byte[] first = null;
         byte[] last = null;
         History history = new History(batch, revision, stamp);
-        try (Cursor rows = batch.longWalk(Family.CURRENT, range.start(), end)) {
+        try (Cursor rows = batch.longScan(ColumnFamily.CURRENT, range.start(), end)) {
             for (; rows.valid(); rows.next()) {
                 last = rows.key();
                 first = first == null ? last : first;
@@ -87,18 +87,18 @@ public final class LargeDeletion {
         if (first == null || last == null) {
             return null;
         }
-        byte[] behind = Reader.successor(last);
-        batch.deleteRange(Family.CURRENT, first, behind);
+        byte[] behind = RowReader.successor(last);
+        batch.deleteRange(ColumnFamily.CURRENT, first, behind);
         return new KeyRange(first, behind, false);
     }
 
     /** Returns a consumer that deletes existing keys, which must come in ascending order. */
-    static Consumer<byte[]> ofKeys(ApplyBatch batch, long revision, Stamp stamp) {
+    static Consumer<byte[]> ofKeys(ApplyBatch batch, long revision, ChangeStamp stamp) {
         History history = new History(batch, revision, stamp);
-        SortedRows tombstones = batch.newSortedRows(Family.CURRENT);
+        SstIngestWriter tombstones = batch.newSortedRows(ColumnFamily.CURRENT);
         return key -> {
-            history.add(key, Objects.requireNonNull(batch.get(Family.CURRENT, key)));
-            if (!batch.deleteIfChanged(Family.CURRENT, key)) {
+            history.add(key, Objects.requireNonNull(batch.get(ColumnFamily.CURRENT, key)));
+            if (!batch.deleteIfChanged(ColumnFamily.CURRENT, key)) {
                 tombstones.delete(key);
             }
         };
@@ -107,41 +107,43 @@ public final class LargeDeletion {
     /** Writes the history of one revision's deletions. */
     private static final class History {
         private final long revision;
-        private final Stamp stamp;
-        private final SortedRows changes;
-        private final SortedRows landmarks;
+        private final ChangeStamp stamp;
+        private final SstIngestWriter changes;
+        private final SstIngestWriter landmarks;
         private int sub;
 
-        History(ApplyBatch batch, long revision, Stamp stamp) {
+        History(ApplyBatch batch, long revision, ChangeStamp stamp) {
             this.stamp = stamp;
             this.revision = revision;
-            this.changes = batch.newSortedRows(Family.HISTORY);
-            this.landmarks = batch.newSortedRows(Family.LANDMARKS);
+            this.changes = batch.newSortedRows(ColumnFamily.HISTORY);
+            this.landmarks = batch.newSortedRows(ColumnFamily.LANDMARKS);
         }
 
         void add(byte[] key, byte[] replaced) {
             int size = LargeValues.isStub(replaced) ? LargeValues.sizeIn(replaced) : replaced.length;
-            Change change = Change.of(revision, key, sub++, 0, size, 0);
+            HistoryRow change = HistoryRow.of(revision, key, sub++, 0, size, 0);
             changes.add(change.rowKey(), change.rowValue(stamp, replaced));
-            landmarks.add(LandmarkKey.of(key, revision), LandmarkKey.NOTHING);
+            landmarks.add(HistoryIndexKey.of(key, revision), HistoryIndexKey.NOTHING);
         }
     }
 
     /** Undoes a deletion that a crash interrupted. Must run before the state is read. */
-    public static void removeUnfinished(Database database, Revisions revisions) {
-        byte[] from = Change.firstKeyOf(revisions.stored() + 1);
-        try (Cursor rows = database.cursor(Family.HISTORY, from, null)) {
+    public static void removeUnfinished(Database database, RevisionBounds revisions) {
+        byte[] from = HistoryRow.firstKeyOf(revisions.stored() + 1);
+        try (Cursor rows = database.cursor(ColumnFamily.HISTORY, from, null)) {
             if (!rows.valid()) {
                 return;
             }
             while (rows.valid()) {
-                try (Mutations step = database.newMutations()) {
+                try (MutationBatch step = database.newMutations()) {
                     for (int i = 0; i < ROWS_A_STEP && step.sizeBytes() < BYTES_A_STEP && rows.valid(); i++) {
                         byte[] row = rows.key();
-                        step.delete(Family.LANDMARKS, LandmarkKey.of(Change.userKeyIn(row), Change.revisionIn(row)));
-                        byte[] replaced = Change.replacedIn(rows.value());
+                        step.delete(
+                                ColumnFamily.LANDMARKS,
+                                HistoryIndexKey.of(HistoryRow.userKeyIn(row), HistoryRow.revisionIn(row)));
+                        byte[] replaced = HistoryRow.replacedIn(rows.value());
                         if (replaced != null && isLeasedAt(revisions, StoredKeyValue.of(replaced))) {
-                            step.put(Family.CURRENT, Change.userKeyIn(row), replaced);
+                            step.put(ColumnFamily.CURRENT, HistoryRow.userKeyIn(row), replaced);
                         }
                         rows.next();
                     }
@@ -150,14 +152,14 @@ public final class LargeDeletion {
             }
         }
         // Delete the history rows last, so that the cleanup can find the landmarks again after another crash.
-        try (Mutations rest = database.newMutations()) {
-            rest.deleteRange(Family.HISTORY, from, Change.firstKeyOf(Long.MAX_VALUE));
+        try (MutationBatch rest = database.newMutations()) {
+            rest.deleteRange(ColumnFamily.HISTORY, from, HistoryRow.firstKeyOf(Long.MAX_VALUE));
             database.write(rest);
         }
     }
 
     /** Whether a version that a later revision deleted has a lease, and was already the key's newest at this one. */
-    private static boolean isLeasedAt(Revisions revisions, StoredKeyValue deleted) {
+    private static boolean isLeasedAt(RevisionBounds revisions, StoredKeyValue deleted) {
         return deleted.lease() != 0 && !revisions.copying() && deleted.modRevision() <= revisions.current();
     }
 }

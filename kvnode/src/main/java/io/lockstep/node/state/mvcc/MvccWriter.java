@@ -7,7 +7,7 @@ import io.lockstep.api.mvcc.KeyValue;
 import io.lockstep.node.error.KvError;
 import io.lockstep.node.error.KvException;
 import io.lockstep.node.state.storage.ApplyBatch;
-import io.lockstep.node.state.storage.Family;
+import io.lockstep.node.state.storage.ColumnFamily;
 import io.lockstep.node.state.storage.LargeValues;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -20,43 +20,43 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Changes keys. All changes of one command share one revision, the current one plus 1 (invariant I2).
- * {@link #keepCommand} makes them visible to the next command. Apply thread only.
+ * {@link #commitCommand} makes them visible to the next command. Apply thread only.
  */
 public final class MvccWriter {
     private final ApplyBatch batch;
     private final long maxCommandChangeBytes;
-    private Revisions revisions;
+    private RevisionBounds revisions;
     /** The keys that the current command has changed. A key may not change twice in one revision. */
     private final Set<byte[]> changedKeys = new TreeSet<>(Arrays::compareUnsigned);
 
     /** The changes of the current command, and those of the commands committed since the last {@link #endBatch}. */
     private final List<KeyChange> commandChanges = new ArrayList<>();
 
-    private List<KeyChange> keptChanges = new ArrayList<>();
+    private List<KeyChange> committedChanges = new ArrayList<>();
 
     /** The changes passed to {@link #countHidden} since the last {@link #endBatch}. */
     private List<KeyChange> hiddenChanges = new ArrayList<>();
 
     /** The key counts of the database, without the current batch. */
-    private KeyCounts counts;
+    private RangeCountIndex counts;
 
     /** The key counts that apply once a large deletion is written, or null if this batch has no such deletion. */
-    private @Nullable KeyCounts countsAfterDeletion;
+    private @Nullable RangeCountIndex countsAfterDeletion;
 
     private boolean commandDeletedRange;
-    private Stamp stamp = Stamp.UNKNOWN;
-    private final StampOrder stamps;
+    private ChangeStamp stamp = ChangeStamp.UNKNOWN;
+    private final ClockRegressionIndex stamps;
 
     /** The size from which values are stored as {@link LargeValues}. */
     private int largeFromBytes = Integer.MAX_VALUE;
 
-    public MvccWriter(ApplyBatch batch, Revisions revisions, long maxCommandChangeBytes) {
+    public MvccWriter(ApplyBatch batch, RevisionBounds revisions, long maxCommandChangeBytes) {
         this.batch = batch;
         this.revisions = revisions;
         this.maxCommandChangeBytes = maxCommandChangeBytes;
-        this.counts = KeyCounts.read(batch);
-        this.stamps = new StampOrder(batch.written(), revisions.current());
-        batch.keepCommand();
+        this.counts = RangeCountIndex.read(batch);
+        this.stamps = new ClockRegressionIndex(batch.written(), revisions.current());
+        batch.commitCommand();
     }
 
     /** Stores large values apart from now on. Older releases can't read such a state. */
@@ -69,16 +69,16 @@ public final class MvccWriter {
     }
 
     /** Sets the stamp of the following changes. Older releases can't read a state with known stamps. */
-    public void stamp(Stamp next) {
+    public void stamp(ChangeStamp next) {
         stamp = next;
     }
 
-    public StampOrder stamps() {
+    public ClockRegressionIndex stamps() {
         return stamps;
     }
 
-    /** Returns the store's revisions as of the last {@link #keepCommand}. */
-    public Revisions revisions() {
+    /** Returns the store's revisions as of the last {@link #commitCommand}. */
+    public RevisionBounds revisions() {
         return revisions;
     }
 
@@ -86,8 +86,8 @@ public final class MvccWriter {
      * Returns the revisions as the current command sees them. Once the command has changed a key, its own revision is
      * the newest.
      */
-    public Revisions revisionsWithin() {
-        return hasChanged() ? new Revisions(nextRevision(), revisions.compact()) : revisions;
+    public RevisionBounds revisionsWithin() {
+        return hasChanged() ? new RevisionBounds(nextRevision(), revisions.compact()) : revisions;
     }
 
     private boolean hasChanged() {
@@ -99,13 +99,13 @@ public final class MvccWriter {
     }
 
     public @Nullable StoredKeyValue newest(ByteString key) {
-        byte[] row = batch.get(Family.CURRENT, key.toByteArray());
+        byte[] row = batch.get(ColumnFamily.CURRENT, key.toByteArray());
         return row == null ? null : StoredKeyValue.onDemand(batch, row);
     }
 
     /** Evaluates a transaction's comparisons against the state before the transaction. */
     public TxnPlan plan(TxnRequest txn) {
-        return TxnPlan.of(txn, new Versions(batch, revisions));
+        return TxnPlan.of(txn, new VersionedKeyReader(batch, revisions));
     }
 
     /** Returns an executor for ranges that sees the changes of the current command. */
@@ -114,21 +114,22 @@ public final class MvccWriter {
     }
 
     private long count(KeyRange range) {
-        return counts.count(range, batch.written()) + added(keptChanges, range) + added(commandChanges, range);
+        return counts.count(range, batch.written()) + added(committedChanges, range) + added(commandChanges, range);
     }
 
     private static int added(List<KeyChange> changes, KeyRange range) {
         int added = 0;
         for (KeyChange change : changes) {
-            if (KeyCounts.added(change) != 0 && range.contains(change.key().toByteArray())) {
-                added += KeyCounts.added(change);
+            if (RangeCountIndex.added(change) != 0
+                    && range.contains(change.key().toByteArray())) {
+                added += RangeCountIndex.added(change);
             }
         }
         return added;
     }
 
     /** Returns the key counts as of the last {@link #endBatch}. */
-    public KeyCounts counts() {
+    public RangeCountIndex counts() {
         return counts;
     }
 
@@ -170,7 +171,7 @@ public final class MvccWriter {
         byte[] userKey = kv.getKey().toByteArray();
         noteChange(userKey);
         byte[] encoded = kv.toByteArray();
-        batch.put(Family.CURRENT, userKey, rowOf(kv, encoded));
+        batch.put(ColumnFamily.CURRENT, userKey, rowOf(kv, encoded));
         recordChange(userKey, kv, encoded.length, old);
         commandChanges.add(new KeyChange(nextRevision(), kv.getKey(), kv, old, stamp));
         return encoded.length;
@@ -208,7 +209,7 @@ public final class MvccWriter {
     public void remove(ByteString key, @Nullable StoredKeyValue old) {
         byte[] userKey = key.toByteArray();
         noteChange(userKey);
-        batch.delete(Family.CURRENT, userKey);
+        batch.delete(ColumnFamily.CURRENT, userKey);
         recordChange(userKey, KeyValue.getDefaultInstance(), 0, old);
         commandChanges.add(new KeyChange(nextRevision(), key, null, old, stamp));
     }
@@ -249,7 +250,7 @@ public final class MvccWriter {
 
     private List<StoredKeyValue> newestOf(KeyRange range) {
         if (range.single()) {
-            byte[] row = batch.get(Family.CURRENT, range.start());
+            byte[] row = batch.get(ColumnFamily.CURRENT, range.start());
             return row == null ? List.of() : List.of(StoredKeyValue.onDemand(batch, row));
         }
         List<StoredKeyValue> found = new ArrayList<>();
@@ -257,7 +258,7 @@ public final class MvccWriter {
             return found;
         }
         long bytes = 0;
-        try (NewestScan scan = new NewestScan(batch, range)) {
+        try (LatestRevisionScan scan = new LatestRevisionScan(batch, range)) {
             while (scan.advance()) {
                 StoredKeyValue kv = StoredKeyValue.onDemand(batch, scan.row());
                 bytes += kv.sizeBytes();
@@ -278,20 +279,20 @@ public final class MvccWriter {
      * @param kv the new version, or the default instance for a deletion
      */
     private void recordChange(byte[] userKey, KeyValue kv, int newBytes, @Nullable StoredKeyValue old) {
-        Change change = Change.of(
+        HistoryRow change = HistoryRow.of(
                 nextRevision(),
                 userKey,
                 changedKeys.size() - 1,
                 newBytes,
                 old == null ? 0 : old.sizeBytes(),
                 kv.getVersion());
-        batch.put(Family.HISTORY, change.rowKey(), change.rowValue(stamp, old == null ? null : old.row()));
+        batch.put(ColumnFamily.HISTORY, change.rowKey(), change.rowValue(stamp, old == null ? null : old.row()));
         batch.count(-stamp.storedBytes()); // no outcome may depend on a stamp
         if (old != null) {
             batch.count(old.sizeBytes() - old.row().length); // the watchers get the whole version
         }
         if (change.landmark()) {
-            batch.put(Family.LANDMARKS, LandmarkKey.of(userKey, change.revision()), LandmarkKey.NOTHING);
+            batch.put(ColumnFamily.LANDMARKS, HistoryIndexKey.of(userKey, change.revision()), HistoryIndexKey.NOTHING);
         }
     }
 
@@ -315,7 +316,7 @@ public final class MvccWriter {
         if (revision > revisions.current()) {
             throw new KvException.Rejected(KvError.FUTURE_REVISION);
         }
-        revisions = new Revisions(revisions.current(), revision, revisions.copying());
+        revisions = new RevisionBounds(revisions.current(), revision, revisions.copying());
     }
 
     /**
@@ -324,29 +325,29 @@ public final class MvccWriter {
      */
     public void skip(long skipped) {
         long current = revisions.current() + skipped;
-        revisions = new Revisions(current, current);
+        revisions = new RevisionBounds(current, current);
     }
 
     /** Commits the changes of the current command to the batch, so that the next command sees them. */
-    public void keepCommand() {
+    public void commitCommand() {
         if (hasChanged()) {
             stamps.note(nextRevision(), stamp.millis());
         }
         revisions = revisionsWithin();
         changedKeys.clear();
         commandDeletedRange = false;
-        keptChanges.addAll(commandChanges);
+        committedChanges.addAll(commandChanges);
         commandChanges.clear();
-        batch.keepCommand();
+        batch.commitCommand();
     }
 
     /** Rolls back the changes of the current command, because it was rejected. */
-    public void dropCommand() {
+    public void rollBackCommand() {
         changedKeys.clear();
         commandDeletedRange = false;
         countsAfterDeletion = null;
         commandChanges.clear();
-        batch.dropCommand();
+        batch.rollBackCommand();
     }
 
     /**
@@ -356,16 +357,16 @@ public final class MvccWriter {
      * the list
      */
     public List<KeyChange> endBatch() {
-        List<KeyChange> counted = keptChanges;
+        List<KeyChange> counted = committedChanges;
         if (!hiddenChanges.isEmpty()) {
             counted = hiddenChanges;
-            counted.addAll(keptChanges);
+            counted.addAll(committedChanges);
             hiddenChanges = new ArrayList<>();
         }
         counts = countsAfterDeletion == null ? counts.after(counted, batch) : countsAfterDeletion;
         countsAfterDeletion = null;
-        List<KeyChange> taken = keptChanges;
-        keptChanges = new ArrayList<>();
+        List<KeyChange> taken = committedChanges;
+        committedChanges = new ArrayList<>();
         return taken;
     }
 
@@ -375,7 +376,7 @@ public final class MvccWriter {
         return batch;
     }
 
-    void setRevisions(Revisions next) {
+    void setRevisions(RevisionBounds next) {
         revisions = next;
     }
 

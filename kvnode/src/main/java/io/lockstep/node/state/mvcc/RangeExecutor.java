@@ -6,10 +6,10 @@ import io.lockstep.api.RangeRequest;
 import io.lockstep.api.RangeRequest.SortTarget;
 import io.lockstep.api.RangeResponse;
 import io.lockstep.api.ResponseHeader;
-import io.lockstep.node.state.mvcc.AnswerFile.Section;
+import io.lockstep.node.state.mvcc.ResponseSpillFile.Section;
+import io.lockstep.node.state.storage.ColumnFamily;
 import io.lockstep.node.state.storage.Cursor;
-import io.lockstep.node.state.storage.Family;
-import io.lockstep.node.state.storage.Reader;
+import io.lockstep.node.state.storage.RowReader;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -27,9 +27,9 @@ public final class RangeExecutor {
 
     private static final int KEY_BYTES = 128;
 
-    private final Reader reader;
-    private final Revisions revisions;
-    private final Versions versions;
+    private final RowReader reader;
+    private final RevisionBounds revisions;
+    private final VersionedKeyReader versions;
     private final Counter counter;
     private final Runnable stillAllowed;
 
@@ -41,10 +41,10 @@ public final class RangeExecutor {
     /**
      * @param stillAllowed called periodically during long scans; it throws to abort them
      */
-    RangeExecutor(Reader reader, Revisions revisions, Counter counter, Runnable stillAllowed) {
+    RangeExecutor(RowReader reader, RevisionBounds revisions, Counter counter, Runnable stillAllowed) {
         this.reader = reader;
         this.revisions = revisions;
-        this.versions = new Versions(reader, revisions);
+        this.versions = new VersionedKeyReader(reader, revisions);
         this.counter = counter;
         this.stillAllowed = stillAllowed;
     }
@@ -55,7 +55,7 @@ public final class RangeExecutor {
      * @param budget the memory budget of the whole response that contains this range
      * @throws io.lockstep.node.error.KvException.Rejected COMPACTED, FUTURE_REVISION or ANSWER_TOO_LARGE
      */
-    RangeResult execute(RangeRequest request, AnswerBudget budget) {
+    RangeResult execute(RangeRequest request, ResponseMemoryBudget budget) {
         RangeResult result = execute(request, Long.MAX_VALUE, budget);
         if (result == null) {
             throw new IllegalStateException("a range without a size limit was refused as too long");
@@ -67,11 +67,11 @@ public final class RangeExecutor {
     @Nullable
     RangeResult executeIfShort(RangeRequest request) {
         return revisions.resolve(request.getRevision()) == revisions.stored()
-                ? execute(request, SHORT_BYTES, AnswerBudget.UNLIMITED)
+                ? execute(request, SHORT_BYTES, ResponseMemoryBudget.UNLIMITED)
                 : null;
     }
 
-    private @Nullable RangeResult execute(RangeRequest request, long maxBytes, AnswerBudget budget) {
+    private @Nullable RangeResult execute(RangeRequest request, long maxBytes, ResponseMemoryBudget budget) {
         long revision = revisions.resolve(request.getRevision());
         KeyRange range = KeyRange.of(request.getKey(), request.getRangeEnd());
         if (range.isEmpty()) {
@@ -82,7 +82,7 @@ public final class RangeExecutor {
                 : range(request, range, revision, maxBytes, budget);
     }
 
-    private RangeResult point(RangeRequest request, byte[] key, long revision, AnswerBudget budget) {
+    private RangeResult point(RangeRequest request, byte[] key, long revision, ResponseMemoryBudget budget) {
         byte[] encoded = versions.get(key, revision, !request.getKeysOnly() && !request.getCountOnly());
         if (encoded == null) {
             return new RangeResult(revisions.current(), List.of(), 0, false);
@@ -90,18 +90,18 @@ public final class RangeExecutor {
         RevisionFilter filter = RevisionFilter.of(request);
         boolean wanted = !request.getCountOnly() && (filter.passesAll() || filter.passes(StoredKeyValue.of(encoded)));
         if (wanted) {
-            budget.keep(AnswerBudget.PAIR_BYTES + encoded.length);
+            budget.keep(ResponseMemoryBudget.PAIR_BYTES + encoded.length);
         }
         List<ByteString> kvs = wanted ? List.of(answer(request, encoded)) : List.of();
         return new RangeResult(revisions.current(), kvs, 1, false);
     }
 
     private @Nullable RangeResult range(
-            RangeRequest request, KeyRange range, long revision, long maxBytes, AnswerBudget budget) {
+            RangeRequest request, KeyRange range, long revision, long maxBytes, ResponseMemoryBudget budget) {
         if (request.getCountOnly()) {
             return new RangeResult(revisions.current(), List.of(), count(range, revision), false);
         }
-        Selection.Held selection = RangeOrder.of(request).held();
+        RangeResultCollector.InMemory selection = RangeSortAndLimit.of(request).inMemory();
         long count = select(request, range, revision, selection, maxBytes, budget);
         return count < 0 ? null : answer(request, selection.selected(), count);
     }
@@ -113,16 +113,16 @@ public final class RangeExecutor {
             RangeRequest request,
             KeyRange range,
             long revision,
-            Selection selection,
+            RangeResultCollector collector,
             long maxBytes,
-            AnswerBudget budget) {
+            ResponseMemoryBudget budget) {
         // Drop unwanted values during the scan, because there may be many large ones.
         boolean keysOnly = request.getKeysOnly() && request.getSortTarget() != SortTarget.VALUE;
         long held = 0;
         try (KeyValueScan scan = versions.scan(range, revision, stillAllowed)) {
             long seen = 0;
             long bytes = 0;
-            while (selection.wantsMore()) {
+            while (collector.wantsMore()) {
                 if (!scan.advance()) {
                     budget.keep(held);
                     return seen;
@@ -132,7 +132,7 @@ public final class RangeExecutor {
                 if (bytes > maxBytes) {
                     return -1;
                 }
-                held += selection.offer(encoded);
+                held += collector.offer(encoded);
                 budget.require(held);
                 if (++seen % KEYS_PER_CHECK == 0) {
                     stillAllowed.run();
@@ -166,10 +166,10 @@ public final class RangeExecutor {
     /**
      * Executes a range and writes its rows to the file. A range that is sorted by value is still built in memory first.
      */
-    LongAnswer write(RangeRequest request, ResponseHeader header, AnswerFile file) {
+    SpilledResponse write(RangeRequest request, ResponseHeader header, ResponseSpillFile file) {
         KeyRange range = KeyRange.of(request.getKey(), request.getRangeEnd());
-        WrittenSelection selection = RangeOrder.of(request).writtenTo(file);
-        try (AnswerBudget budget = AnswerBudget.ofMemory()) {
+        SpillingResultCollector selection = RangeSortAndLimit.of(request).writtenTo(file);
+        try (ResponseMemoryBudget budget = ResponseMemoryBudget.ofMemory()) {
             if (range.isEmpty() || range.single() || request.getCountOnly() || selection == null) {
                 long from = file.position();
                 RangeResult held = execute(request, budget);
@@ -187,8 +187,9 @@ public final class RangeExecutor {
         return ResponseHeader.newBuilder().setRevision(revisions.current()).build();
     }
 
-    private static LongAnswer message(ResponseHeader header, AnswerFile file, Section rows, long count, boolean more) {
-        return new LongAnswer(file)
+    private static SpilledResponse message(
+            ResponseHeader header, ResponseSpillFile file, Section rows, long count, boolean more) {
+        return new SpilledResponse(file)
                 .add(RangeResponse.newBuilder().setHeader(header).build())
                 .add(rows)
                 .add(RangeResponse.newBuilder().setMore(more).setCount(count).build());
@@ -206,9 +207,9 @@ public final class RangeExecutor {
     private long addedSince(long revision, KeyRange range) {
         long added = 0;
         long seen = 0;
-        try (Cursor changes = reader.cursor(Family.HISTORY, Change.firstKeyOf(revision + 1), null)) {
+        try (Cursor changes = reader.cursor(ColumnFamily.HISTORY, HistoryRow.firstKeyOf(revision + 1), null)) {
             for (; changes.valid(); changes.next()) {
-                Change change = Change.decode(changes.key(), changes.valueHead(Change.HEAD_BYTES));
+                HistoryRow change = HistoryRow.decode(changes.key(), changes.valueHead(HistoryRow.HEAD_BYTES));
                 if (change.added() != 0 && range.contains(change.userKey())) {
                     added += change.added();
                 }

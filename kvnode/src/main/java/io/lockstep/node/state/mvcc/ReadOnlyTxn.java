@@ -6,7 +6,7 @@ import io.lockstep.api.ResponseHeader;
 import io.lockstep.api.ResponseOp;
 import io.lockstep.api.TxnRequest;
 import io.lockstep.api.TxnResponse;
-import io.lockstep.node.state.storage.Reader;
+import io.lockstep.node.state.storage.RowReader;
 import java.util.List;
 
 /** Executes transactions that can't write. They run on a view and bypass the log. */
@@ -32,29 +32,29 @@ public final class ReadOnlyTxn {
         return true;
     }
 
-    static TxnPlan plan(TxnRequest txn, Reader reader, Revisions revisions) {
+    static TxnPlan plan(TxnRequest txn, RowReader reader, RevisionBounds revisions) {
         if (!is(txn)) {
             throw new IllegalArgumentException("a transaction that may write cannot be executed on a view");
         }
-        TxnPlan plan = TxnPlan.of(txn, new Versions(reader, revisions));
+        TxnPlan plan = TxnPlan.of(txn, new VersionedKeyReader(reader, revisions));
         plan.requireReadable(revisions);
         return plan;
     }
 
-    static TxnResponse execute(TxnPlan plan, RangeExecutor ranges, AnswerBudget budget) {
+    static TxnResponse execute(TxnPlan plan, RangeExecutor ranges, ResponseMemoryBudget budget) {
         return run(plan, ranges, budget).build();
     }
 
     /** Executes a transaction and writes the rows of its ranges to the file. */
-    static LongAnswer write(TxnPlan plan, ResponseHeader header, RangeExecutor ranges, AnswerFile file) {
-        LongAnswer response = new LongAnswer(file)
+    static SpilledResponse write(TxnPlan plan, ResponseHeader header, RangeExecutor ranges, ResponseSpillFile file) {
+        SpilledResponse response = new SpilledResponse(file)
                 .add(TxnResponse.newBuilder()
                         .setHeader(header)
                         .setSucceeded(plan.succeeded())
                         .build());
         int nestedPlan = 0;
         for (RequestOp op : plan.ops()) {
-            LongAnswer answer = new LongAnswer(file);
+            SpilledResponse answer = new SpilledResponse(file);
             if (op.hasRequestTxn()) {
                 TxnPlan nested = plan.nested().get(nestedPlan++);
                 answer.add(
@@ -70,7 +70,7 @@ public final class ReadOnlyTxn {
         return response;
     }
 
-    private static TxnResponse.Builder run(TxnPlan plan, RangeExecutor ranges, AnswerBudget budget) {
+    private static TxnResponse.Builder run(TxnPlan plan, RangeExecutor ranges, ResponseMemoryBudget budget) {
         TxnResponse.Builder response = TxnResponse.newBuilder().setSucceeded(plan.succeeded());
         int nestedPlan = 0;
         for (RequestOp op : plan.ops()) {

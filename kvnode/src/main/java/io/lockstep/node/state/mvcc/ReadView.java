@@ -71,7 +71,7 @@ public interface ReadView extends ChangeHistory, AutoCloseable {
     }
 
     /** Executes a range of any size and writes its rows to the file, from which the response is then streamed. */
-    LongAnswer write(RangeRequest request, ResponseHeader header, AnswerFile file);
+    SpilledResponse write(RangeRequest request, ResponseHeader header, ResponseSpillFile file);
 
     /**
      * Executes a range if that is quick, for threads that must not block.
@@ -95,7 +95,7 @@ public interface ReadView extends ChangeHistory, AutoCloseable {
     TxnResponse readTxnWithin(TxnRequest request, long maxBytes);
 
     /** Executes a read-only transaction of any size and writes the rows of its ranges to the file. */
-    LongAnswer write(TxnRequest request, ResponseHeader header, AnswerFile file);
+    SpilledResponse write(TxnRequest request, ResponseHeader header, ResponseSpillFile file);
 
     /**
      * Hashes all keys and their history up to a revision; 0 means the newest. All members compute the same hash.
@@ -114,7 +114,7 @@ public interface ReadView extends ChangeHistory, AutoCloseable {
     /**
      * Finds the revision that the store had at a time, or its candidates. The response has no header.
      *
-     * @param mayContinue runs now and then during the scan of {@link StampOrder}, and may end it by an exception
+     * @param mayContinue runs now and then during the scan of {@link ClockRegressionIndex}, and may end it by an exception
      */
     RevisionAtResponse.Builder revisionAt(RevisionAtRequest request, Runnable mayContinue);
 

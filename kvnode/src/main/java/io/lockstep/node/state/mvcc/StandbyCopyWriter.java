@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Writes a standby's full copy of its source's keys, and then makes the copy visible or rolls it back. The copy takes
- * many commands; {@link HiddenCopy} explains how it stays invisible meanwhile. This class has no state of its own: it
+ * many commands; {@link StandbyCopyStaging} explains how it stays invisible meanwhile. This class has no state of its own: it
  * works on the batch and the revisions of a {@link MvccWriter}. Apply thread only.
  */
 public final class StandbyCopyWriter {
@@ -20,11 +20,11 @@ public final class StandbyCopyWriter {
     }
 
     private final MvccWriter writer;
-    private final HiddenCopy rows;
+    private final StandbyCopyStaging rows;
 
     public StandbyCopyWriter(MvccWriter writer) {
         this.writer = writer;
-        this.rows = new HiddenCopy(writer.batch());
+        this.rows = new StandbyCopyStaging(writer.batch());
     }
 
     /** Starts or continues the copy. The changes of {@link #place} stay invisible until {@link #complete}. */
@@ -39,7 +39,7 @@ public final class StandbyCopyWriter {
      * @param old the result of {@link MvccWriter#newest} for the key
      */
     public boolean place(ByteString key, @Nullable KeyValue kv, @Nullable StoredKeyValue old) {
-        if (HiddenCopy.isSame(kv, old)) {
+        if (StandbyCopyStaging.isSame(kv, old)) {
             return false;
         }
         rows.place(writer.nextRevision(), key.toByteArray(), kv, old);
@@ -67,7 +67,7 @@ public final class StandbyCopyWriter {
      */
     public void complete(long copiedRevision, Collection<Event> events) {
         rows.complete(writer.nextRevision(), copiedRevision, events);
-        writer.setRevisions(new Revisions(copiedRevision, copiedRevision));
+        writer.setRevisions(new RevisionBounds(copiedRevision, copiedRevision));
     }
 
     /**
@@ -75,7 +75,7 @@ public final class StandbyCopyWriter {
      * changes of that revision.
      */
     public void completeAsPlaced() {
-        writer.setRevisions(new Revisions(writer.nextRevision(), writer.nextRevision()));
+        writer.setRevisions(new RevisionBounds(writer.nextRevision(), writer.nextRevision()));
     }
 
     /** Completes a copy of a revision whose changes are not known. Watches can only start after it. */
@@ -85,7 +85,7 @@ public final class StandbyCopyWriter {
     }
 
     private void setCopying(boolean copying) {
-        Revisions now = writer.revisions();
-        writer.setRevisions(new Revisions(now.current(), now.compact(), copying));
+        RevisionBounds now = writer.revisions();
+        writer.setRevisions(new RevisionBounds(now.current(), now.compact(), copying));
     }
 }

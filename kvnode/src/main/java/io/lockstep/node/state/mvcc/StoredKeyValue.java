@@ -7,7 +7,7 @@ import com.google.protobuf.UnsafeByteOperations;
 import com.google.protobuf.WireFormat;
 import io.lockstep.api.mvcc.KeyValue;
 import io.lockstep.node.state.storage.LargeValues;
-import io.lockstep.node.state.storage.Reader;
+import io.lockstep.node.state.storage.RowReader;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.Arrays;
@@ -28,7 +28,7 @@ public final class StoredKeyValue {
     private boolean isWhole;
 
     /** Where a missing value can be read. */
-    private @Nullable Reader source;
+    private @Nullable RowReader source;
 
     private int keyStart;
     private int keyEnd;
@@ -57,7 +57,7 @@ public final class StoredKeyValue {
     }
 
     /** Parses a row that came from this reader, and reads its value if that is stored apart. */
-    static StoredKeyValue whole(Reader reader, byte[] row) {
+    static StoredKeyValue whole(RowReader reader, byte[] row) {
         return parsed(new StoredKeyValue(row, LargeValues.whole(reader, row), true));
     }
 
@@ -65,7 +65,7 @@ public final class StoredKeyValue {
      * Parses a row that came from this reader, and reads a large value only when it is needed. Call {@link #readValue}
      * before the result goes to another thread, or outlives the reader's state.
      */
-    static StoredKeyValue onDemand(Reader reader, byte[] row) {
+    static StoredKeyValue onDemand(RowReader reader, byte[] row) {
         StoredKeyValue kv = of(row);
         kv.source = kv.isWhole ? null : reader;
         return kv;

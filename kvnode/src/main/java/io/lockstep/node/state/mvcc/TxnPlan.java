@@ -17,7 +17,7 @@ import java.util.List;
  */
 public record TxnPlan(boolean succeeded, List<RequestOp> ops, List<TxnPlan> nested) {
     /** @throws KvException.Rejected COMPARES_TOO_MUCH */
-    static TxnPlan of(TxnRequest txn, Versions versions) {
+    static TxnPlan of(TxnRequest txn, VersionedKeyReader versions) {
         return of(txn, new CompareEvaluator(versions));
     }
 
@@ -38,7 +38,7 @@ public record TxnPlan(boolean succeeded, List<RequestOp> ops, List<TxnPlan> nest
      * operations, so a range can't name the revision that its own transaction creates. As in etcd, a negative revision
      * is compared like any other number here.
      */
-    public void requireReadable(Revisions revisions) {
+    public void requireReadable(RevisionBounds revisions) {
         int nestedPlan = 0;
         for (RequestOp op : ops) {
             if (op.hasRequestRange()) {
@@ -49,7 +49,7 @@ public record TxnPlan(boolean succeeded, List<RequestOp> ops, List<TxnPlan> nest
         }
     }
 
-    private static void requireReadable(RangeRequest range, Revisions revisions) {
+    private static void requireReadable(RangeRequest range, RevisionBounds revisions) {
         long revision = range.getRevision();
         if (revision > revisions.current()) {
             throw new KvException.Rejected(KvError.FUTURE_REVISION);

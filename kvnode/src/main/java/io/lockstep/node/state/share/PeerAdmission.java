@@ -26,10 +26,12 @@ import java.util.OptionalLong;
 record PeerAdmission(Share share, Peer peer, long origin, Peer known) {
     /** @throws KvException.Rejected SHARE_REFUSED if the site is no peer */
     static PeerAdmission of(Share share, String site, long origin, Peer known) {
-        Peer peer = Peers.find(share, site)
-                .orElseThrow(() -> Refusals.refused("site " + share.getSite() + " does not share "
-                        + Refusals.word(share.getPrefix()) + " with a site named " + Refusals.word(site) + ": at site "
-                        + Refusals.word(site) + ", run " + Refusals.share(share, known.getEndpointsList())));
+        Peer peer = SharePeerLists.find(share, site)
+                .orElseThrow(() -> ShareErrorMessages.refused("site " + share.getSite() + " does not share "
+                        + ShareErrorMessages.shellWord(share.getPrefix()) + " with a site named "
+                        + ShareErrorMessages.shellWord(site) + ": at site "
+                        + ShareErrorMessages.shellWord(site) + ", run "
+                        + ShareErrorMessages.share(share, known.getEndpointsList())));
         return new PeerAdmission(share, peer, origin, known);
     }
 
@@ -39,22 +41,22 @@ record PeerAdmission(Share share, Peer peer, long origin, Peer known) {
         String there = peer.getSite();
         if (peer.getCut()) {
             String why = peer.getRestored() ? " was restored, and has not turned on" : " has cut";
-            throw Refusals.refused("site " + here + why + " its link to site " + there + ": at site " + here
+            throw ShareErrorMessages.refused("site " + here + why + " its link to site " + there + ": at site " + here
                     + ", run kv site heal " + there);
         }
         if (peer.getFormerList().stream().anyMatch(former -> former.getOrigin() == origin)) {
-            throw Refusals.refused("two clusters claim to be site " + there + ", and site " + here
+            throw ShareErrorMessages.refused("two clusters claim to be site " + there + ", and site " + here
                     + " has continued with the newer one: stop one of them; if the older one is to stay, then "
-                    + Refusals.rejoin(share, there, known.getEndpointsList()));
+                    + ShareErrorMessages.rejoin(share, there, known.getEndpointsList()));
         }
-        if (share.getSetBack() || Proof.showsLoss(known, share)) {
-            throw Refusals.refused("site " + here + " has lost changes that a peer"
+        if (share.getSetBack() || SiteRollbackDetector.showsRollback(known, share)) {
+            throw ShareErrorMessages.refused("site " + here + " has lost changes that a peer"
                     + " got from it, as if its disks were rolled back: "
-                    + Refusals.rejoin(share, here, peer.getEndpointsList()));
+                    + ShareErrorMessages.rejoin(share, here, peer.getEndpointsList()));
         }
         if (hasMissedDeletions()) {
-            throw Refusals.refused("site " + there + " has missed deletions that site " + here + " has forgotten: "
-                    + Refusals.rejoin(share, there, known.getEndpointsList()));
+            throw ShareErrorMessages.refused("site " + there + " has missed deletions that site " + here
+                    + " has forgotten: " + ShareErrorMessages.rejoin(share, there, known.getEndpointsList()));
         }
     }
 
@@ -80,8 +82,8 @@ record PeerAdmission(Share share, Peer peer, long origin, Peer known) {
     /** Returns up to which of this site's sequence numbers the peer has all deletions, if it knows this history. */
     private OptionalLong reached() {
         List<VersionId> history = new ArrayList<>(share.getFormerList());
-        history.add(RowRules.id(share.getOrigin(), share.getSequence()));
-        return Peers.positions(known).stream()
+        history.add(VersionVectorMerge.id(share.getOrigin(), share.getSequence()));
+        return SharePeerLists.positions(known).stream()
                 .flatMapToLong(position -> history.stream()
                         .filter(part -> part.getOrigin() == position.getOrigin())
                         .mapToLong(part -> Math.min(part.getNumber(), position.getNumber())))
@@ -91,16 +93,19 @@ record PeerAdmission(Share share, Peer peer, long origin, Peer known) {
     /** Checks what only a pull must satisfy. */
     void requireForPull(PullRequest request) {
         if (!known.getSite().equals(share.getSite())) {
-            throw Refusals.refused("the endpoints of site " + Refusals.word(known.getSite()) + " lead to site "
-                    + share.getSite() + ": at site " + peer.getSite() + ", run kv site share with the right ones");
+            throw ShareErrorMessages.refused("the endpoints of site " + ShareErrorMessages.shellWord(known.getSite())
+                    + " lead to site " + share.getSite() + ": at site " + peer.getSite()
+                    + ", run kv site share with the right ones");
         }
         if (request.getRuleValue() != share.getRuleValue()
                 || request.getRetentionMillis() != share.getRetentionMillis()) {
-            String terms = Refusals.terms(share.getRule(), share.getRetentionMillis());
-            throw Refusals.refused("site " + share.getSite() + " shares with " + terms + ", and site " + peer.getSite()
-                    + " with " + Refusals.terms(request.getRule(), request.getRetentionMillis())
-                    + ": use the same settings at all sites, for example with " + Refusals.changeTerms(share) + " "
-                    + terms);
+            String terms = ShareErrorMessages.terms(share.getRule(), share.getRetentionMillis());
+            throw ShareErrorMessages.refused(
+                    "site " + share.getSite() + " shares with " + terms + ", and site " + peer.getSite()
+                            + " with " + ShareErrorMessages.terms(request.getRule(), request.getRetentionMillis())
+                            + ": use the same settings at all sites, for example with "
+                            + ShareErrorMessages.changeTerms(share) + " "
+                            + terms);
         }
         require();
         if (known.getJoining()) {
@@ -112,7 +117,7 @@ record PeerAdmission(Share share, Peer peer, long origin, Peer known) {
     private void requireAcceptedByOthers() {
         for (Peer other : share.getPeersList()) {
             if (other.getRestored() && !other.getSite().equals(peer.getSite())) {
-                throw Refusals.refused(
+                throw ShareErrorMessages.refused(
                         "site " + share.getSite() + " was restored, and serves a joining site only after" + " site "
                                 + other.getSite() + " has accepted it: see kv site status at site " + share.getSite());
             }

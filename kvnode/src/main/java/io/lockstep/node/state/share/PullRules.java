@@ -20,7 +20,7 @@ public final class PullRules {
                 .setRuleValue(share.getRuleValue())
                 .setRetentionMillis(share.getRetentionMillis())
                 .setKnown(peer)
-                .setPass(Moves.pass(share, peer))
+                .setPass(PeerRelocationRules.pass(share, peer))
                 .build();
     }
 
@@ -38,8 +38,8 @@ public final class PullRules {
      * Whether the page is the first evidence that this site's disks were rolled back. That must be stored, so that the
      * site also refuses the peers that have no such evidence.
      */
-    static boolean revealsSetBack(Share share, Page page) {
-        return !share.getSetBack() && Proof.showsLoss(page.getReceiver(), share);
+    static boolean revealsRollback(Share share, Page page) {
+        return !share.getSetBack() && SiteRollbackDetector.showsRollback(page.getReceiver(), share);
     }
 
     /** @throws KvException.Rejected SHARE_PAGE_LATE, SHARE_REFUSED */
@@ -49,10 +49,11 @@ public final class PullRules {
             throw new KvException.Rejected(KvError.SHARE_PAGE_LATE);
         }
         admission.require();
-        requireNoRival(share, admission.peer(), page);
+        requireNoDuplicateSite(share, admission.peer(), page);
         if (page.getCopying() && share.getStage() == Share.Stage.COPYING && share.getPeersCount() == 1) {
-            throw Refusals.refused("sites " + share.getSite() + " and " + page.getSite() + " each wait to become a copy"
-                    + " of the other: at the site whose keys should stay, run kv site share with --merge");
+            throw ShareErrorMessages.refused(
+                    "sites " + share.getSite() + " and " + page.getSite() + " each wait to become a copy"
+                            + " of the other: at the site whose keys should stay, run kv site share with --merge");
         }
     }
 
@@ -70,16 +71,18 @@ public final class PullRules {
      * Stops the link while the peer keeps getting changes from another cluster with this site's name. This cluster's
      * writes would reach nobody, although its link would look healthy.
      */
-    private static void requireNoRival(Share share, Peer peer, Page page) {
+    private static void requireNoDuplicateSite(Share share, Peer peer, Page page) {
         Peer known = page.getReceiver();
         if (peer.hasRival()
                 && known.getOrigin() == peer.getRival().getOrigin()
                 && known.getPosition() > peer.getRival().getNumber()) {
-            throw Refusals.refused("two clusters claim to be site " + share.getSite() + ", and site " + peer.getSite()
-                    + " gets its changes from the other one, at "
-                    + Refusals.word(String.join(",", known.getEndpointsList()))
-                    + ": at this one, run " + Refusals.unshare(share) + " --force; or stop the other one, and run "
-                    + Refusals.share(share, peer.getEndpointsList()));
+            throw ShareErrorMessages.refused(
+                    "two clusters claim to be site " + share.getSite() + ", and site " + peer.getSite()
+                            + " gets its changes from the other one, at "
+                            + ShareErrorMessages.shellWord(String.join(",", known.getEndpointsList()))
+                            + ": at this one, run " + ShareErrorMessages.unshare(share)
+                            + " --force; or stop the other one, and run "
+                            + ShareErrorMessages.share(share, peer.getEndpointsList()));
         }
     }
 
@@ -99,7 +102,7 @@ public final class PullRules {
 
     /** Returns the record with the page's positions and confirmations. The page must be mergeable. */
     static Share after(Share share, Page page) {
-        Peer before = Peers.find(share, page.getSite()).orElseThrow();
+        Peer before = SharePeerLists.find(share, page.getSite()).orElseThrow();
         Peer.Builder peer = page.getOrigin() == before.getOrigin() ? before.toBuilder() : withNewOrigin(before);
         peer.setClusterId(page.getClusterId())
                 .setOrigin(page.getOrigin())
@@ -107,14 +110,14 @@ public final class PullRules {
                 .setConfirmed(Math.max(peer.getConfirmed(), confirmedBy(share, page)))
                 .setJoining(before.getJoining() && !knowsThisSite(share, page))
                 .setRestored(false);
-        if (Proof.isKept(share)) {
-            Moves.follow(Proof.read(peer, before, page), page);
+        if (SiteRollbackDetector.isEnabled(share)) {
+            PeerRelocationRules.follow(SiteRollbackDetector.read(peer, before, page), page);
         }
         Peer known = page.getReceiver();
         if (known.getOrigin() == 0 || knowsThisSite(share, page)) {
             peer.clearRival();
         } else {
-            peer.setRival(RowRules.id(known.getOrigin(), known.getPosition()));
+            peer.setRival(VersionVectorMerge.id(known.getOrigin(), known.getPosition()));
         }
         if (page.getForgotten() > Math.max(peer.getPosition(), peer.getFloor())) {
             // The peer has admitted this site, so this site does not need the tombstones that the peer has removed.
@@ -132,14 +135,14 @@ public final class PullRules {
                     .setClockAccepted(false);
             next.setCopied(share.getCopied() || (share.getStage() == Share.Stage.COPYING && !page.getCopying()));
         }
-        return Peers.put(next, peer.build()).build();
+        return SharePeerLists.put(next, peer.build()).build();
     }
 
     /** Rule 6: a peer with a new origin may lack anything, and is read from its start. */
     private static Peer.Builder withNewOrigin(Peer peer) {
         return peer.toBuilder()
                 .clearFormer()
-                .addAllFormer(Peers.positions(peer))
+                .addAllFormer(SharePeerLists.positions(peer))
                 .clearFloor()
                 .clearCaughtUp()
                 .clearConfirmed()

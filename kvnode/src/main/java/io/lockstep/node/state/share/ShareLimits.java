@@ -1,6 +1,6 @@
 package io.lockstep.node.state.share;
 
-import io.lockstep.proto.share.SharedWrites;
+import io.lockstep.proto.share.SharedWriteLimit;
 import java.util.concurrent.TimeUnit;
 
 /** The bounds of shared prefixes. They decide the outcome of commands, so they are the same on every member. */
@@ -19,7 +19,7 @@ public final class ShareLimits {
     static final long MAX_CLOCK_AHEAD_MILLIS = 60_000;
 
     /** The largest key and value of a write, together. */
-    static final int MAX_WRITE_BYTES = SharedWrites.MAX_BYTES;
+    static final int MAX_WRITE_BYTES = SharedWriteLimit.MAX_BYTES;
 
     /** The most hidden versions of one key, and the most bytes of their values. The oldest ones are dropped. */
     static final int MAX_HIDDEN_VERSIONS = 16;

@@ -1,7 +1,7 @@
 package io.lockstep.node.state.share;
 
 import io.lockstep.node.error.KvException;
-import io.lockstep.node.state.storage.Reader;
+import io.lockstep.node.state.storage.RowReader;
 import io.lockstep.proto.share.ConflictsRequest;
 import io.lockstep.proto.share.ConflictsResponse;
 import io.lockstep.proto.share.NextConflictsRequest;
@@ -14,11 +14,11 @@ import java.util.List;
 
 /** Reads the shared prefixes of one view. Responses have no header. */
 public final class ShareReader {
-    private final Reader reader;
+    private final RowReader reader;
     private final List<Share> shares;
     private final long clusterId;
 
-    public ShareReader(Reader reader, List<Share> shares, long clusterId) {
+    public ShareReader(RowReader reader, List<Share> shares, long clusterId) {
         this.reader = reader;
         this.shares = shares;
         this.clusterId = clusterId;
@@ -34,18 +34,18 @@ public final class ShareReader {
     }
 
     /** Whether {@link #page} has something new for the peer, which may be a refusal. It does not read the disk. */
-    public boolean hasNews(PullRequest request) {
+    public boolean hasChanges(PullRequest request) {
         try {
-            return pages(request).hasNews();
+            return pages(request).hasChanges();
         } catch (KvException.Rejected refused) {
             return true;
         }
     }
 
-    private Pages pages(PullRequest request) {
-        Share share =
-                Prefixes.find(shares, request.getPrefix()).orElseThrow(() -> Refusals.notShared(request.getPrefix()));
-        return new Pages(reader, share, request);
+    private PullPageBuilder pages(PullRequest request) {
+        Share share = SharedPrefixLookup.find(shares, request.getPrefix())
+                .orElseThrow(() -> ShareErrorMessages.notShared(request.getPrefix()));
+        return new PullPageBuilder(reader, share, request);
     }
 
     /**
@@ -60,21 +60,21 @@ public final class ShareReader {
                 : shares.stream()
                         .map(share -> share.toBuilder().clearSecret().build())
                         .toList();
-        return new InheritedPages(reader, shown).after(known);
+        return new StandbyPageBuilder(reader, shown).after(known);
     }
 
     public ConflictsResponse conflicts(ConflictsRequest request) {
-        ConflictLists lists = new ConflictLists(reader, shares);
+        ConflictLister lists = new ConflictLister(reader, shares);
         return request.getOnlyDeletion() ? lists.deletion(request.getKey()) : lists.byKey(request);
     }
 
     public NextConflictsResponse nextConflicts(NextConflictsRequest request) {
-        return new ConflictLists(reader, shares).next(request);
+        return new ConflictLister(reader, shares).next(request);
     }
 
     /** Whether garbage collection ({@code tend_share}) has work for this prefix at this time. */
     public boolean isDue(Share share, long wallMillis) {
         return share.hasInheritance()
-                || new DueWork(new ShareRows(reader, share.getSlot()), share, wallMillis).exists();
+                || new PendingShareMaintenance(new ShareRows(reader, share.getSlot()), share, wallMillis).exists();
     }
 }

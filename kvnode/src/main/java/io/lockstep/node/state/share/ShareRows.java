@@ -8,10 +8,10 @@ import com.google.protobuf.Parser;
 import io.lockstep.api.mvcc.KeyValue;
 import io.lockstep.node.error.KvException;
 import io.lockstep.node.state.storage.ApplyBatch;
+import io.lockstep.node.state.storage.ColumnFamily;
 import io.lockstep.node.state.storage.Cursor;
-import io.lockstep.node.state.storage.Family;
 import io.lockstep.node.state.storage.LargeValues;
-import io.lockstep.node.state.storage.Reader;
+import io.lockstep.node.state.storage.RowReader;
 import io.lockstep.proto.log.StoredRow;
 import io.lockstep.proto.share.Row;
 import io.lockstep.proto.share.Share;
@@ -58,18 +58,18 @@ final class ShareRows {
     /** An entry of an index. */
     record Entry(long number, ByteString key, long note) {}
 
-    private final Reader reader;
+    private final RowReader reader;
     private final byte slot;
 
-    ShareRows(Reader reader, int slot) {
+    ShareRows(RowReader reader, int slot) {
         this.reader = reader;
         this.slot = (byte) slot;
     }
 
     /** Returns the records of all shared prefixes, sorted by prefix. */
-    static List<Share> records(Reader reader) {
+    static List<Share> records(RowReader reader) {
         List<Share> shares = new ArrayList<>();
-        try (Cursor rows = reader.cursor(Family.META, RECORDS_FROM, RECORDS_TO)) {
+        try (Cursor rows = reader.cursor(ColumnFamily.META, RECORDS_FROM, RECORDS_TO)) {
             for (; rows.valid(); rows.next()) {
                 shares.add(parse(Share.parser(), rows.value()));
             }
@@ -100,37 +100,37 @@ final class ShareRows {
 
     /** Deletes all rows and indexes. The command needs its batch to itself. */
     void clear(ApplyBatch batch) {
-        batch.deleteRange(Family.META, start(0), start(0xff));
+        batch.deleteRange(ColumnFamily.META, start(0), start(0xff));
     }
 
     boolean hasRow(ByteString key) {
-        return reader.get(Family.META, rowKey(key)) != null;
+        return reader.get(ColumnFamily.META, rowKey(key)) != null;
     }
 
-    KeyRow row(ByteString key) {
+    SharedKeyRow row(ByteString key) {
         return row(key, value(key));
     }
 
     /** @param visible the value that the key had when its row was stored, or null if it was absent */
-    KeyRow row(ByteString key, @Nullable ByteString visible) {
+    SharedKeyRow row(ByteString key, @Nullable ByteString visible) {
         byte[] stored = reader.getFrequent(rowKey(key));
-        return KeyRow.of(
+        return SharedKeyRow.of(
                 key, stored == null ? StoredRow.getDefaultInstance() : parse(StoredRow.parser(), stored), visible);
     }
 
     /** Returns the value of an ordinary key, or null if it is absent. */
     @Nullable
     ByteString value(ByteString key) {
-        byte[] stored = reader.get(Family.CURRENT, key.toByteArray());
+        byte[] stored = reader.get(ColumnFamily.CURRENT, key.toByteArray());
         return stored == null ? null : valueIn(LargeValues.whole(reader, stored));
     }
 
     /** @throws KvException.Rejected SHARE_REFUSED if the row fits into no command */
     static Row sendable(Row row, Share share) {
         if (row.getSerializedSize() > ShareLimits.MAX_ROW_BYTES) {
-            throw Refusals.refused(
-                    "the key " + Refusals.word(row.getKey()) + " was written before the prefix was shared, and is too"
-                            + " large to share: at site " + share.getSite() + ", delete it or put a smaller value");
+            throw ShareErrorMessages.refused("the key " + ShareErrorMessages.shellWord(row.getKey())
+                    + " was written before the prefix was shared, and is too" + " large to share: at site "
+                    + share.getSite() + ", delete it or put a smaller value");
         }
         return row;
     }
@@ -142,7 +142,7 @@ final class ShareRows {
     /** Visits the entries of an index from a number and key on, for as long as the visitor returns true. */
     void scan(Index index, Entry from, Predicate<Entry> visitor) {
         byte[] first = entryKey(index, from.number(), from.key());
-        try (Cursor rows = reader.cursor(Family.META, first, start(index.letter + 1))) {
+        try (Cursor rows = reader.cursor(ColumnFamily.META, first, start(index.letter + 1))) {
             while (rows.valid() && visitor.test(entryAt(rows))) {
                 rows.next();
             }

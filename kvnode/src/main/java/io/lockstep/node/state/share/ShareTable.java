@@ -5,7 +5,7 @@ import io.lockstep.node.error.KvError;
 import io.lockstep.node.error.KvException;
 import io.lockstep.node.state.lease.LeaseReader;
 import io.lockstep.node.state.storage.ApplyBatch;
-import io.lockstep.node.state.storage.Family;
+import io.lockstep.node.state.storage.ColumnFamily;
 import io.lockstep.proto.log.Command;
 import io.lockstep.proto.share.ChangeShareRequest;
 import io.lockstep.proto.share.Join;
@@ -28,11 +28,11 @@ import org.jspecify.annotations.Nullable;
  * Executes what commands do to shared prefixes, within the batch of the current command. Apply thread only.
  *
  * <p>The records change with every write, so they stay in memory and are stored once for each batch. A command works
- * on a new list, until {@link #keepCommand} or {@link #dropCommand} is called.
+ * on a new list, until {@link #commitCommand} or {@link #rollBackCommand} is called.
  */
 public final class ShareTable {
     private final ApplyBatch batch;
-    private final VisibleKeys keys;
+    private final VisibleKeyWriter keys;
 
     /** The records in the database, after the last accepted command, and within the current one. Sorted by prefix. */
     private List<Share> stored;
@@ -49,7 +49,7 @@ public final class ShareTable {
             @Nullable ByteString value,
             long lease) {}
 
-    public ShareTable(ApplyBatch batch, VisibleKeys keys) {
+    public ShareTable(ApplyBatch batch, VisibleKeyWriter keys) {
         this.batch = batch;
         this.keys = keys;
         this.stored = ShareRows.records(batch);
@@ -73,31 +73,31 @@ public final class ShareTable {
 
     /** Called at a leading site before the first command of each term, from feature level 4 on. */
     public void beginTerm(long mark) {
-        shares.forEach(share -> put(Proof.begun(share, mark)));
+        shares.forEach(share -> put(SiteRollbackDetector.withTermId(share, mark)));
     }
 
     public boolean isShared(ByteString key) {
-        return Prefixes.covering(shares, key) != null;
+        return SharedPrefixLookup.covering(shares, key) != null;
     }
 
-    public void keepCommand() {
+    public void commitCommand() {
         kept = shares;
     }
 
-    public void dropCommand() {
+    public void rollBackCommand() {
         shares = kept;
     }
 
     /** Adds the changed records to the batch. Must be called just before the batch is written. */
     public void endBatch() {
         for (Share old : stored) {
-            if (Prefixes.find(kept, old.getPrefix()).isEmpty()) {
-                batch.delete(Family.META, ShareRows.recordKey(old));
+            if (SharedPrefixLookup.find(kept, old.getPrefix()).isEmpty()) {
+                batch.delete(ColumnFamily.META, ShareRows.recordKey(old));
             }
         }
         for (Share share : kept) {
             if (!stored.contains(share)) {
-                batch.put(Family.META, ShareRows.recordKey(share), share.toByteArray());
+                batch.put(ColumnFamily.META, ShareRows.recordKey(share), share.toByteArray());
             }
         }
         stored = kept;
@@ -108,24 +108,24 @@ public final class ShareTable {
      *
      * @throws KvException.Rejected SHARED_WRITE_REFUSED
      */
-    public void wrote(Write write, Command command) {
-        Share share = Objects.requireNonNull(Prefixes.covering(shares, write.key()));
-        WriteRules.requireAllowed(share, write);
-        SharedPrefix prefix = open(share, command);
-        prefix.wrote(write.key(), write.before(), write.value());
+    public void recordWrite(Write write, Command command) {
+        Share share = Objects.requireNonNull(SharedPrefixLookup.covering(shares, write.key()));
+        SharedWriteValidator.requireAllowed(share, write);
+        SharedPrefixWriter prefix = open(share, command);
+        prefix.recordWrite(write.key(), write.before(), write.value());
         put(prefix.share().build());
     }
 
     /** @throws KvException.Rejected SHARE_REFUSED, SHARED_WRITE_REFUSED */
     public ResolveResponse resolve(Command command) {
         ResolveRequest request = command.getResolve();
-        Share share = Prefixes.covering(shares, request.getKey());
+        Share share = SharedPrefixLookup.covering(shares, request.getKey());
         if (share == null) {
-            throw Refusals.refused("the key " + Refusals.word(request.getKey())
+            throw ShareErrorMessages.refused("the key " + ShareErrorMessages.shellWord(request.getKey())
                     + " is not below a shared prefix, so it has no conflict: kv conflicts list shows the open ones");
         }
-        WriteRules.requireAllowed(share, new Write(request.getKey(), null, request.getValue(), 0));
-        SharedPrefix prefix = open(share, command);
+        SharedWriteValidator.requireAllowed(share, new Write(request.getKey(), null, request.getValue(), 0));
+        SharedPrefixWriter prefix = open(share, command);
         boolean succeeded = prefix.resolve(request);
         put(prefix.share().build());
         return ResolveResponse.newBuilder().setSucceeded(succeeded).build();
@@ -139,18 +139,18 @@ public final class ShareTable {
     public Share merge(Command command) {
         Page page = command.getMergePage();
         Share share = find(page.getPrefix());
-        if (PullRules.revealsSetBack(share, page)) {
+        if (PullRules.revealsRollback(share, page)) {
             return put(share.toBuilder().setSetBack(true).build());
         }
         PullRules.requireMergeable(share, page);
-        new PageChecks(share, page).requireWellFormed();
-        SharedPrefix prefix = open(ClockRule.checked(share, page, command.getProposerWallMillis()), command);
+        new PullPageValidator(share, page).requireWellFormed();
+        SharedPrefixWriter prefix = open(ClockSkewGuard.checked(share, page, command.getProposerWallMillis()), command);
         Page merged = mergeRows(prefix, page);
         return put(PullRules.after(prefix.share().build(), merged));
     }
 
     /** Returns the page with the end that the merge has reached. Small rows may replace values of any size. */
-    private static Page mergeRows(SharedPrefix prefix, Page page) {
+    private static Page mergeRows(SharedPrefixWriter prefix, Page page) {
         for (int row = 0; row < page.getRowsCount(); row++) {
             prefix.merge(page.getRows(row), page.getOrigin());
             if (prefix.isStepFull() && row + 1 < page.getSequencesCount()) {
@@ -164,16 +164,16 @@ public final class ShareTable {
     }
 
     /** @throws KvException.Rejected SHARE_REFUSED */
-    public Share tend(Command command) {
-        return tend(find(command.getTendShare()), command);
+    public Share collectGarbage(Command command) {
+        return collectGarbage(find(command.getTendShare()), command);
     }
 
-    private Share tend(Share share, Command command) {
-        SharedPrefix prefix = open(share, command);
+    private Share collectGarbage(Share share, Command command) {
+        SharedPrefixWriter prefix = open(share, command);
         if (share.hasInheritance()) {
-            new Heir(prefix).showRows();
+            new StandbyShareReplica(prefix).showRows();
         } else {
-            new Tending(batch, prefix).step();
+            new ShareGarbageCollector(batch, prefix).step();
         }
         return put(prefix.share().build());
     }
@@ -189,36 +189,38 @@ public final class ShareTable {
         return switch (request.getChangeCase()) {
             case JOIN -> join(prefix, request.getJoin(), command);
             case LEAVE -> leave(find(prefix), request.getLeave());
-            case EXPEL -> put(PeerChanges.expel(find(prefix), request.getExpel()));
-            case LINKS -> put(PeerChanges.setLinks(find(prefix), request.getLinks()));
-            case ACCEPT_CLOCK -> put(PeerChanges.acceptClock(find(prefix), request.getAcceptClock()));
-            case TERMS -> put(PeerChanges.setTerms(find(prefix), request.getTerms(), command.getProposerWallMillis()));
-            case CHANGE_NOT_SET -> throw Refusals.refused("the request names no change");
+            case EXPEL -> put(ShareConfigChanges.expel(find(prefix), request.getExpel()));
+            case LINKS -> put(ShareConfigChanges.setLinks(find(prefix), request.getLinks()));
+            case ACCEPT_CLOCK -> put(ShareConfigChanges.acceptClock(find(prefix), request.getAcceptClock()));
+            case TERMS ->
+                put(ShareConfigChanges.setTerms(find(prefix), request.getTerms(), command.getProposerWallMillis()));
+            case CHANGE_NOT_SET -> throw ShareErrorMessages.refused("the request names no change");
         };
     }
 
     private Share join(ByteString prefix, Join join, Command command) {
-        JoinRules.requireValid(join);
-        Optional<Share> known = Prefixes.find(shares, prefix);
-        Share before = Proof.checked(known.orElseGet(() -> JoinRules.first(shares, prefix, join)), join);
-        Share.Builder joined = JoinRules.after(before, join).toBuilder();
+        ShareJoinRules.requireValid(join);
+        Optional<Share> known = SharedPrefixLookup.find(shares, prefix);
+        Share before =
+                SiteRollbackDetector.checked(known.orElseGet(() -> ShareJoinRules.first(shares, prefix, join)), join);
+        Share.Builder joined = ShareJoinRules.after(before, join).toBuilder();
         if (known.isEmpty()) {
-            WriteRules.requireNoLeases(new LeaseReader(batch), prefix);
+            SharedWriteValidator.requireNoLeases(new LeaseReader(batch), prefix);
             long nowMicros = TimeUnit.MILLISECONDS.toMicros(command.getProposerWallMillis());
             joined.setJoinedMicros(nowMicros).setClockMicros(nowMicros);
-        } else if (JoinRules.dropsRows(before, join)) {
+        } else if (ShareJoinRules.dropsRows(before, join)) {
             rowsOf(before).clear(batch);
             // Reads within this batch still see the dropped rows, so adopting must wait for the next command.
             return put(withOrigin(joined.build(), command));
         }
         Share share = withOrigin(joined.build(), command);
         // Taking the first step at once makes a small prefix ready before the caller gets its answer.
-        return share.getStage() == Share.Stage.ADOPTING ? tend(share, command) : put(share);
+        return share.getStage() == Share.Stage.ADOPTING ? collectGarbage(share, command) : put(share);
     }
 
     private Share leave(Share share, Leave leave) {
         if (!leave.getForce()) {
-            new Departure(rowsOf(share), share).requireMayLeave();
+            new UnshareSafetyCheck(rowsOf(share), share).requireMayLeave();
         }
         remove(share);
         return Share.getDefaultInstance();
@@ -237,7 +239,7 @@ public final class ShareTable {
 
     /** Makes the check of {@link #dropToFollow}, and changes nothing. */
     public void requireMayFollow(boolean yields) {
-        shares.forEach(share -> new Departure(rowsOf(share), share).requireMayFollow(yields));
+        shares.forEach(share -> new UnshareSafetyCheck(rowsOf(share), share).requireMayFollow(yields));
     }
 
     /** Drops all shared prefixes, which another site continues. The command needs its batch to itself. */
@@ -247,7 +249,7 @@ public final class ShareTable {
 
     /** Keeps the shared prefixes as copies, because this site yields to a standby that continues them. */
     public void handOver() {
-        shares.forEach(share -> put(Heir.yielded(share)));
+        shares.forEach(share -> put(StandbyShareReplica.yielded(share)));
     }
 
     /**
@@ -265,15 +267,15 @@ public final class ShareTable {
                     .filter(known -> known.getSlot() == source.getSlot()
                             || known.getPrefix().equals(source.getPrefix()))
                     .findAny()
-                    .orElseGet(() -> Heir.first(source));
+                    .orElseGet(() -> StandbyShareReplica.first(source));
             if (copy.getOrigin() != source.getOrigin()
                     || copy.getSlot() != source.getSlot()
                     || copy.getSequence() != page.getAfter()) {
                 throw new KvException.Rejected(KvError.SHARE_PAGE_LATE);
             }
-            Heir heir =
-                    new Heir(new SharedPrefix(batch, keys, Heir.at(copy, revision), command.getProposerWallMillis()));
-            put(Heir.at(heir.store(page, answer.getHeader().getRevision()), revision));
+            StandbyShareReplica replica = new StandbyShareReplica(new SharedPrefixWriter(
+                    batch, keys, StandbyShareReplica.at(copy, revision), command.getProposerWallMillis()));
+            put(StandbyShareReplica.at(replica.store(page, answer.getHeader().getRevision()), revision));
         }
     }
 
@@ -285,9 +287,9 @@ public final class ShareTable {
      */
     public void takeOver(long revision, boolean mayLackWrites) {
         for (Share stored : shares) {
-            Share share = Heir.at(stored, revision);
+            Share share = StandbyShareReplica.at(stored, revision);
             if (isWhole(share)) {
-                put(mayLackWrites ? JoinRules.restored(share) : share);
+                put(mayLackWrites ? ShareJoinRules.restored(share) : share);
             } else {
                 remove(share);
             }
@@ -307,36 +309,36 @@ public final class ShareTable {
         for (Share share : ShareRows.records(batch)) {
             if (follows || !isWhole(share)) {
                 new ShareRows(batch, share.getSlot()).clear(batch);
-                batch.delete(Family.META, ShareRows.recordKey(share));
+                batch.delete(ColumnFamily.META, ShareRows.recordKey(share));
             } else {
                 batch.put(
-                        Family.META,
+                        ColumnFamily.META,
                         ShareRows.recordKey(share),
-                        JoinRules.restored(share).toByteArray());
+                        ShareJoinRules.restored(share).toByteArray());
             }
         }
     }
 
     private Share find(ByteString prefix) {
-        return Prefixes.find(shares, prefix).orElseThrow(() -> Refusals.notShared(prefix));
+        return SharedPrefixLookup.find(shares, prefix).orElseThrow(() -> ShareErrorMessages.notShared(prefix));
     }
 
     private ShareRows rowsOf(Share share) {
         return new ShareRows(batch, share.getSlot());
     }
 
-    private SharedPrefix open(Share share, Command command) {
-        return new SharedPrefix(batch, keys, withOrigin(share, command), command.getProposerWallMillis());
+    private SharedPrefixWriter open(Share share, Command command) {
+        return new SharedPrefixWriter(batch, keys, withOrigin(share, command), command.getProposerWallMillis());
     }
 
     private Share withOrigin(Share share, Command command) {
-        return Origins.completed(share, command, level);
+        return OriginIdGenerator.completed(share, command, level);
     }
 
     private Share put(Share share) {
         List<Share> next = without(share);
         next.add(share);
-        next.sort(Comparator.comparing(Share::getPrefix, Prefixes::compare));
+        next.sort(Comparator.comparing(Share::getPrefix, SharedPrefixLookup::compare));
         shares = List.copyOf(next);
         return share;
     }

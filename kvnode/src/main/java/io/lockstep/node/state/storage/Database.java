@@ -31,7 +31,7 @@ import org.rocksdb.WriteOptions;
  * One RocksDB in one directory. It is reference counted, because snapshots may still be in use after another database
  * has replaced it. The last reference closes the native handles, so they never close under a reader.
  */
-public final class Database implements Reader, AutoCloseable {
+public final class Database implements RowReader, AutoCloseable {
     private static final long LARGE_FLUSH_BYTES = 24 << 20;
 
     /** The upper bound for size estimates. The few keys that could sort after it are ignored. */
@@ -44,8 +44,8 @@ public final class Database implements Reader, AutoCloseable {
     private final Path directory;
     private final DatabaseOptions options;
     private final RocksDB rocks;
-    private final Damage damage;
-    /** By ordinal. The apply thread may add that of {@link Family#VALUES}, and any thread reads. */
+    private final CorruptionMarker damage;
+    /** By ordinal. The apply thread may add that of {@link ColumnFamily#VALUES}, and any thread reads. */
     private final List<ColumnFamilyHandle> handles;
 
     /** Keeps a family from being added during a flush, which would leave it out and so contain half a batch. */
@@ -53,24 +53,24 @@ public final class Database implements Reader, AutoCloseable {
 
     private final ReadOptions readOptions = new ReadOptions();
     private final WriteOptions writeOptions = new WriteOptions().setDisableWAL(true);
-    private final ManualMerges merges;
+    private final ManualCompactionRunner merges;
     /**
      * One reference for the opener until {@link #close}, and one for each snapshot and maintenance call, on any thread.
      */
     private final AtomicInteger references = new AtomicInteger(1);
 
-    /** Caches rows of {@link Family#CURRENT}. Only the apply thread changes that family, and it updates the cache. */
-    private final RecentRows recent;
+    /** Caches rows of {@link ColumnFamily#CURRENT}. Only the apply thread changes that family, and it updates the cache. */
+    private final RowCache recent;
 
-    private final DiskWaits diskWaits = new DiskWaits();
+    private final DiskReadDetector diskReads = new DiskReadDetector();
 
-    /** The ranges of {@link Family#CURRENT} that contain only tombstones. */
-    private final DeletedStretches deleted;
+    /** The ranges of {@link ColumnFamily#CURRENT} that contain only tombstones. */
+    private final TombstoneRanges deleted;
 
     /** The size of the largest recent flush; it fades with each smaller one. The flushing threads share the lock. */
     private long recentFlushBytes;
 
-    /** Whether {@link Family#VALUES}, which may be created at any time, is set for large flushes. Under the same lock. */
+    /** Whether {@link ColumnFamily#VALUES}, which may be created at any time, is set for large flushes. Under the same lock. */
     private boolean valuesMoveAtOnce;
 
     /**
@@ -79,20 +79,21 @@ public final class Database implements Reader, AutoCloseable {
      */
     private volatile Runnable afterClose = () -> {};
 
-    private Database(Damage damage, DatabaseOptions options, RocksDB rocks, List<ColumnFamilyHandle> handles) {
+    private Database(
+            CorruptionMarker damage, DatabaseOptions options, RocksDB rocks, List<ColumnFamilyHandle> handles) {
         this.directory = damage.directory();
         this.damage = damage;
         this.options = options;
         this.rocks = rocks;
         this.handles = new CopyOnWriteArrayList<>(handles);
-        this.merges = new ManualMerges(directory.toFile()::getUsableSpace);
-        this.recent = new RecentRows(options.recentBytes());
-        this.deleted = new DeletedStretches(rocks, handle(Family.CURRENT));
+        this.merges = new ManualCompactionRunner(directory.toFile()::getUsableSpace);
+        this.recent = new RowCache(options.recentBytes());
+        this.deleted = new TombstoneRanges(rocks, handle(ColumnFamily.CURRENT));
     }
 
     public static void loadLibrary() {
         RocksDB.loadLibrary();
-        UnpackedLibrary.remove();
+        NativeLibraryCleanup.remove();
     }
 
     /**
@@ -113,8 +114,8 @@ public final class Database implements Reader, AutoCloseable {
     }
 
     public static Database open(Path directory, StorageMemory memory) {
-        SortedRows.removeLeftovers(directory);
-        Damage damage = new Damage(directory);
+        SstIngestWriter.removeLeftovers(directory);
+        CorruptionMarker damage = new CorruptionMarker(directory);
         DatabaseOptions options = new DatabaseOptions(memory);
         List<ColumnFamilyHandle> handles = new ArrayList<>();
         try {
@@ -131,17 +132,17 @@ public final class Database implements Reader, AutoCloseable {
         return directory;
     }
 
-    public Damage damage() {
+    public CorruptionMarker damage() {
         return damage;
     }
 
-    /** Returns whether the family exists. Only {@link Family#VALUES} may not. */
-    public boolean has(Family family) {
+    /** Returns whether the family exists. Only {@link ColumnFamily#VALUES} may not. */
+    public boolean has(ColumnFamily family) {
         return family.ordinal() < handles.size();
     }
 
     /** Returns the handle for a write, which creates the family if necessary. */
-    ColumnFamilyHandle handleToWrite(Family family) throws RocksDBException {
+    ColumnFamilyHandle handleToWrite(ColumnFamily family) throws RocksDBException {
         if (!has(family)) {
             synchronized (flushing) {
                 handles.add(rocks.createColumnFamily(options.of(family)));
@@ -150,54 +151,54 @@ public final class Database implements Reader, AutoCloseable {
         return handle(family);
     }
 
-    ColumnFamilyHandle handle(Family family) {
+    ColumnFamilyHandle handle(ColumnFamily family) {
         return handles.get(family.ordinal());
     }
 
     @Override
-    public byte @Nullable [] get(Family family, byte[] key) {
+    public byte @Nullable [] get(ColumnFamily family, byte[] key) {
         return read(family, key, readOptions);
     }
 
     /**
-     * @param asOfWrite the value of {@link RecentRows#writes} when the snapshot was taken
+     * @param asOfWrite the value of {@link RowCache#writes} when the snapshot was taken
      */
-    byte @Nullable [] get(Family family, byte[] key, ReadOptions snapshot, long asOfWrite) {
-        return family == Family.CURRENT
+    byte @Nullable [] get(ColumnFamily family, byte[] key, ReadOptions snapshot, long asOfWrite) {
+        return family == ColumnFamily.CURRENT
                 ? recent.get(key, asOfWrite, wanted -> read(family, wanted, snapshot))
                 : read(family, key, snapshot);
     }
 
-    /** Reads a row of {@link Family#CURRENT} through the row cache. No write may run meanwhile. */
+    /** Reads a row of {@link ColumnFamily#CURRENT} through the row cache. No write may run meanwhile. */
     byte @Nullable [] current(byte[] key) {
-        diskWaits.looked();
+        diskReads.looked();
         return recent.get(key, recent.writes(), wanted -> {
             long beginNanos = System.nanoTime();
-            byte[] row = get(Family.CURRENT, wanted);
-            diskWaits.read(System.nanoTime() - beginNanos);
+            byte[] row = get(ColumnFamily.CURRENT, wanted);
+            diskReads.read(System.nanoTime() - beginNanos);
             return row;
         });
     }
 
     /** Returns whether many of the rows that writes have read lately came from the disk. */
     public boolean waitsForDisk() {
-        return diskWaits.areUsual();
+        return diskReads.areFrequent();
     }
 
     /** Returns the row cache, which the apply thread must update after each write. */
-    RecentRows recent() {
+    RowCache recent() {
         return recent;
     }
 
     /** Returns the index of key ranges that hold only tombstones. The apply thread must update it with each write. */
-    DeletedStretches deleted() {
+    TombstoneRanges deleted() {
         return deleted;
     }
 
-    private byte @Nullable [] read(Family family, byte[] key, ReadOptions how) {
+    private byte @Nullable [] read(ColumnFamily family, byte[] key, ReadOptions how) {
         try {
             byte[] value = has(family) ? rocks.get(handle(family), how, key) : null;
-            if (value == null && family == Family.VALUES) {
+            if (value == null && family == ColumnFamily.VALUES) {
                 throw LargeValues.missing(key);
             }
             return value;
@@ -207,7 +208,7 @@ public final class Database implements Reader, AutoCloseable {
     }
 
     @Override
-    public Cursor cursor(Family family, byte[] from, byte @Nullable [] to) {
+    public Cursor cursor(ColumnFamily family, byte[] from, byte @Nullable [] to) {
         return cursor(family, from, to, ReadOptions::new, recent.writes());
     }
 
@@ -215,21 +216,21 @@ public final class Database implements Reader, AutoCloseable {
      * Opens a cursor that jumps over key ranges that hold only tombstones.
      *
      * @param how creates the options for each part of the scan; the cursor closes them
-     * @param asOfWrite the value of {@link RecentRows#writes} when the snapshot was taken
+     * @param asOfWrite the value of {@link RowCache#writes} when the snapshot was taken
      */
-    Cursor cursor(Family family, byte[] from, byte @Nullable [] to, Supplier<ReadOptions> how, long asOfWrite) {
-        DetourCursor.Opener opener = (begin, end) -> straight(family, begin, end, how.get());
-        return family == Family.CURRENT && deleted.next(from, asOfWrite) != null
-                ? new DetourCursor(deleted, asOfWrite, from, to, opener)
+    Cursor cursor(ColumnFamily family, byte[] from, byte @Nullable [] to, Supplier<ReadOptions> how, long asOfWrite) {
+        TombstoneSkippingCursor.Opener opener = (begin, end) -> straight(family, begin, end, how.get());
+        return family == ColumnFamily.CURRENT && deleted.next(from, asOfWrite) != null
+                ? new TombstoneSkippingCursor(deleted, asOfWrite, from, to, opener)
                 : opener.open(from, to);
     }
 
     /** Opens a cursor for a long scan. It does not fill the block cache, so the blocks of other readers stay cached. */
-    public Cursor longWalk(Family family, byte[] from, byte @Nullable [] to) {
+    public Cursor longScan(ColumnFamily family, byte[] from, byte @Nullable [] to) {
         return cursor(family, from, to, () -> new ReadOptions().setFillCache(false), recent.writes());
     }
 
-    private Cursor straight(Family family, byte[] from, byte @Nullable [] to, ReadOptions how) {
+    private Cursor straight(ColumnFamily family, byte[] from, byte @Nullable [] to, ReadOptions how) {
         Slice upperBound = to == null ? null : new Slice(to);
         if (upperBound != null) {
             how.setIterateUpperBound(upperBound);
@@ -237,12 +238,12 @@ public final class Database implements Reader, AutoCloseable {
         return new RocksCursor(rocks.newIterator(handle(family), how), how, upperBound, damage).startAt(from);
     }
 
-    public Mutations newMutations() {
-        return new Mutations(this, 0);
+    public MutationBatch newMutations() {
+        return new MutationBatch(this, 0);
     }
 
     /** Writes the rows atomically. They are visible on return, and become durable together with a later flush. */
-    public void write(Mutations mutations) {
+    public void write(MutationBatch mutations) {
         try {
             rocks.write(writeOptions, mutations.batch());
         } catch (RocksDBException e) {
@@ -251,11 +252,11 @@ public final class Database implements Reader, AutoCloseable {
     }
 
     /** Returns the options for writing a family's SST files. The caller closes them. */
-    Options tableOptions(Family family) {
+    Options tableOptions(ColumnFamily family) {
         return options.ofTables(family);
     }
 
-    void ingest(Family family, List<Path> tables, IngestExternalFileOptions how) throws RocksDBException {
+    void ingest(ColumnFamily family, List<Path> tables, IngestExternalFileOptions how) throws RocksDBException {
         rocks.ingestExternalFile(
                 handle(family), tables.stream().map(Path::toString).toList(), how);
     }
@@ -289,12 +290,13 @@ public final class Database implements Reader, AutoCloseable {
         boolean wereLarge = recentFlushBytes >= LARGE_FLUSH_BYTES;
         recentFlushBytes = Math.max(bytes, recentFlushBytes / 10 * 9);
         if (wereLarge != (recentFlushBytes >= LARGE_FLUSH_BYTES)) {
-            withReference(() -> rocks.setOptions(handle(Family.CURRENT), DatabaseOptions.mergesOfCurrent(!wereLarge)));
-        }
-        if (has(Family.VALUES) && valuesMoveAtOnce != (recentFlushBytes >= LARGE_FLUSH_BYTES)) {
-            valuesMoveAtOnce = !valuesMoveAtOnce;
             withReference(
-                    () -> rocks.setOptions(handle(Family.VALUES), DatabaseOptions.mergesOfValues(valuesMoveAtOnce)));
+                    () -> rocks.setOptions(handle(ColumnFamily.CURRENT), DatabaseOptions.mergesOfCurrent(!wereLarge)));
+        }
+        if (has(ColumnFamily.VALUES) && valuesMoveAtOnce != (recentFlushBytes >= LARGE_FLUSH_BYTES)) {
+            valuesMoveAtOnce = !valuesMoveAtOnce;
+            withReference(() ->
+                    rocks.setOptions(handle(ColumnFamily.VALUES), DatabaseOptions.mergesOfValues(valuesMoveAtOnce)));
         }
     }
 
@@ -322,7 +324,7 @@ public final class Database implements Reader, AutoCloseable {
      * Merges the tables of a family to free the space of deleted rows, while reads and writes continue. Blocks until it
      * is done or {@link #cancelCompaction} is called.
      */
-    public void merge(Family family) {
+    public void merge(ColumnFamily family) {
         merge(List.of(handle(family)), BottommostLevelCompaction.kForceOptimized);
     }
 
@@ -331,7 +333,7 @@ public final class Database implements Reader, AutoCloseable {
      *
      * @return false if the disk has too little free space
      */
-    public boolean pushDown(Family family) {
+    public boolean pushDown(ColumnFamily family) {
         return merge(List.of(handle(family)), BottommostLevelCompaction.kSkip);
     }
 
@@ -345,7 +347,7 @@ public final class Database implements Reader, AutoCloseable {
         return hadSpace[0];
     }
 
-    /** Joins {@link SmallTables}. Blocks until it is done, or until the join during {@link #cancelCompaction} ends. */
+    /** Joins {@link SmallSstCompactionPicker}. Blocks until it is done, or until the join during {@link #cancelCompaction} ends. */
     public void joinSmallTables() {
         forEachFamily(tables -> tables.joinSmall(merges::mayWrite));
     }
@@ -357,7 +359,7 @@ public final class Database implements Reader, AutoCloseable {
         return count[0];
     }
 
-    /** See {@link FamilyTables#writtenBytes}. */
+    /** See {@link ColumnFamilySstFiles#writtenBytes}. */
     public long writtenBytes() {
         long[] bytes = new long[1];
         forEachFamily(tables -> bytes[0] += tables.writtenBytes());
@@ -365,12 +367,12 @@ public final class Database implements Reader, AutoCloseable {
     }
 
     private interface FamilyCall {
-        void run(FamilyTables tables) throws RocksDBException;
+        void run(ColumnFamilySstFiles tables) throws RocksDBException;
     }
 
     private void forEachFamily(FamilyCall call) {
         for (ColumnFamilyHandle family : handles) {
-            withReference(() -> call.run(new FamilyTables(rocks, family)));
+            withReference(() -> call.run(new ColumnFamilySstFiles(rocks, family)));
         }
     }
 
@@ -380,7 +382,7 @@ public final class Database implements Reader, AutoCloseable {
     }
 
     /** Estimates the size of the rows in {@code [from, to)}. A null {@code to} means no upper bound. */
-    public long approximateBytes(Family family, byte[] from, byte @Nullable [] to) {
+    public long approximateBytes(ColumnFamily family, byte[] from, byte @Nullable [] to) {
         long[] bytes = new long[1];
         byte[] end = to == null ? LAST_KEY : to;
         withReference(() -> {
@@ -397,7 +399,7 @@ public final class Database implements Reader, AutoCloseable {
     }
 
     /** Returns the size of a family's tables and memtables, with the deleted rows that they still have. */
-    public long bytes(Family family) {
+    public long bytes(ColumnFamily family) {
         long[] bytes = new long[1];
         withReference(() -> bytes[0] = rocks.getLongProperty(handle(family), "rocksdb.live-sst-files-size")
                 + rocks.getLongProperty(handle(family), "rocksdb.cur-size-all-mem-tables"));

@@ -109,7 +109,7 @@ final class DatabaseOptions implements AutoCloseable {
                 .setMaxLogFileSize(4 << 20)
                 .setStatsDumpPeriodSec(0)
                 .setBytesPerSync(1 << 20));
-        for (Family family : Family.values()) {
+        for (ColumnFamily family : ColumnFamily.values()) {
             families.add(new ColumnFamilyDescriptor(family.diskName(), familyOptions(family, memory)));
         }
     }
@@ -136,7 +136,7 @@ final class DatabaseOptions implements AutoCloseable {
                 .setMaxManifestFileSize(MANIFEST_BYTES);
     }
 
-    private ColumnFamilyOptions familyOptions(Family family, StorageMemory memory) {
+    private ColumnFamilyOptions familyOptions(ColumnFamily family, StorageMemory memory) {
         BlockBasedTableConfig table = new BlockBasedTableConfig()
                 .setBlockCache(memory.cache())
                 .setBlockSize(BLOCK_BYTES)
@@ -144,7 +144,7 @@ final class DatabaseOptions implements AutoCloseable {
                 .setPinL0FilterAndIndexBlocksInCache(true)
                 .setFormatVersion(5);
         // A filter would save nothing in history, which is written in order: few tables can have a key.
-        if (family != Family.HISTORY) {
+        if (family != ColumnFamily.HISTORY) {
             table.setFilterPolicy(own(new BloomFilter(BLOOM_BITS_PER_KEY, false)));
         }
         // Only RocksDB's class Options has a setter for table property collectors. ColumnFamilyOptions that are copied
@@ -153,7 +153,7 @@ final class DatabaseOptions implements AutoCloseable {
                 Options options = new Options(dbOptions, given)) {
             // Landmarks and values get no deletion collector. Compacting history deletes rows all over those families,
             // so the collector would make RocksDB rewrite them after each flush.
-            if (family != Family.LANDMARKS && family != Family.VALUES) {
+            if (family != ColumnFamily.LANDMARKS && family != ColumnFamily.VALUES) {
                 options.setTablePropertiesCollectorFactory(List.of(own(deletionCollector(family))));
             }
             ColumnFamilyOptions how = own(new ColumnFamilyOptions(options)
@@ -167,7 +167,7 @@ final class DatabaseOptions implements AutoCloseable {
                     // By default, a table that is 30 days old is merged with all that it overlaps, however small it is.
                     .setTtl(0)
                     .setLevelCompactionDynamicLevelBytes(true));
-            if (family == Family.CURRENT) {
+            if (family == ColumnFamily.CURRENT) {
                 how.setLevel0FileNumCompactionTrigger(FLUSHES_A_MERGE_OF_CURRENT)
                         .setMemtablePrefixBloomSizeRatio(MEMTABLE_FILTER_SHARE)
                         .setMemtableWholeKeyFiltering(true)
@@ -182,8 +182,8 @@ final class DatabaseOptions implements AutoCloseable {
      * Each put of a shared key deletes one row of an index, and those rows are neighbours. So a table of the metadata is
      * compacted early only if half of all its rows are deletions.
      */
-    private static TablePropertiesCollectorFactory deletionCollector(Family family) {
-        return family == Family.META
+    private static TablePropertiesCollectorFactory deletionCollector(ColumnFamily family) {
+        return family == ColumnFamily.META
                 ? TablePropertiesCollectorFactory.NewCompactOnDeletionCollectorFactory(0, 0, 0.5)
                 : TablePropertiesCollectorFactory.NewCompactOnDeletionCollectorFactory(
                         DELETION_WINDOW_ROWS, DELETION_TRIGGER_ROWS, 0);
@@ -208,12 +208,12 @@ final class DatabaseOptions implements AutoCloseable {
                 .build();
     }
 
-    private static boolean isHistory(Family family) {
-        return family == Family.HISTORY || family == Family.LANDMARKS || family == Family.VALUES;
+    private static boolean isHistory(ColumnFamily family) {
+        return family == ColumnFamily.HISTORY || family == ColumnFamily.LANDMARKS || family == ColumnFamily.VALUES;
     }
 
     /** Sets the options for which RocksDB's Java API has no setter. An unknown name gives null. */
-    private static ColumnFamilyOptions namedOptions(Family family) {
+    private static ColumnFamilyOptions namedOptions(ColumnFamily family) {
         Properties named = new Properties();
         named.setProperty("uncache_aggressiveness", UNCACHE_EFFORT);
         if (isHistory(family)) {
@@ -230,7 +230,7 @@ final class DatabaseOptions implements AutoCloseable {
     }
 
     /** Returns the options for SST files that are written outside the database. The caller closes them. */
-    Options ofTables(Family family) {
+    Options ofTables(ColumnFamily family) {
         return new Options(dbOptions, of(family).getOptions());
     }
 
@@ -242,7 +242,7 @@ final class DatabaseOptions implements AutoCloseable {
         return dbOptions;
     }
 
-    ColumnFamilyDescriptor of(Family family) {
+    ColumnFamilyDescriptor of(ColumnFamily family) {
         return families.get(family.ordinal());
     }
 
@@ -250,8 +250,8 @@ final class DatabaseOptions implements AutoCloseable {
     List<ColumnFamilyDescriptor> familiesIn(Path directory) throws RocksDBException {
         try (Options listing = new Options()) {
             boolean hasValues = RocksDB.listColumnFamilies(listing, directory.toString()).stream()
-                    .anyMatch(name -> Arrays.equals(name, Family.VALUES.diskName()));
-            return hasValues ? families : families.subList(0, Family.VALUES.ordinal());
+                    .anyMatch(name -> Arrays.equals(name, ColumnFamily.VALUES.diskName()));
+            return hasValues ? families : families.subList(0, ColumnFamily.VALUES.ordinal());
         }
     }
 

@@ -12,7 +12,7 @@ import org.rocksdb.Status;
  * <p><b>Problem.</b> A version is rewritten by each merge of the current versions, and copied to history when it is
  * replaced. For a large value, that is most of the cost of a put.
  *
- * <p><b>Rule.</b> The whole version goes to {@link Family#VALUES}, under an address that rises with the revision. Where
+ * <p><b>Rule.</b> The whole version goes to {@link ColumnFamily#VALUES}, under an address that rises with the revision. Where
  * the version would be, there is a <i>stub</i>: a zero byte, the version's size, the address, and the version without
  * its value. So whoever needs no value reads only the stub.
  *
@@ -45,7 +45,7 @@ public final class LargeValues {
      * @param rest the version without its value
      */
     public static byte[] store(ApplyBatch batch, byte[] address, byte[] encoded, byte[] rest) {
-        batch.put(Family.VALUES, address, encoded);
+        batch.put(ColumnFamily.VALUES, address, encoded);
         return ByteBuffer.allocate(HEAD_BYTES + rest.length)
                 .put((byte) 0)
                 .putInt(encoded.length)
@@ -69,8 +69,8 @@ public final class LargeValues {
     }
 
     /** Returns the serialised version of a row. The reader must be the one that the row came from. */
-    public static byte[] whole(Reader reader, byte[] row) {
-        return isStub(row) ? Objects.requireNonNull(reader.get(Family.VALUES, addressIn(row))) : row;
+    public static byte[] whole(RowReader reader, byte[] row) {
+        return isStub(row) ? Objects.requireNonNull(reader.get(ColumnFamily.VALUES, addressIn(row))) : row;
     }
 
     /** Only stubs have addresses. So a database that lacks the row at one is damaged, as if a checksum had failed. */

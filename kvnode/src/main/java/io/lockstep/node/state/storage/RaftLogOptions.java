@@ -16,7 +16,7 @@ import org.rocksdb.WALRecoveryMode;
  *
  * <p>RocksDB's default recovery (point in time) silently drops all synced records after a damaged one, which loses
  * acknowledged writes. These options tolerate only a record that is cut off by the end of the file. The manifest also
- * tracks the WAL files, so a missing or shortened one is an error. {@link RaftLogTail} repairs other effects of a power
+ * tracks the WAL files, so a missing or shortened one is an error. {@link TornWalTailRepair} repairs other effects of a power
  * cut on the last record before the log is opened.
  */
 public final class RaftLogOptions {

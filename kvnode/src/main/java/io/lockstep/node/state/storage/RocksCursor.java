@@ -13,9 +13,9 @@ final class RocksCursor implements Cursor {
     private final ReadOptions readOptions;
     private final @Nullable Slice upperBound;
     private final RocksIterator iterator;
-    private final Damage damage;
+    private final CorruptionMarker damage;
 
-    RocksCursor(RocksIterator iterator, ReadOptions readOptions, @Nullable Slice upperBound, Damage damage) {
+    RocksCursor(RocksIterator iterator, ReadOptions readOptions, @Nullable Slice upperBound, CorruptionMarker damage) {
         this.iterator = iterator;
         this.readOptions = readOptions;
         this.upperBound = upperBound;
@@ -63,20 +63,20 @@ final class RocksCursor implements Cursor {
     @Override
     public void next() {
         iterator.next();
-        requireSound();
+        checkStatus();
     }
 
     @Override
     public void seek(byte[] key) {
         iterator.seek(key);
-        requireSound();
+        checkStatus();
     }
 
     /**
      * Checks the iterator's status. On a damaged block an iterator just becomes invalid, which would silently lose
      * rows.
      */
-    private void requireSound() {
+    private void checkStatus() {
         if (iterator.isValid()) {
             return;
         }
@@ -84,7 +84,7 @@ final class RocksCursor implements Cursor {
             iterator.status();
         } catch (RocksDBException e) {
             if (e.getStatus() != null && e.getStatus().getCode() == Status.Code.Incomplete) {
-                throw new WalkTooLongException();
+                throw new ScanTooSlowException();
             }
             throw damage.failure("cannot read the state database", e);
         }

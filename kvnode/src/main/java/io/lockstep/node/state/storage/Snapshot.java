@@ -5,9 +5,9 @@ import org.rocksdb.ReadOptions;
 import org.rocksdb.ReadTier;
 
 /** The database at one moment. Any thread may read it. Its owner closes it once, after the last read. */
-public final class Snapshot implements Reader, AutoCloseable {
+public final class Snapshot implements RowReader, AutoCloseable {
     /** The most tombstones that a cursor with a deadline skips, which takes less than half a millisecond. */
-    private static final long HURRIED_DELETIONS = 4096;
+    private static final long MAX_SKIPPED_TOMBSTONES = 4096;
 
     private final Database database;
     private final org.rocksdb.Snapshot snapshot;
@@ -24,35 +24,35 @@ public final class Snapshot implements Reader, AutoCloseable {
     }
 
     @Override
-    public byte @Nullable [] get(Family family, byte[] key) {
+    public byte @Nullable [] get(ColumnFamily family, byte[] key) {
         return database.get(family, key, pointOptions, asOfWrite);
     }
 
     @Override
-    public Cursor cursor(Family family, byte[] from, byte @Nullable [] to) {
+    public Cursor cursor(ColumnFamily family, byte[] from, byte @Nullable [] to) {
         return database.cursor(family, from, to, () -> new ReadOptions().setSnapshot(snapshot), asOfWrite);
     }
 
-    /** Returns a reader for threads that must not block. A slow scan throws {@link WalkTooLongException}. */
-    public Reader hurried() {
-        return new Reader() {
+    /** Returns a reader for threads that must not block. A slow scan throws {@link ScanTooSlowException}. */
+    public RowReader withDeadline() {
+        return new RowReader() {
             @Override
-            public byte @Nullable [] get(Family family, byte[] key) {
+            public byte @Nullable [] get(ColumnFamily family, byte[] key) {
                 return Snapshot.this.get(family, key);
             }
 
             @Override
-            public Cursor cursor(Family family, byte[] from, byte @Nullable [] to) {
+            public Cursor cursor(ColumnFamily family, byte[] from, byte @Nullable [] to) {
                 long startNanos = System.nanoTime();
                 Cursor walk = database.cursor(family, from, to, this::options, asOfWrite);
-                return new HurriedCursor(walk, System::nanoTime, startNanos);
+                return new DeadlineCursor(walk, System::nanoTime, startNanos);
             }
 
             private ReadOptions options() {
                 return new ReadOptions()
                         .setSnapshot(snapshot)
                         .setReadTier(ReadTier.BLOCK_CACHE_TIER)
-                        .setMaxSkippableInternalKeys(HURRIED_DELETIONS);
+                        .setMaxSkippableInternalKeys(MAX_SKIPPED_TOMBSTONES);
             }
         };
     }
@@ -60,15 +60,15 @@ public final class Snapshot implements Reader, AutoCloseable {
     /**
      * Returns a reader for long scans. It does not fill the block cache, so the blocks of other readers stay cached.
      */
-    public Reader uncached() {
-        return new Reader() {
+    public RowReader uncached() {
+        return new RowReader() {
             @Override
-            public byte @Nullable [] get(Family family, byte[] key) {
+            public byte @Nullable [] get(ColumnFamily family, byte[] key) {
                 return Snapshot.this.get(family, key);
             }
 
             @Override
-            public Cursor cursor(Family family, byte[] from, byte @Nullable [] to) {
+            public Cursor cursor(ColumnFamily family, byte[] from, byte @Nullable [] to) {
                 return database.cursor(
                         family,
                         from,

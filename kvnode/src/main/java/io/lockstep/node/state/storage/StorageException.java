@@ -12,6 +12,7 @@ public final class StorageException extends RuntimeException {
 
     /** Whether a file does not hold what was written to it. */
     public boolean isDamage() {
-        return getCause() instanceof Tables.Damaged || (getCause() instanceof RocksDBException e && Tables.isDamage(e));
+        return getCause() instanceof SstVerifier.Damaged
+                || (getCause() instanceof RocksDBException e && SstVerifier.isDamage(e));
     }
 }

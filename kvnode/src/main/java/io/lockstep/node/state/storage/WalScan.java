@@ -31,9 +31,9 @@ final class WalScan {
      *
      * @param wholeBytes the offset up to which all writes are intact
      * @param bytes the length of the file; more than {@code wholeBytes} if a write is damaged or truncated
-     * @param goesOnAfterDamage whether a later write follows the damaged one
+     * @param continuesAfterDamage whether a later write follows the damaged one
      */
-    record Outcome(long wholeBytes, long bytes, boolean goesOnAfterDamage) {
+    record Outcome(long wholeBytes, long bytes, boolean continuesAfterDamage) {
         boolean isWhole() {
             return wholeBytes == bytes;
         }

@@ -6,12 +6,12 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.google.protobuf.ByteString;
 import io.lockstep.api.PutRequest;
 import io.lockstep.node.FuzzFolder;
-import io.lockstep.node.archive.Name;
-import io.lockstep.node.archive.Run;
-import io.lockstep.node.archive.plan.Moment;
+import io.lockstep.node.archive.LeaderRun;
+import io.lockstep.node.archive.ObjectName;
+import io.lockstep.node.archive.plan.RestoreTarget;
 import io.lockstep.node.archive.store.DamagedObjectException;
-import io.lockstep.node.archive.store.Vault;
-import io.lockstep.node.datadir.backup.ReadListener;
+import io.lockstep.node.archive.store.EncryptingStore;
+import io.lockstep.node.datadir.backup.ReadProgressListener;
 import io.lockstep.proto.archive.ArchivedEntry;
 import io.lockstep.proto.archive.LogSegment;
 import io.lockstep.proto.log.Command;
@@ -27,7 +27,8 @@ import org.junit.jupiter.api.Test;
 
 /** Any bytes, as a name, as an object or as the content of a segment, are refused in one line or read. */
 public final class ArchiveFuzzTest {
-    private static final Name NAME = new Name(Run.first(1, 0, 1, 1), 1, 1, 1, 0, Name.Kind.SEGMENT);
+    private static final ObjectName NAME =
+            new ObjectName(LeaderRun.first(1, 0, 1, 1), 1, 1, 1, 0, ObjectName.Kind.SEGMENT);
 
     public static List<byte[]> samples() {
         CommandBatch batch = CommandBatch.newBuilder()
@@ -51,20 +52,22 @@ public final class ArchiveFuzzTest {
     /** Returns -1 if the segment is refused. */
     private static int requestsIn(byte[] input) throws IOException {
         String text = new String(input, StandardCharsets.UTF_8);
-        var unused = List.of(Run.parseChain(text), Name.parse(NAME.run(), text.substring(text.lastIndexOf('/') + 1)));
+        var unused = List.of(
+                LeaderRun.parseChain(text), ObjectName.parse(NAME.run(), text.substring(text.lastIndexOf('/') + 1)));
         try (FuzzFolder folder = new FuzzFolder();
-                Vault vault = Vault.open(folder.path().toString(), Optional.empty(), false)) {
+                EncryptingStore archiveStore =
+                        EncryptingStore.open(folder.path().toString(), Optional.empty(), false)) {
             Files.write(folder.path().resolve("raw"), input);
-            assertThatThrownBy(() -> vault.get("raw")).isInstanceOf(DamagedObjectException.class);
-            vault.put(vault.seal(NAME.toString(), ByteString.copyFrom(input)));
-            List<Request> requests = new ArrayList<>();
+            assertThatThrownBy(() -> archiveStore.get("raw")).isInstanceOf(DamagedObjectException.class);
+            archiveStore.put(archiveStore.seal(NAME.toString(), ByteString.copyFrom(input)));
+            List<AuditRecord> requests = new ArrayList<>();
             try {
-                Archive archive = Archive.in(vault);
+                ArchiveReader archive = ArchiveReader.in(archiveStore);
                 AuditTrail.read(
                         archive,
-                        archive.planner().excerpts(Moment.time(0), Moment.LATEST, note -> {}),
+                        archive.planner().excerpts(RestoreTarget.time(0), RestoreTarget.LATEST, note -> {}),
                         requests::add,
-                        ReadListener.NONE);
+                        ReadProgressListener.NONE);
                 return requests.size();
             } catch (IOException refused) {
                 return -1;

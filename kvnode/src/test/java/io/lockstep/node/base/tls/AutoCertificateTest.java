@@ -2,7 +2,7 @@ package io.lockstep.node.base.tls;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.lockstep.proto.pem.CertifiedKey;
+import io.lockstep.proto.pem.KeyAndCertificateChain;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -24,7 +24,9 @@ class AutoCertificateTest {
     private X509Certificate at(Instant now) throws IOException {
         AutoCertificate auto = new AutoCertificate(folder);
         auto.ensure(List.of("db.example", "10.0.0.1", "::1"), YEAR, now);
-        return CertifiedKey.read(auto.certificate(), auto.key()).chain().get(0);
+        return KeyAndCertificateChain.read(auto.certificate(), auto.key())
+                .chain()
+                .get(0);
     }
 
     @Test

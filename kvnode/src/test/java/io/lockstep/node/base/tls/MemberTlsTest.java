@@ -43,8 +43,9 @@ class MemberTlsTest {
 
     /** Empty: both sides accept. */
     private static String refusal(MemberTls caller, MemberTls callee) throws Exception {
-        SslHandler server = PortTls.ofMembers(callee).server().newHandler(ByteBufAllocator.DEFAULT);
-        SslHandler client = PortTls.ofMembers(caller).client().newHandler(ByteBufAllocator.DEFAULT, "localhost", 1);
+        SslHandler server = PortTlsContexts.ofMembers(callee).server().newHandler(ByteBufAllocator.DEFAULT);
+        SslHandler client =
+                PortTlsContexts.ofMembers(caller).client().newHandler(ByteBufAllocator.DEFAULT, "localhost", 1);
         server.setHandshakeTimeoutMillis(0);
         client.setHandshakeTimeoutMillis(0);
         EmbeddedChannel listening = new EmbeddedChannel(server);

@@ -12,12 +12,12 @@ import org.junit.jupiter.api.Test;
 
 class MemberTrustTest {
     private TestCa ca;
-    private PortTrust trust;
+    private PortTrustManager trust;
 
     @BeforeEach
     void trustCa() throws Exception {
         ca = new TestCa("ca");
-        trust = new PortTrust(List.of(ca.certificate()), PortTrust::requireServer);
+        trust = new PortTrustManager(List.of(ca.certificate()), PortTrustManager::requireServer);
     }
 
     private void connect(X509Certificate... chain) throws CertificateException {

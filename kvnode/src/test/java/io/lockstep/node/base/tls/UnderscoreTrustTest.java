@@ -21,7 +21,7 @@ class UnderscoreTrustTest {
     }
 
     private static void connect(TestCa trusted, TestCa.Issued shown) throws Exception {
-        new PortTrust(List.of(trusted.certificate()), chain -> {})
+        new PortTrustManager(List.of(trusted.certificate()), chain -> {})
                 .checkServerTrusted(
                         new X509Certificate[] {shown.certificate()},
                         "UNKNOWN",

@@ -36,15 +36,17 @@ class PeerPortWarningTest {
     @Test
     void openPeerPort_thatOthersReach_isToldLoudlyAndOnce() {
         // Any address of this machine that is not the loopback; the name is not asked for more than that.
-        assertThat(PortWarnings.openPeerPort(listeningOn("192.0.2.1", 2380)))
+        assertThat(PortSecurityWarnings.openPeerPort(listeningOn("192.0.2.1", 2380)))
                 .hasValueSatisfying(
                         line -> assertThat(line).contains("IS OPEN", "192.0.2.1:2380", "--peer-cert-file", "kv certs"));
     }
 
     @Test
     void openPeerPort_onTheLoopbackAlone_isNothingToTell() {
-        assertThat(PortWarnings.openPeerPort(listeningOn("127.0.0.1", 2380))).isEmpty();
-        assertThat(PortWarnings.openPeerPort(listeningOn("localhost", 2380))).isEmpty();
+        assertThat(PortSecurityWarnings.openPeerPort(listeningOn("127.0.0.1", 2380)))
+                .isEmpty();
+        assertThat(PortSecurityWarnings.openPeerPort(listeningOn("localhost", 2380)))
+                .isEmpty();
     }
 
     private TlsFiles files(String port, TestCa ca) throws Exception {
@@ -67,10 +69,10 @@ class PeerPortWarningTest {
     @Test
     void oneAuthorityForBothPorts_isToldByName() throws Exception {
         TestCa everybody = new TestCa("everybody");
-        assertThat(PortWarnings.sharedAuthority(trusting(everybody, everybody)))
+        assertThat(PortSecurityWarnings.sharedAuthority(trusting(everybody, everybody)))
                 .hasValueSatisfying(
                         line -> assertThat(line).contains("same CA, \"CN=everybody\"", "treated as a member"));
-        assertThat(PortWarnings.sharedAuthority(trusting(everybody, new TestCa("members"))))
+        assertThat(PortSecurityWarnings.sharedAuthority(trusting(everybody, new TestCa("members"))))
                 .isEmpty();
     }
 
@@ -92,7 +94,7 @@ class PeerPortWarningTest {
     }
 
     private NodeConfig onAllAddresses() throws IOException {
-        int[] ports = {SparePorts.take(), SparePorts.take()};
+        int[] ports = {TestPortAllocator.take(), TestPortAllocator.take()};
         Holder holder = new Holder();
         var unused = new CommandLine(holder)
                 .parseArgs(

@@ -9,7 +9,7 @@ import io.lockstep.api.KVGrpc;
 import io.lockstep.node.NamedNodes;
 import io.lockstep.node.base.tls.TestCa;
 import io.lockstep.node.base.tls.TestClient;
-import io.lockstep.node.base.version.ApiLevel;
+import io.lockstep.node.base.version.EtcdApiVersion;
 import io.lockstep.node.base.version.Version;
 import io.lockstep.node.config.NodeConfig;
 import io.lockstep.node.datadir.identity.NodeIdentity;
@@ -309,7 +309,7 @@ class InPlaceOfEtcdTest {
     void version_isPrintedEvenIfASettingIsWrong() {
         assertThat(version(Map.of("ETCD_CONFIG_FILE", folder.resolve("none").toString()), "--version"))
                 .startsWith("Lockstep Version: " + Version.TEXT);
-        assertThat(version(AS_ETCD, "-version")).startsWith("etcd Version: " + ApiLevel.SERVER_VERSION);
+        assertThat(version(AS_ETCD, "-version")).startsWith("etcd Version: " + EtcdApiVersion.SERVER_VERSION);
     }
 
     private static String version(Map<String, String> environment, String flag) {

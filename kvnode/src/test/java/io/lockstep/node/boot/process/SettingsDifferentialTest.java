@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.lockstep.node.KvNode;
 import io.lockstep.node.NodeStartException;
-import io.lockstep.node.boot.ports.SparePorts;
+import io.lockstep.node.boot.ports.TestPortAllocator;
 import io.lockstep.node.config.ConfigException;
 import io.lockstep.node.config.NodeConfig;
 import io.lockstep.proto.file.DurableFiles;
@@ -46,7 +46,7 @@ import picocli.CommandLine;
 @Tag("soak")
 final class SettingsDifferentialTest {
     private static final int ETCDS_AT_ONCE = 4;
-    private static final Duration ETCD_PATIENCE = Duration.ofSeconds(8);
+    private static final Duration ETCD_TIMEOUT = Duration.ofSeconds(8);
     private static final HttpClient HTTP =
             HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
 
@@ -87,7 +87,7 @@ final class SettingsDifferentialTest {
     }
 
     private static List<Integer> ports() {
-        return Stream.generate(SparePorts::take).limit(3).toList();
+        return Stream.generate(TestPortAllocator::take).limit(3).toList();
     }
 
     private List<GeneratedSetting> acceptedBy(String binary, List<GeneratedSetting> all) throws Exception {
@@ -121,7 +121,7 @@ final class SettingsDifferentialTest {
         builder.environment().putAll(start.environment());
         Process etcd = builder.start();
         try {
-            long endNanos = System.nanoTime() + ETCD_PATIENCE.toNanos();
+            long endNanos = System.nanoTime() + ETCD_TIMEOUT.toNanos();
             while (!etcd.waitFor(100, TimeUnit.MILLISECONDS) && System.nanoTime() - endNanos < 0) {
                 if (isHealthy(ports)) {
                     return true;

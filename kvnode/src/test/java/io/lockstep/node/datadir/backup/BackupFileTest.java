@@ -43,7 +43,7 @@ class BackupFileTest {
             manifest.addFiles(BackupFile.newBuilder().setName(each.getKey()).setSizeBytes(each.getValue().length));
         }
         ByteString.Output out = ByteString.newOutput();
-        try (BackupSource source = new BackupSource(checkpoint, manifest.build())) {
+        try (BackupStreamer source = new BackupStreamer(checkpoint, manifest.build())) {
             long before = Long.MAX_VALUE;
             for (ByteString piece = source.next(); piece != null; piece = source.next()) {
                 assertThat(source.remainingBytes()).isLessThanOrEqualTo(before);
@@ -75,7 +75,7 @@ class BackupFileTest {
     @Test
     void unpack_withAListener_reportsHowFarItIs() throws IOException {
         List<Long> done = new ArrayList<>();
-        ReadListener listener = new ReadListener() {
+        ReadProgressListener listener = new ReadProgressListener() {
             @Override
             public void progress(String step, long doneBytes, long totalBytes) {
                 assertThat(doneBytes).isBetween(0L, totalBytes);
@@ -92,7 +92,7 @@ class BackupFileTest {
     void unpack_whole_givesEveryFileBack() throws IOException {
         Path target = Files.createDirectory(temp.resolve("target"));
 
-        BackupReader.Backup backup = BackupReader.unpack(file, target, false, ReadListener.NONE);
+        BackupReader.Backup backup = BackupReader.unpack(file, target, false, ReadProgressListener.NONE);
 
         assertThat(backup.manifest().getRevision()).isEqualTo(9);
         assertThat(backup.sizeBytes()).isEqualTo(whole.length);

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 
 /** Any input is either unpacked, without writing outside its directory, or refused with a {@link BackupException}. */
 public final class BackupFuzzTest {
-    private static final int MANIFEST_AT = Layout.MAGIC.length + 2 * Integer.BYTES;
+    private static final int MANIFEST_AT = BackupFormat.MAGIC.length + 2 * Integer.BYTES;
 
     public static List<byte[]> samples() throws IOException {
         return List.of(backupOf("000001.sst", "000002.sst", "CURRENT"), backupOf());
@@ -33,7 +33,7 @@ public final class BackupFuzzTest {
                 manifest.addFiles(BackupFile.newBuilder().setName(name).setSizeBytes(3));
             }
             ByteArrayOutputStream out = new ByteArrayOutputStream();
-            try (BackupSource source = new BackupSource(folder.path(), manifest.build())) {
+            try (BackupStreamer source = new BackupStreamer(folder.path(), manifest.build())) {
                 for (ByteString piece = source.next(); piece != null; piece = source.next()) {
                     piece.writeTo(out);
                 }
@@ -54,7 +54,7 @@ public final class BackupFuzzTest {
     private static byte[] withRightChecksum(byte[] input) {
         ByteBuffer file = ByteBuffer.wrap(input.clone());
         int length = input.length < MANIFEST_AT ? -1 : file.getInt(MANIFEST_AT - Integer.BYTES);
-        if (length >= 0 && length <= input.length - MANIFEST_AT - Layout.CRC_BYTES) {
+        if (length >= 0 && length <= input.length - MANIFEST_AT - BackupFormat.CRC_BYTES) {
             CRC32C crc = new CRC32C();
             crc.update(input, 0, MANIFEST_AT + length);
             file.putInt(MANIFEST_AT + length, (int) crc.getValue());
@@ -66,7 +66,7 @@ public final class BackupFuzzTest {
         try (FuzzFolder folder = new FuzzFolder()) {
             Path target = Files.createDirectory(folder.path().resolve("target"));
             try {
-                return BackupReader.unpack(folder.write("backup", input), target, true, ReadListener.NONE)
+                return BackupReader.unpack(folder.write("backup", input), target, true, ReadProgressListener.NONE)
                         .manifest();
             } finally {
                 assertThat(folder.path().toFile().list()).containsOnly("backup", "target");

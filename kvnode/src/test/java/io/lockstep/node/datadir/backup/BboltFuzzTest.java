@@ -39,7 +39,7 @@ public final class BboltFuzzTest {
             database.users();
             database.alarms(alarm -> {});
             database.members();
-            return database.summary(ReadListener.NONE).revision();
+            return database.summary(ReadProgressListener.NONE).revision();
         }
     }
 

@@ -31,12 +31,12 @@ public final class EtcdLogFuzzTest {
             assertThat(refused.getMessage()).doesNotContain("\n");
         }
         try {
-            EtcdRequests.command(ByteString.copyFrom(input), "place").ifPresent(command -> {
+            EtcdRequestConverter.command(ByteString.copyFrom(input), "place").ifPresent(command -> {
                 assertThat(command.getUserAdd().getPassword()).isEmpty();
                 assertThat(command.getUserChangePassword().getPassword()).isEmpty();
             });
         } catch (IllegalArgumentException | InvalidProtocolBufferException refused) {
-            // EtcdStore turns both exceptions into a message for the operator.
+            // EtcdDataReader turns both exceptions into a message for the operator.
         }
     }
 
@@ -52,7 +52,7 @@ public final class EtcdLogFuzzTest {
     @Test
     void samples_areRead() throws IOException {
         List<byte[]> samples = samples();
-        assertThat(EtcdRequests.command(ByteString.copyFrom(samples.get(20)), "place")
+        assertThat(EtcdRequestConverter.command(ByteString.copyFrom(samples.get(20)), "place")
                         .orElseThrow()
                         .hasPut())
                 .isTrue();

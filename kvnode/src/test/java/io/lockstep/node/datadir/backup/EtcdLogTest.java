@@ -72,20 +72,20 @@ class EtcdLogTest {
     @Test
     void end_afterAnOverwrite_isTheShorterLogOfTheLaterTerm() throws IOException {
         log.entry(1, 1, "a").entry(1, 2, "b").entry(1, 3, "c").entry(2, 2, "d").end();
-        assertThat(new EtcdLog(directory, 1).end()).isEqualTo(new EtcdStore.LogEnd(2, 2));
+        assertThat(new EtcdLog(directory, 1).end()).isEqualTo(new EtcdDataReader.LogEnd(2, 2));
     }
 
     @Test
     void end_afterASnapshotFromTheLeader_isTheSnapshot() throws IOException {
         log.entry(1, 1, "a").entry(1, 2, "b").entry(1, 3, "c").snapshot(2, 2).end();
-        assertThat(new EtcdLog(directory, 2).end()).isEqualTo(new EtcdStore.LogEnd(2, 2));
+        assertThat(new EtcdLog(directory, 2).end()).isEqualTo(new EtcdDataReader.LogEnd(2, 2));
     }
 
     @Test
     void end_newestFileWithoutEntries_isInTheFileBefore() throws IOException {
         log.entry(1, 1, "a").entry(3, 2, "b").cut(3);
         log.snapshot(1, 1).end();
-        assertThat(new EtcdLog(directory, 2).end()).isEqualTo(new EtcdStore.LogEnd(3, 2));
+        assertThat(new EtcdLog(directory, 2).end()).isEqualTo(new EtcdDataReader.LogEnd(3, 2));
     }
 
     @Test
@@ -93,7 +93,8 @@ class EtcdLogTest {
         for (String version : List.of("3.4.23", "3.5.30")) {
             Path killed =
                     EtcdSamples.unpack(version, directory.resolve(version)).resolve("killed");
-            try (EtcdStore store = EtcdStore.open(killed, EtcdStore.Digest.REQUIRED, ReadListener.NONE)) {
+            try (EtcdDataReader store =
+                    EtcdDataReader.open(killed, EtcdDataReader.Digest.REQUIRED, ReadProgressListener.NONE)) {
                 assertThat(store.database().members()).singleElement().satisfies(member -> {
                     assertThat(member.getID()).isEqualTo(store.memberId()).isNotZero();
                     assertThat(member.getName()).isNotEmpty();

@@ -69,15 +69,15 @@ class DamagedLogTest {
     }
 
     private CopyReport report() throws IOException {
-        DataCopy copy = DataCopy.of(Place.of(data, ArchiveSetting.NONE), temp);
+        SurvivingReplica copy = SurvivingReplica.of(LocalMemberDirectory.of(data, ArchiveLocation.NONE), temp);
         if (copy.data().isPresent()) {
             copy.data().get().close();
         }
         return copy.report();
     }
 
-    private Choice choose() throws IOException {
-        return new Choice(List.of(report()), null, Set.of(), url -> false);
+    private ReplicaSelector choose() throws IOException {
+        return new ReplicaSelector(List.of(report()), null, Set.of(), url -> false);
     }
 
     private void assertRefusedForGood(String reason) {

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.lockstep.node.config.HostPort;
 import io.lockstep.node.datadir.backup.BackupReader;
 import io.lockstep.node.datadir.backup.CheckpointBackup;
-import io.lockstep.node.datadir.backup.ReadListener;
+import io.lockstep.node.datadir.backup.ReadProgressListener;
 import io.lockstep.node.embedded.DamagedTableTest;
 import io.lockstep.node.embedded.EmbeddedCluster;
 import io.lockstep.proto.backup.BackupManifest;
@@ -27,22 +27,22 @@ class DamagedBackupTest {
         Path file = temp.resolve("backup.db");
         try (EmbeddedCluster cluster = EmbeddedCluster.start(1)) {
             DamagedTableTest.fill(cluster.channel(0));
-            RestorationTest.save(cluster.channel(0), file);
+            BackupRestorerTest.save(cluster.channel(0), file);
         }
-        assertThat(BackupSummary.of(file, ReadListener.NONE).keys()).isEqualTo(10);
+        assertThat(BackupSummary.of(file, ReadProgressListener.NONE).keys()).isEqualTo(10);
         Path files = Files.createDirectory(temp.resolve("files"));
-        BackupManifest manifest =
-                BackupReader.unpack(file, files, false, ReadListener.NONE).manifest();
+        BackupManifest manifest = BackupReader.unpack(file, files, false, ReadProgressListener.NONE)
+                .manifest();
         DamagedTableTest.flip(files);
         try (OutputStream out = Files.newOutputStream(file)) {
             CheckpointBackup.write(files, manifest, out);
         }
 
-        assertThatThrownBy(() -> BackupSummary.of(file, ReadListener.NONE))
+        assertThatThrownBy(() -> BackupSummary.of(file, ReadProgressListener.NONE))
                 .hasMessageContainingAll("was made from a damaged disk", ".sst");
         Path target = temp.resolve("restored");
         Map<String, HostPort> members = Map.of("n1", new HostPort("127.0.0.1", 2380, false));
-        assertThatThrownBy(() -> new Restoration("n1", target, members, "token", 0, false, true).from(file))
+        assertThatThrownBy(() -> new BackupRestorer("n1", target, members, "token", 0, false, true).from(file))
                 .hasMessageContainingAll("was made from a damaged disk", ".sst");
         assertThat(target.toFile().list()).isNullOrEmpty();
     }

@@ -78,7 +78,7 @@ class GuardedLogStorageTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"append", "cut tail", "cut tail to a lower term", "cut head", "install", "reset"})
-    void oneFile_lostOrSetBackAfterAChange_neverYieldsAnotherLastEntry(String change) throws Exception {
+    void oneFile_lostOrRolledBackAfterAChange_neverYieldsAnotherLastEntry(String change) throws Exception {
         append(1, 10);
         log.appendEntries(LongStream.rangeClosed(11, 30)
                 .mapToObj(index -> entry(index, 3))
@@ -130,7 +130,7 @@ class GuardedLogStorageTest {
         } catch (RaftStartException refused) {
             return;
         }
-        if (log.getLastLogIndex() >= log.markedIndex()) { // StartChecks refuses a shorter log
+        if (log.getLastLogIndex() >= log.watermarkIndex()) { // StartupLogChecks refuses a shorter log
             assertThat(log.getEntry(log.getLastLogIndex()).getId())
                     .as("the last entry in %s", directory)
                     .isEqualTo(last.getId());
@@ -150,7 +150,7 @@ class GuardedLogStorageTest {
         for (int bytes : List.of(stale.length, Long.BYTES)) {
             Files.write(mark, Arrays.copyOf(stale, bytes));
             open();
-            assertThat(log.markedIndex()).isEqualTo(11);
+            assertThat(log.watermarkIndex()).isEqualTo(11);
             log.shutdown();
         }
     }
@@ -362,9 +362,9 @@ class GuardedLogStorageTest {
     @Test
     void mark_followsTheLogBothWays() {
         append(1, 10);
-        assertThat(log.markedIndex()).isEqualTo(10);
+        assertThat(log.watermarkIndex()).isEqualTo(10);
         log.truncateSuffix(4);
-        assertThat(log.markedIndex()).isEqualTo(4);
+        assertThat(log.watermarkIndex()).isEqualTo(4);
     }
 
     @Test

@@ -9,7 +9,7 @@ import com.alipay.sofa.jraft.entity.LogId;
 import com.alipay.sofa.jraft.option.RaftOptions;
 import io.lockstep.node.raft.RaftMetrics;
 import io.lockstep.node.raft.RaftStartException;
-import io.lockstep.node.state.storage.RaftLogTail;
+import io.lockstep.node.state.storage.TornWalTailRepair;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
@@ -108,7 +108,7 @@ class TornAppendTest {
         "a page inside reads as zeros,   8192, 12288, 99999",
         "all but the first are zeros,    8192, 99999, 99999"
     })
-    void tornAppend_thatNobodyKnowsOf_isDroppedAndTheLogGoesOn(String shape, int from, int to, int kept)
+    void tornAppend_thatNobodyKnowsOf_isDroppedAndTheLogContinues(String shape, int from, int to, int kept)
             throws Exception {
         interruptAppendOf(3, 8000);
         byte[] torn = after.clone();
@@ -135,7 +135,7 @@ class TornAppendTest {
             Random random = new Random(seed);
             byte[] torn = torn(random);
             Files.write(wal, torn);
-            RaftLogTail.removeTorn(log, SYNCHRONISED);
+            TornWalTailRepair.removeTorn(log, SYNCHRONISED);
             assertThat(Files.readAllBytes(wal))
                     .as("seed %d", seed)
                     .isEqualTo(Arrays.equals(torn, after) ? after : before);
@@ -175,7 +175,7 @@ class TornAppendTest {
                 Arrays.fill(damaged, from, from + random.nextInt(1, SECTOR), (byte) 0);
             }
             Files.write(wal, damaged);
-            assertThat(RaftLogTail.removeTorn(log, 0).damage())
+            assertThat(TornWalTailRepair.removeTorn(log, 0).damage())
                     .as("seed %d", seed)
                     .isPresent();
             assertThat(Files.readAllBytes(wal)).as("seed %d", seed).isEqualTo(damaged);
@@ -211,9 +211,9 @@ class TornAppendTest {
         assertThat(torn).hasSizeGreaterThan(1 << 20);
         Arrays.fill(torn, 4096, 8192, (byte) 0);
         Files.write(wal, torn);
-        assertThat(RaftLogTail.removeTorn(log, last).damage())
+        assertThat(TornWalTailRepair.removeTorn(log, last).damage())
                 .hasValueSatisfying(why -> assertThat(why).contains("its tail is lost"));
-        assertThat(RaftLogTail.removeTorn(log, last - 1).removedBytes()).isEqualTo(torn.length);
+        assertThat(TornWalTailRepair.removeTorn(log, last - 1).removedBytes()).isEqualTo(torn.length);
     }
 
     private static LogEntry entry(long index, int bytes) {

@@ -10,16 +10,16 @@ import com.alipay.sofa.jraft.storage.io.ProtoBufFile;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
 import io.lockstep.node.base.loops.TestLoops;
-import io.lockstep.node.boot.ports.SparePorts;
+import io.lockstep.node.boot.ports.TestPortAllocator;
+import io.lockstep.node.raft.LeadershipListener;
+import io.lockstep.node.raft.LinkFaultInjector;
 import io.lockstep.node.raft.PeerAddress;
-import io.lockstep.node.raft.PeerLinkGate;
 import io.lockstep.node.raft.PeerMember;
+import io.lockstep.node.raft.RaftCallbacks;
 import io.lockstep.node.raft.RaftConfig;
 import io.lockstep.node.raft.RaftGroup;
 import io.lockstep.node.raft.RaftLimits;
-import io.lockstep.node.raft.RaftListener;
 import io.lockstep.node.raft.RaftMetrics;
-import io.lockstep.node.raft.RaftOwner;
 import io.lockstep.node.raft.StateMachine;
 import io.lockstep.node.raft.transport.FrameCodec.Inbound;
 import io.lockstep.proto.peer.FoundingReply;
@@ -43,7 +43,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("cluster")
 class ElectionCrashTest {
     private static final long CLUSTER = 0xe1ec;
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
     @TempDir
     Path directory;
@@ -66,7 +66,7 @@ class ElectionCrashTest {
             RaftGroup group = start();
             Seen seen;
             try {
-                seen = vote.get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
+                seen = vote.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
             } finally {
                 group.close();
             }
@@ -76,7 +76,7 @@ class ElectionCrashTest {
             // The disk is what a crash at that moment would have left: only the last vote counts.
             long term = termOnDisk();
             try (RaftGroup again = start()) {
-                await().atMost(PATIENCE).until(() -> peer.isUsable(1));
+                await().atMost(TIMEOUT).until(() -> peer.isUsable(1));
                 assertThat(askForVote(peer, term).getGranted()).isFalse();
                 assertThat(other.isUsable(1) || again.status().term() >= term).isTrue();
             }
@@ -87,7 +87,7 @@ class ElectionCrashTest {
         return RaftGroup.start(
                 config(real),
                 TestLoops.CLIENTS,
-                new RaftOwner(new NoState(), new Listener(), (what, cause) -> {}, RaftMetrics.NONE));
+                new RaftCallbacks(new NoState(), new Listener(), (what, cause) -> {}, RaftMetrics.NONE));
     }
 
     private RaftConfig config(PeerMember self) {
@@ -98,12 +98,14 @@ class ElectionCrashTest {
                 RaftConfig.Cluster.of(CLUSTER, List.of(real, second, third)),
                 directory,
                 new RaftConfig.Port(
-                        new InetSocketAddress("127.0.0.1", self.address().port()), Optional.empty(), PeerLinkGate.OPEN),
+                        new InetSocketAddress("127.0.0.1", self.address().port()),
+                        Optional.empty(),
+                        LinkFaultInjector.OPEN),
                 new RaftConfig.Timing(Duration.ofMillis(200), Duration.ofMillis(2_000)),
                 RaftLimits.DEFAULTS);
     }
 
-    private static final class Listener implements RaftListener {
+    private static final class Listener implements LeadershipListener {
         @Override
         public void onLeaderStart(long term) {}
 
@@ -132,7 +134,7 @@ class ElectionCrashTest {
             @Override
             void serve(InboundStream stream, Inbound frame) {
                 if (!(frame.message() instanceof RequestVoteRequest request)) {
-                    stream.answer(frame.id(), RaftRequests.error("pretending"));
+                    stream.answer(frame.id(), RaftRequestDispatcher.error("pretending"));
                 } else if (request.getPreVote()) {
                     stream.answer(
                             frame.id(),
@@ -170,7 +172,7 @@ class ElectionCrashTest {
                 1,
                 Lane.CONTROL,
                 request,
-                new Pending(10_000, Runnable::run, (message, error) -> answer.complete(message)));
+                new PendingRequest(10_000, Runnable::run, (message, error) -> answer.complete(message)));
         return (RequestVoteResponse) answer.get(60, TimeUnit.SECONDS);
     }
 
@@ -186,7 +188,7 @@ class ElectionCrashTest {
     }
 
     private static PeerMember member(long id) throws IOException {
-        return new PeerMember(id, new PeerAddress("127.0.0.1", SparePorts.take(), 0));
+        return new PeerMember(id, new PeerAddress("127.0.0.1", TestPortAllocator.take(), 0));
     }
 
     private static final class NoState implements StateMachine {

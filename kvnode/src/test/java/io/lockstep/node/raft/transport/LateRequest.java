@@ -33,7 +33,10 @@ public record LateRequest(RaftConfig leader, RaftConfig follower, long term) {
                 .build();
         CompletableFuture<Message> answer = new CompletableFuture<>();
         transport.send(
-                follower.me().memberId(), Lane.APPEND, request, new Pending(20_000, Runnable::run, (result, error) -> {
+                follower.me().memberId(),
+                Lane.APPEND,
+                request,
+                new PendingRequest(20_000, Runnable::run, (result, error) -> {
                     if (error == null) {
                         answer.complete((Message) result);
                     } else {

@@ -1,6 +1,6 @@
 package io.lockstep.node.raft.transport;
 
-import io.lockstep.node.boot.ports.SparePorts;
+import io.lockstep.node.boot.ports.TestPortAllocator;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -21,7 +21,7 @@ final class MeteredLink implements AutoCloseable {
     private final ConcurrentLinkedQueue<Socket> sockets = new ConcurrentLinkedQueue<>();
 
     MeteredLink() throws IOException {
-        farPort = SparePorts.take();
+        farPort = TestPortAllocator.take();
         daemon(this::accept);
     }
 

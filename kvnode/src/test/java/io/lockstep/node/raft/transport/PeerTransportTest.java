@@ -11,12 +11,12 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
 import io.lockstep.node.base.loops.TestLoops;
 import io.lockstep.node.base.tls.TestCa;
-import io.lockstep.node.boot.ports.SparePorts;
+import io.lockstep.node.boot.ports.TestPortAllocator;
 import io.lockstep.node.error.KvError;
 import io.lockstep.node.error.KvException;
 import io.lockstep.node.raft.GroupMembers;
+import io.lockstep.node.raft.LinkFaultInjector;
 import io.lockstep.node.raft.PeerAddress;
-import io.lockstep.node.raft.PeerLinkGate;
 import io.lockstep.node.raft.PeerMember;
 import io.lockstep.node.raft.PeerTls;
 import io.lockstep.node.raft.RaftConfig;
@@ -59,7 +59,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 class PeerTransportTest {
     private static final int MAX_FRAME_BYTES = (2 << 20) + RaftLimits.DEFAULTS.maxEntryBytes();
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
     private PeerMember one;
     private PeerMember two;
@@ -67,8 +67,8 @@ class PeerTransportTest {
 
     @BeforeEach
     void addresses() throws IOException {
-        one = new PeerMember(1, new PeerAddress("127.0.0.1", SparePorts.take(), 0));
-        two = new PeerMember(2, new PeerAddress("127.0.0.1", SparePorts.take(), 3));
+        one = new PeerMember(1, new PeerAddress("127.0.0.1", TestPortAllocator.take(), 0));
+        two = new PeerMember(2, new PeerAddress("127.0.0.1", TestPortAllocator.take(), 3));
     }
 
     @AfterEach
@@ -91,7 +91,7 @@ class PeerTransportTest {
                 RaftConfig.Cluster.of(clusterId, members),
                 Path.of("unused"),
                 new RaftConfig.Port(
-                        new InetSocketAddress("127.0.0.1", port), Optional.ofNullable(tls), PeerLinkGate.OPEN),
+                        new InetSocketAddress("127.0.0.1", port), Optional.ofNullable(tls), LinkFaultInjector.OPEN),
                 new RaftConfig.Timing(Duration.ofMillis(100), Duration.ofMillis(500)),
                 RaftLimits.DEFAULTS);
         PeerTransport transport = PeerTransport.start(config, guest -> true, TestLoops.CLIENTS);
@@ -108,14 +108,14 @@ class PeerTransportTest {
         ConcurrentLinkedQueue<Long> arrived = new ConcurrentLinkedQueue<>();
         PeerTransport sender = start(one);
         start(two).serve(new Recorder(arrived, true));
-        await().atMost(PATIENCE).until(() -> sender.isUsable(2));
+        await().atMost(TIMEOUT).until(() -> sender.isUsable(2));
         Random random = new Random(1);
         int count = 40;
         for (long index = 0; index < count; index++) {
             int size = random.nextBoolean() ? 10 : random.nextInt(1 << 20);
-            sender.send(2, Lane.APPEND, append(index, size), new Pending(20_000, Runnable::run, (a, e) -> {}));
+            sender.send(2, Lane.APPEND, append(index, size), new PendingRequest(20_000, Runnable::run, (a, e) -> {}));
         }
-        await().atMost(PATIENCE).until(() -> arrived.size() == count);
+        await().atMost(TIMEOUT).until(() -> arrived.size() == count);
         assertThat(List.copyOf(arrived)).isSorted();
     }
 
@@ -129,14 +129,14 @@ class PeerTransportTest {
             List<PeerMember> members = List.of(one, behindIt);
             PeerTransport sender = start(one, 7, members, null);
             start(behindIt, link.farPort(), 7, members, null).serve(new Recorder(arrived, true));
-            await().atMost(PATIENCE).until(() -> sender.isUsable(2));
+            await().atMost(TIMEOUT).until(() -> sender.isUsable(2));
             link.stop();
             for (long index = 0; index < dataRequests; index++) {
                 sender.send(2, Lane.APPEND, append(index, 1 << 20), patient());
             }
             sender.send(2, Lane.CONTROL, append(heartbeat, 0), patient());
             link.pass(2 << 20);
-            await().atMost(PATIENCE).until(() -> arrived.contains(heartbeat));
+            await().atMost(TIMEOUT).until(() -> arrived.contains(heartbeat));
             assertThat(arrived).hasSizeLessThan(4);
         }
     }
@@ -166,10 +166,10 @@ class PeerTransportTest {
     }
 
     private static void awaitEmptyCall(PeerTransport caller) {
-        await().atMost(PATIENCE)
+        await().atMost(TIMEOUT)
                 .ignoreExceptions()
                 .until(() -> caller.calls()
-                        .call(2, "k", ByteString.EMPTY, PATIENCE)
+                        .call(2, "k", ByteString.EMPTY, TIMEOUT)
                         .join()
                         .isEmpty());
     }
@@ -251,7 +251,7 @@ class PeerTransportTest {
         ConcurrentLinkedQueue<PeerMember> ready = new ConcurrentLinkedQueue<>();
         caller.onPeerReady(ready::add);
         start(two);
-        await().atMost(PATIENCE).until(() -> caller.isUsable(2) && !ready.isEmpty());
+        await().atMost(TIMEOUT).until(() -> caller.isUsable(2) && !ready.isEmpty());
         assertThat(ready.peek().address().incarnation()).isEqualTo(3);
     }
 
@@ -262,7 +262,7 @@ class PeerTransportTest {
         PeerMember earlier =
                 new PeerMember(3, new PeerAddress("127.0.0.1", two.address().port(), 2));
         PeerTransport refused = start(earlier, 7, List.of(one, earlier), null);
-        await().atMost(PATIENCE)
+        await().atMost(TIMEOUT)
                 .until(() -> refused.linkTo(one.address().hostPort()).refusal() != null);
         refused.close();
         open.remove(refused);
@@ -271,7 +271,7 @@ class PeerTransportTest {
                 new PeerMember(4, new PeerAddress("127.0.0.1", two.address().port(), 4));
         PeerTransport replacement = start(later, 7, List.of(one, later), null);
 
-        await().atMost(PATIENCE).until(() -> replacement.isUsable(1) && outdated.isUsable(4));
+        await().atMost(TIMEOUT).until(() -> replacement.isUsable(1) && outdated.isUsable(4));
         assertThat(outdated.progress(2)).isEmpty();
     }
 
@@ -291,12 +291,12 @@ class PeerTransportTest {
         ConcurrentLinkedQueue<PeerMember> ready = new ConcurrentLinkedQueue<>();
         caller.onPeerReady(ready::add);
         PeerTransport early = start(two);
-        await().atMost(PATIENCE).until(() -> ready.size() == 1);
-        caller.serve(new RaftRequests("g", one, new LogStart(() -> false, () -> 0), () -> {}));
+        await().atMost(TIMEOUT).until(() -> ready.size() == 1);
+        caller.serve(new RaftRequestDispatcher("g", one, new FirstEntryAppendFilter(() -> false, () -> 0), () -> {}));
         early.close();
         open.remove(early);
         start(two);
-        await().atMost(PATIENCE).until(() -> ready.size() == 2 && !asked.isEmpty());
+        await().atMost(TIMEOUT).until(() -> ready.size() == 2 && !asked.isEmpty());
         assertThat(asked).containsExactly("checkReplicator");
         client.shutdown();
     }
@@ -308,9 +308,7 @@ class PeerTransportTest {
         awaitCalls(caller);
         ByteString large = ByteString.copyFrom(new byte[MAX_FRAME_BYTES]);
         assertEnds(
-                caller.calls().call(2, "k", large, PATIENCE),
-                KvException.Failed.class,
-                KvError.TIMEOUT_CONNECTION_LOST);
+                caller.calls().call(2, "k", large, TIMEOUT), KvException.Failed.class, KvError.TIMEOUT_CONNECTION_LOST);
         assertThat(call(caller, "k").get(60, TimeUnit.SECONDS).toStringUtf8()).isEqualTo("x");
     }
 
@@ -325,9 +323,9 @@ class PeerTransportTest {
             sender.onPeerReady(peer -> connected.incrementAndGet());
             start(two);
             // Three times as long as a peer may take for a handshake.
-            await().atMost(PATIENCE).until(() -> sender.isUsable(2));
+            await().atMost(TIMEOUT).until(() -> sender.isUsable(2));
             await().during(Duration.ofSeconds(5))
-                    .atMost(PATIENCE)
+                    .atMost(TIMEOUT)
                     .until(() -> sender.isUsable(2) && connected.get() <= 1);
         } finally {
             until.countDown();
@@ -339,15 +337,15 @@ class PeerTransportTest {
     void callOfAClient_isAnsweredOnTheEventLoopThatMadeIt() throws Exception {
         PeerTransport caller = start(one);
         start(two).calls().handle("k", (from, payload) -> CompletableFuture.completedFuture(payload));
-        await().atMost(PATIENCE)
+        await().atMost(TIMEOUT)
                 .until(() -> caller.linkTo(two.address().hostPort()).isOpenFor(Lane.CLIENTS));
         CompletableFuture<Boolean> there = new CompletableFuture<>();
         TestLoops.CLIENTS
                 .first()
                 .execute(() -> caller.clientCalls()
-                        .call(2, "k", ByteString.EMPTY, PATIENCE)
-                        .whenComplete(
-                                (answer, error) -> there.complete(error == null && TestLoops.CLIENTS.here() != null)));
+                        .call(2, "k", ByteString.EMPTY, TIMEOUT)
+                        .whenComplete((answer, error) ->
+                                there.complete(error == null && TestLoops.CLIENTS.current() != null)));
         assertThat(there.get(60, TimeUnit.SECONDS)).isTrue();
     }
 
@@ -363,14 +361,14 @@ class PeerTransportTest {
     }
 
     @Test
-    void peerOfAnotherCluster_isRefusedWithBothIds_andNotHurried() throws Exception {
+    void peerOfAnotherCluster_isRefusedWithBothIds_andNotRetriedEarly() throws Exception {
         PeerTransport caller = start(one);
         start(two, 8, List.of(one, two), null);
-        await().atMost(PATIENCE).until(() -> refusal(caller) != null);
+        await().atMost(TIMEOUT).until(() -> refusal(caller) != null);
         assertThat(refusal(caller)).contains("cluster id 7 is not 8").doesNotContain("\n");
         assertThat(caller.isUsable(2)).isFalse();
         PeerLink link = caller.linkTo(two.address().hostPort());
-        link.hurry();
+        link.connectSoon();
         assertThat(link.retryMillis()).isGreaterThanOrEqualTo(5_000);
     }
 
@@ -380,7 +378,7 @@ class PeerTransportTest {
         PeerMember other =
                 new PeerMember(9, new PeerAddress("127.0.0.1", two.address().port(), 3));
         start(other, 7, List.of(one, other), null);
-        await().atMost(PATIENCE).until(() -> refusal(caller) != null);
+        await().atMost(TIMEOUT).until(() -> refusal(caller) != null);
         assertThat(refusal(caller)).contains("member 2 incarnation 3 was meant, but here is 9");
     }
 
@@ -389,15 +387,16 @@ class PeerTransportTest {
         PeerTransport caller = start(one);
         PeerMember otherOne = new PeerMember(5, one.address());
         start(two, 7, List.of(otherOne, two), null);
-        await().atMost(PATIENCE).until(() -> refusal(caller) != null);
+        await().atMost(TIMEOUT).until(() -> refusal(caller) != null);
         assertThat(refusal(caller)).contains("member 1 incarnation 0 does not belong to this cluster");
     }
 
     @Test
     void requestInTheNameOfAnother_isNotServed() throws Exception {
         PeerTransport caller = start(one);
-        start(two).serve(new RaftRequests("g", two, new LogStart(() -> false, () -> 0), () -> {}));
-        await().atMost(PATIENCE).until(() -> caller.isUsable(2));
+        start(two)
+                .serve(new RaftRequestDispatcher("g", two, new FirstEntryAppendFilter(() -> false, () -> 0), () -> {}));
+        await().atMost(TIMEOUT).until(() -> caller.isUsable(2));
         CompletableFuture<Message> answer = new CompletableFuture<>();
         RpcRequests.RequestVoteRequest forged = RpcRequests.RequestVoteRequest.newBuilder()
                 .setGroupId("g")
@@ -408,7 +407,7 @@ class PeerTransportTest {
                 .setLastLogTerm(99)
                 .setPreVote(false)
                 .build();
-        caller.send(2, Lane.CONTROL, forged, new Pending(5_000, Runnable::run, (a, e) -> answer.complete(a)));
+        caller.send(2, Lane.CONTROL, forged, new PendingRequest(5_000, Runnable::run, (a, e) -> answer.complete(a)));
         assertThat(((RpcRequests.ErrorResponse) answer.get(60, TimeUnit.SECONDS)).getErrorMsg())
                 .contains("does not belong on this stream");
     }
@@ -423,13 +422,13 @@ class PeerTransportTest {
                 good.member().files().authorities().orElseThrow());
         PeerTransport caller = start(one, 7, List.of(one, two), good);
         PeerTransport called = start(two, 7, List.of(one, two), good);
-        await().atMost(PATIENCE).until(() -> caller.isUsable(2) && called.isUsable(1));
+        await().atMost(TIMEOUT).until(() -> caller.isUsable(2) && called.isUsable(1));
         caller.close();
         open.remove(caller);
         for (PeerTls wrong : java.util.Arrays.asList(stranger, null)) {
             PeerTransport intruder = start(one, 7, List.of(one, two), wrong);
             // The other direction tries as well, and each sees that the other is not up as it should be.
-            await().atMost(PATIENCE)
+            await().atMost(TIMEOUT)
                     .until(() -> intruder.linkTo(two.address().hostPort()).isKnownUnreachable());
             assertThat(intruder.isUsable(2)).isFalse();
             assertThat(called.isUsable(1)).isFalse();
@@ -458,17 +457,17 @@ class PeerTransportTest {
         TestCa next = new TestCa("next");
         PeerTransport here = start(one, 7, List.of(one, two), certificates("one", first, "127.0.0.1"));
         PeerTransport there = start(two, 7, List.of(one, two), certificates("two", first, "127.0.0.1"));
-        await().atMost(PATIENCE).until(() -> here.isUsable(2) && there.isUsable(1));
+        await().atMost(TIMEOUT).until(() -> here.isUsable(2) && there.isUsable(1));
         there.calls().handle("echo", (from, payload) -> CompletableFuture.completedFuture(payload));
 
         var unused = certificates("two", next, "127.0.0.1");
         ByteString text = ByteString.copyFromUtf8("x");
-        assertThat(here.calls().call(2, "echo", text, PATIENCE).get(60, TimeUnit.SECONDS))
+        assertThat(here.calls().call(2, "echo", text, TIMEOUT).get(60, TimeUnit.SECONDS))
                 .isEqualTo(text);
 
         PeerLink link = here.linkTo(two.address().hostPort());
         // Files are looked at once a second at most: the first new connection may still get the old ones.
-        await().atMost(PATIENCE).until(() -> {
+        await().atMost(TIMEOUT).until(() -> {
             if (here.isUsable(2)) {
                 link.drop("test");
             }
@@ -477,8 +476,8 @@ class PeerTransportTest {
         assertThat(here.isUsable(2)).isFalse();
 
         unused = certificates("one", next, "127.0.0.1");
-        await().atMost(PATIENCE).until(() -> here.isUsable(2));
-        assertThat(here.calls().call(2, "echo", text, PATIENCE).get(60, TimeUnit.SECONDS))
+        await().atMost(TIMEOUT).until(() -> here.isUsable(2));
+        assertThat(here.calls().call(2, "echo", text, TIMEOUT).get(60, TimeUnit.SECONDS))
                 .isEqualTo(text);
     }
 
@@ -488,8 +487,8 @@ class PeerTransportTest {
         PeerTransport here = start(one, 7, List.of(one, two), certificates("one", ca, "127.0.0.1"));
         PeerTransport there = start(two, 7, List.of(one, two), certificates("two", ca, "elsewhere.example"));
 
-        await().atMost(PATIENCE).until(() -> there.isUsable(1));
-        await().atMost(PATIENCE)
+        await().atMost(TIMEOUT).until(() -> there.isUsable(1));
+        await().atMost(TIMEOUT)
                 .until(() -> here.linkTo(two.address().hostPort()).isKnownUnreachable());
         assertThat(here.isUsable(2)).isFalse();
     }
@@ -511,7 +510,7 @@ class PeerTransportTest {
     @Test
     void callback_ofARejectingExecutor_runsNevertheless_andMayThrow() {
         CompletableFuture<Throwable> seen = new CompletableFuture<>();
-        Pending pending = new Pending(
+        PendingRequest pendingRequest = new PendingRequest(
                 1_000,
                 task -> {
                     throw new RejectedExecutionException("full");
@@ -520,7 +519,7 @@ class PeerTransportTest {
                     seen.complete(error);
                     throw new IllegalStateException("a closure that fails");
                 });
-        pending.complete(null, new RemotingException("lost"));
+        pendingRequest.complete(null, new RemotingException("lost"));
         assertThat(seen).isDone();
     }
 
@@ -528,7 +527,7 @@ class PeerTransportTest {
     void join_withTls_isAnsweredOnlyToACertificateOfTheCluster() throws Exception {
         PeerTransport transport = start(one, 7, List.of(one, two), TestCertificates.good());
         JoinRequest request = JoinRequest.newBuilder().setPeerUrl("http://x:1").build();
-        JoinReply early = JoinClient.ask(one.address(), TestCertificates.good(), request, PATIENCE);
+        JoinReply early = JoinClient.ask(one.address(), TestCertificates.good(), request, TIMEOUT);
         assertThat(early.getTryAgain()).as(early.getRefusal()).isTrue();
 
         ConcurrentLinkedQueue<String> asked = new ConcurrentLinkedQueue<>();
@@ -537,10 +536,10 @@ class PeerTransportTest {
             return CompletableFuture.completedFuture(
                     JoinReply.newBuilder().setMemberId(5).build());
         });
-        JoinReply welcome = JoinClient.ask(one.address(), TestCertificates.good(), request, PATIENCE);
+        JoinReply welcome = JoinClient.ask(one.address(), TestCertificates.good(), request, TIMEOUT);
         assertThat(welcome.getMemberId()).isEqualTo(5);
         for (PeerTls other : Arrays.asList(TestCertificates.stranger(), null)) {
-            JoinReply refused = JoinClient.ask(one.address(), other, request, PATIENCE);
+            JoinReply refused = JoinClient.ask(one.address(), other, request, TIMEOUT);
             assertThat(refused.getMemberId()).isZero();
             assertThat(refused.getRefusal()).contains("does not answer");
         }
@@ -557,9 +556,9 @@ class PeerTransportTest {
         start(one, 7, List.of(one, two), member);
         JoinRequest request = JoinRequest.getDefaultInstance();
 
-        assertThat(JoinClient.ask(one.address(), member, request, PATIENCE).getTryAgain())
+        assertThat(JoinClient.ask(one.address(), member, request, TIMEOUT).getTryAgain())
                 .isTrue();
-        assertThat(JoinClient.ask(one.address(), client, request, PATIENCE).getRefusal())
+        assertThat(JoinClient.ask(one.address(), client, request, TIMEOUT).getRefusal())
                 .contains("does not answer");
     }
 
@@ -569,9 +568,9 @@ class PeerTransportTest {
         PeerTransport leaves = start(two);
         AtomicBoolean told = new AtomicBoolean();
         leaves.onRemoved(() -> told.set(true));
-        await().atMost(PATIENCE).until(() -> leaves.isUsable(1) && stays.isUsable(2));
+        await().atMost(TIMEOUT).until(() -> leaves.isUsable(1) && stays.isUsable(2));
         stays.update(new GroupMembers(List.of(one), Set.of(2L)));
-        await().atMost(PATIENCE).until(told::get);
+        await().atMost(TIMEOUT).until(told::get);
         assertThat(leaves.isUsable(1)).isFalse();
         assertThat(stays.isUsable(2)).isFalse();
         assertThat(stays.progress(2)).isEmpty();
@@ -600,7 +599,7 @@ class PeerTransportTest {
     }
 
     private void awaitCalls(PeerTransport caller) {
-        await().atMost(PATIENCE)
+        await().atMost(TIMEOUT)
                 .until(() -> caller.linkTo(two.address().hostPort()).isOpenFor(Lane.CALLS));
     }
 
@@ -621,12 +620,12 @@ class PeerTransportTest {
                 .isInstanceOf(kind);
     }
 
-    private static Pending patient() {
-        return new Pending(PATIENCE.toMillis(), Runnable::run, (answer, error) -> {});
+    private static PendingRequest patient() {
+        return new PendingRequest(TIMEOUT.toMillis(), Runnable::run, (answer, error) -> {});
     }
 
-    private static Pending ignored() {
-        return new Pending(1_000, Runnable::run, (answer, error) -> {});
+    private static PendingRequest ignored() {
+        return new PendingRequest(1_000, Runnable::run, (answer, error) -> {});
     }
 
     private static RpcRequests.PingRequest ping() {
@@ -659,7 +658,7 @@ class PeerTransportTest {
         void serve(InboundStream stream, Inbound frame) {
             arrived.add(((RpcRequests.AppendEntriesRequest) frame.message()).getPrevLogIndex());
             if (answers) {
-                stream.answer(frame.id(), RaftRequests.error("seen"));
+                stream.answer(frame.id(), RaftRequestDispatcher.error("seen"));
             }
         }
 

@@ -4,9 +4,9 @@ import static org.awaitility.Awaitility.await;
 
 import io.lockstep.node.base.loops.DaemonThreads;
 import io.lockstep.node.base.loops.TestLoops;
-import io.lockstep.node.boot.ports.SparePorts;
+import io.lockstep.node.boot.ports.TestPortAllocator;
+import io.lockstep.node.raft.LinkFaultInjector;
 import io.lockstep.node.raft.PeerAddress;
-import io.lockstep.node.raft.PeerLinkGate;
 import io.lockstep.node.raft.PeerMember;
 import io.lockstep.node.raft.RaftConfig;
 import io.lockstep.node.raft.RaftLimits;
@@ -36,8 +36,8 @@ class SlowHandshakeTest {
     @Test
     void peer_whoseEveryHandshakeOutlastsTheFirstTimeout_isReached() throws Exception {
         try (ServerSocket relay = new ServerSocket(0, 50, LOOPBACK)) {
-            int ownPort = SparePorts.take();
-            int farPort = SparePorts.take();
+            int ownPort = TestPortAllocator.take();
+            int farPort = TestPortAllocator.take();
             List<PeerMember> members = List.of(
                     new PeerMember(1, new PeerAddress("127.0.0.1", ownPort, 0)),
                     new PeerMember(2, new PeerAddress("127.0.0.1", relay.getLocalPort(), 0)));
@@ -56,7 +56,7 @@ class SlowHandshakeTest {
                 "test",
                 RaftConfig.Cluster.of(7, members),
                 Path.of("unused"),
-                new RaftConfig.Port(new InetSocketAddress(LOOPBACK, port), Optional.empty(), PeerLinkGate.OPEN),
+                new RaftConfig.Port(new InetSocketAddress(LOOPBACK, port), Optional.empty(), LinkFaultInjector.OPEN),
                 new RaftConfig.Timing(Duration.ofMillis(100), Duration.ofMillis(500)),
                 RaftLimits.DEFAULTS);
         return PeerTransport.start(config, guest -> true, TestLoops.CLIENTS);

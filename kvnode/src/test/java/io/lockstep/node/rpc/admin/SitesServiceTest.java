@@ -8,11 +8,11 @@ import io.grpc.MethodDescriptor;
 import io.lockstep.node.error.KvError;
 import io.lockstep.node.rpc.FakeNode;
 import io.lockstep.node.rpc.RpcCall;
-import io.lockstep.node.rpc.ServiceTable;
+import io.lockstep.node.rpc.RpcMethodTable;
 import io.lockstep.node.rpc.TestLimits;
 import io.lockstep.node.rpc.UnaryRpc;
-import io.lockstep.node.rpc.intake.OpenCalls;
-import io.lockstep.node.rpc.port.ClientApi;
+import io.lockstep.node.rpc.intake.OpenCallLimiter;
+import io.lockstep.node.rpc.port.ClientServicesFactory;
 import io.lockstep.proto.log.Lead;
 import io.lockstep.proto.log.SetSite;
 import io.lockstep.proto.site.LeadSiteRequest;
@@ -35,8 +35,12 @@ class SitesServiceTest {
     @AutoClose
     private final FakeNode node = new FakeNode();
 
-    private final ServiceTable table = ClientApi.table(
-            node.services(), TestLimits.DEFAULTS, new OpenCalls(TestLimits.DEFAULTS), Runnable::run, node.health());
+    private final RpcMethodTable table = ClientServicesFactory.table(
+            node.services(),
+            TestLimits.DEFAULTS,
+            new OpenCallLimiter(TestLimits.DEFAULTS),
+            Runnable::run,
+            node.health());
 
     @SuppressWarnings("unchecked") // The table holds each method with its own types.
     private <Q extends Message, R> R call(MethodDescriptor<Q, R> method, Q request) {

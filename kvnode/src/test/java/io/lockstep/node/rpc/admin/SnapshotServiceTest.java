@@ -8,7 +8,7 @@ import io.grpc.Status;
 import io.lockstep.api.MaintenanceGrpc;
 import io.lockstep.api.SnapshotRequest;
 import io.lockstep.api.SnapshotResponse;
-import io.lockstep.node.rpc.Backup;
+import io.lockstep.node.rpc.BackupChunkSource;
 import io.lockstep.node.rpc.RpcCall;
 import io.lockstep.node.rpc.RpcMetrics;
 import io.lockstep.node.rpc.StreamCall;
@@ -28,7 +28,7 @@ class SnapshotServiceTest {
     private static final int PIECES = 100_000;
 
     @Test
-    void backup_readByAClientThatTakesOnePieceAtATime_goesOnToItsEnd() throws Exception {
+    void backup_readByAClientThatTakesOnePieceAtATime_continuesToItsEnd() throws Exception {
         ExecutorService readPool = Executors.newSingleThreadExecutor();
         try {
             Pieces backup = new Pieces();
@@ -45,7 +45,7 @@ class SnapshotServiceTest {
         }
     }
 
-    private static final class Pieces implements Backup {
+    private static final class Pieces implements BackupChunkSource {
         private volatile int left = PIECES;
 
         @Override

@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.lockstep.node.base.tls.TestCa;
-import io.lockstep.node.state.auth.Asker;
 import io.lockstep.node.state.auth.KnownUsers;
 import io.lockstep.node.state.auth.Permissions;
+import io.lockstep.node.state.auth.Principal;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -62,7 +62,7 @@ class JwtKeysTest {
     private static void assertGood(JwtKeys keys) {
         JwtTokens tokens = new JwtTokens(
                 keys, Duration.ofMinutes(5), System::currentTimeMillis, new JwtTokens.Issuers(1, () -> false));
-        assertThat(tokens.asker(tokens.issue("ann", USERS), USERS)).isEqualTo(new Asker("ann", 7));
+        assertThat(tokens.principal(tokens.issue("ann", USERS), USERS)).isEqualTo(new Principal("ann", 7));
     }
 
     /** "openssl genrsa -traditional" and "openssl rsa -RSAPublicKey_out", on Windows. */

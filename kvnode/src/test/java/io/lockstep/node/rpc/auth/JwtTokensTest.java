@@ -8,9 +8,9 @@ import com.nimbusds.jose.crypto.MACSigner;
 import com.nimbusds.jwt.JWTClaimsSet;
 import com.nimbusds.jwt.PlainJWT;
 import com.nimbusds.jwt.SignedJWT;
-import io.lockstep.node.state.auth.Asker;
 import io.lockstep.node.state.auth.KnownUsers;
 import io.lockstep.node.state.auth.Permissions;
+import io.lockstep.node.state.auth.Principal;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -84,7 +84,7 @@ class JwtTokensTest {
     @ValueSource(strings = {"HS256", "HS512", "RS256", "RS512", "PS256", "PS384", "ES256", "ES384", "ES512"})
     void token_issued_isAccepted(String method) throws Exception {
         JwtTokens tokens = tokens(method);
-        assertThat(tokens.asker(tokens.issue("ann", USERS), USERS)).isEqualTo(new Asker("ann", 7));
+        assertThat(tokens.principal(tokens.issue("ann", USERS), USERS)).isEqualTo(new Principal("ann", 7));
     }
 
     @Test
@@ -92,7 +92,7 @@ class JwtTokensTest {
         JwtTokens tokens = tokens("HS256");
         String token = tokens.issue("ann", USERS);
         nowMillis += Duration.ofMinutes(5).toMillis();
-        assertThat(tokens.asker(token, USERS)).isNull();
+        assertThat(tokens.principal(token, USERS)).isNull();
     }
 
     @Test
@@ -103,9 +103,10 @@ class JwtTokensTest {
         String root = Base64.getUrlEncoder()
                 .withoutPadding()
                 .encodeToString(claims.replace("ann", "root").getBytes(StandardCharsets.UTF_8));
-        assertThat(tokens.asker(parts[0] + "." + root + "." + parts[2], USERS)).isNull();
-        assertThat(tokens.asker(parts[0] + "." + parts[1] + ".", USERS)).isNull();
-        assertThat(tokens.asker("no token at all", USERS)).isNull();
+        assertThat(tokens.principal(parts[0] + "." + root + "." + parts[2], USERS))
+                .isNull();
+        assertThat(tokens.principal(parts[0] + "." + parts[1] + ".", USERS)).isNull();
+        assertThat(tokens.principal("no token at all", USERS)).isNull();
     }
 
     /** A token must not choose how it is verified: "none", or the public key taken for the secret of an HMAC. */
@@ -117,10 +118,10 @@ class JwtTokensTest {
                 .claim("revision", 7)
                 .expirationTime(new Date(nowMillis + 60_000))
                 .build();
-        assertThat(tokens.asker(new PlainJWT(claims).serialize(), USERS)).isNull();
+        assertThat(tokens.principal(new PlainJWT(claims).serialize(), USERS)).isNull();
         SignedJWT confused = new SignedJWT(new JWSHeader(JWSAlgorithm.HS256), claims);
         confused.sign(new MACSigner(Files.readAllBytes(dir.resolve("PUBLIC-KEY"))));
-        assertThat(tokens.asker(confused.serialize(), USERS)).isNull();
+        assertThat(tokens.principal(confused.serialize(), USERS)).isNull();
     }
 
     @Test
@@ -133,7 +134,7 @@ class JwtTokensTest {
                         .claim("revision", 7)
                         .build());
         endless.sign(new MACSigner(SECRET.getBytes(StandardCharsets.UTF_8)));
-        assertThat(tokens.asker(endless.serialize(), USERS)).isNull();
+        assertThat(tokens.principal(endless.serialize(), USERS)).isNull();
     }
 
     /** After a restore the revisions of before are ahead: a token from then must not outlive its password. */
@@ -141,18 +142,18 @@ class JwtTokensTest {
     void token_ofAnotherPasswordOfTheSameUser_isRefused() throws Exception {
         JwtTokens tokens = tokens("HS256");
         String token = tokens.issue("ann", KnownUsers.at(20, "ann", "as stored"));
-        assertThat(tokens.asker(token, USERS)).isEqualTo(new Asker("ann", 20));
-        assertThat(tokens.asker(token, KnownUsers.at(8, "ann", "changed"))).isNull();
-        assertThat(tokens.asker(token, KnownUsers.at(20, "ann", "changed"))).isNull();
-        assertThat(tokens.asker(token, KnownUsers.at(8))).isNull();
+        assertThat(tokens.principal(token, USERS)).isEqualTo(new Principal("ann", 20));
+        assertThat(tokens.principal(token, KnownUsers.at(8, "ann", "changed"))).isNull();
+        assertThat(tokens.principal(token, KnownUsers.at(20, "ann", "changed"))).isNull();
+        assertThat(tokens.principal(token, KnownUsers.at(8))).isNull();
         // Older than the last change: told apart, so that its client logs in again.
-        assertThat(tokens.asker(token, KnownUsers.at(21, "ann", "changed"))).isEqualTo(new Asker("ann", 20));
+        assertThat(tokens.principal(token, KnownUsers.at(21, "ann", "changed"))).isEqualTo(new Principal("ann", 20));
     }
 
     @Test
     void token_ofAnotherClusterWithTheSameKeys_isRefused() throws Exception {
         JwtKeys keys = keys("HS256");
-        assertThat(tokens(keys, 2).asker(tokens(keys, 1).issue("ann", USERS), USERS))
+        assertThat(tokens(keys, 2).principal(tokens(keys, 1).issue("ann", USERS), USERS))
                 .isNull();
     }
 
@@ -169,10 +170,10 @@ class JwtTokensTest {
                         .build());
         old.sign(new MACSigner(SECRET.getBytes(StandardCharsets.UTF_8)));
 
-        assertThat(tokens.asker(old.serialize(), USERS)).isNull();
+        assertThat(tokens.principal(old.serialize(), USERS)).isNull();
         firstRelease = true;
-        assertThat(tokens.asker(old.serialize(), USERS)).isEqualTo(new Asker("ann", 7));
-        assertThat(tokens.asker(old.serialize(), KnownUsers.at(6, "ann", "as stored")))
+        assertThat(tokens.principal(old.serialize(), USERS)).isEqualTo(new Principal("ann", 7));
+        assertThat(tokens.principal(old.serialize(), KnownUsers.at(6, "ann", "as stored")))
                 .isNull();
     }
 }

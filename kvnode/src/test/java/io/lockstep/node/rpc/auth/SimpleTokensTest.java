@@ -3,10 +3,10 @@ package io.lockstep.node.rpc.auth;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
-import io.lockstep.node.state.auth.Asker;
 import io.lockstep.node.state.auth.AuthEvent;
 import io.lockstep.node.state.auth.KnownUsers;
 import io.lockstep.node.state.auth.Permissions;
+import io.lockstep.node.state.auth.Principal;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
@@ -16,14 +16,14 @@ class SimpleTokensTest {
     private final SimpleTokens tokens = new SimpleTokens(Duration.ofSeconds(300), () -> nowNanos);
 
     private String logIn(String user) {
-        SimpleTokens.NewToken token = tokens.draw();
+        SimpleTokens.NewToken token = tokens.generate();
         tokens.onEvent(
                 new AuthEvent.LoggedIn(user, token.hash(), users.user(user).getPassword()));
         return token.text();
     }
 
     private boolean isKnown(String token) {
-        return tokens.asker(token, users) != null;
+        return tokens.principal(token, users) != null;
     }
 
     @Test
@@ -42,19 +42,19 @@ class SimpleTokensTest {
     @Test
     void token_whenItsUserHasAnotherPasswordOrIsAnotherOne_countsNoMore() {
         String token = logIn("ann");
-        assertThat(tokens.asker(token, users)).isEqualTo(new Asker("ann", 7));
-        assertThat(tokens.asker(token, KnownUsers.at(8, "ann", "anew"))).isNull();
-        assertThat(tokens.asker(token, KnownUsers.at(8))).isNull();
+        assertThat(tokens.principal(token, users)).isEqualTo(new Principal("ann", 7));
+        assertThat(tokens.principal(token, KnownUsers.at(8, "ann", "anew"))).isNull();
+        assertThat(tokens.principal(token, KnownUsers.at(8))).isNull();
     }
 
     @Test
     void token_endsWithItsUserAndWithAuth() {
         String ann = logIn("ann");
         String bob = logIn("bob");
-        tokens.onEvent(new AuthEvent.UserEnded("ann"));
+        tokens.onEvent(new AuthEvent.UserTokensRevoked("ann"));
         assertThat(isKnown(ann)).isFalse();
         assertThat(isKnown(bob)).isTrue();
-        tokens.onEvent(new AuthEvent.AllEnded());
+        tokens.onEvent(new AuthEvent.AllTokensRevoked());
         assertThat(isKnown(bob)).isFalse();
     }
 

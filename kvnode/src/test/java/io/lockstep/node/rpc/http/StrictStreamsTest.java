@@ -8,7 +8,7 @@ import io.lockstep.api.ResponseHeader;
 import io.lockstep.api.WatchGrpc;
 import io.lockstep.api.WatchRequest;
 import io.lockstep.api.WatchResponse;
-import io.lockstep.node.rpc.ServiceTable;
+import io.lockstep.node.rpc.RpcMethodTable;
 import io.lockstep.node.rpc.StreamCall;
 import io.lockstep.node.rpc.StreamListener;
 import io.lockstep.node.rpc.StreamRpc;
@@ -29,7 +29,7 @@ class StrictStreamsTest {
                     .setHeader(ResponseHeader.newBuilder().setRevision(7).setStandby(true))
                     .setTimeline(9)
                     .build());
-            return StreamRpc.TAKEN;
+            return StreamRpc.DONE;
         }
 
         @Override
@@ -42,9 +42,9 @@ class StrictStreamsTest {
     }
 
     private static String watch(boolean strict, String body, String... headers) throws Exception {
-        ServiceTable table = new ServiceTable(
+        RpcMethodTable table = new RpcMethodTable(
                 List.of(new StreamRpc<>(WatchGrpc.getWatchMethod(), KEYS, json("watch"), 1, OneAnswer::new)));
-        try (TestPort port = new TestPort(new HttpAccess(List.of(), List.of(), true, strict), table)) {
+        try (TestPort port = new TestPort(new HttpAccessConfig(List.of(), List.of(), true, strict), table)) {
             return port.send("POST", "/v3/watch", body, headers).body();
         }
     }

@@ -16,15 +16,15 @@ import io.lockstep.node.error.KvException;
 import io.lockstep.node.rpc.FakeNode;
 import io.lockstep.node.rpc.RpcCall;
 import io.lockstep.node.rpc.RpcLimits;
+import io.lockstep.node.rpc.RpcMethodTable;
 import io.lockstep.node.rpc.RpcMetrics;
-import io.lockstep.node.rpc.ServiceTable;
 import io.lockstep.node.rpc.StreamCall;
 import io.lockstep.node.rpc.StreamListener;
 import io.lockstep.node.rpc.StreamRpc;
 import io.lockstep.node.rpc.TestLimits;
-import io.lockstep.node.rpc.intake.Admission;
-import io.lockstep.node.rpc.intake.OpenCalls;
-import io.lockstep.node.rpc.port.ClientApi;
+import io.lockstep.node.rpc.intake.CallAdmissionChecks;
+import io.lockstep.node.rpc.intake.OpenCallLimiter;
+import io.lockstep.node.rpc.port.ClientServicesFactory;
 import io.lockstep.node.state.apply.ChangingState;
 import io.lockstep.node.state.mvcc.ReadView;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
@@ -51,7 +51,7 @@ class RangeStreamServiceTest {
     private static final RpcLimits LIMITS = new RpcLimits(
             TestLimits.DEFAULTS.requests(),
             TestLimits.DEFAULTS.reads(),
-            new RpcLimits.Calls(100, 100, 12L * RangeChunks.CHUNK_BYTES),
+            new RpcLimits.Calls(100, 100, 12L * RangeChunkReader.CHUNK_BYTES),
             TestLimits.DEFAULTS.streams());
 
     @TempDir
@@ -60,19 +60,19 @@ class RangeStreamServiceTest {
     @AutoClose
     private final FakeNode node = new FakeNode();
 
-    private final OpenCalls openCalls = new OpenCalls(LIMITS);
+    private final OpenCallLimiter openCalls = new OpenCallLimiter(LIMITS);
     private final List<Client> clients = new ArrayList<>();
     private ChangingState state;
-    private ServiceTable table;
+    private RpcMethodTable table;
 
     @BeforeEach
     void fill() {
         state = new ChangingState(directory);
         for (int key = 0; key < CHUNKS; key++) {
-            state.put("k" + key, "v".repeat(RangeChunks.CHUNK_BYTES));
+            state.put("k" + key, "v".repeat(RangeChunkReader.CHUNK_BYTES));
         }
         node.views = state::view;
-        table = ClientApi.table(node.services(), LIMITS, openCalls, Runnable::run, node.health());
+        table = ClientServicesFactory.table(node.services(), LIMITS, openCalls, Runnable::run, node.health());
     }
 
     @AfterEach
@@ -97,7 +97,7 @@ class RangeStreamServiceTest {
                 metadata.put(Metadata.Key.of(headers[i], Metadata.ASCII_STRING_MARSHALLER), headers[i + 1]);
             }
             RpcCall opened = RpcCall.beginStream();
-            new Admission(node, FakeNode.CLUSTER_ID).open(name, metadata, opened);
+            new CallAdmissionChecks(node, FakeNode.CLUSTER_ID).open(name, metadata, opened);
             RpcMetrics.ForMethod metrics = new RpcMetrics(new PrometheusRegistry()).of(rpc.method());
             this.allowed = allowed;
             this.call = new StreamCall<>(this, rpc, metrics, opened, false, TimeUnit.HOURS.toNanos(1));
@@ -116,7 +116,7 @@ class RangeStreamServiceTest {
         }
 
         void leave() {
-            call.gone();
+            call.onTransportClosed();
             listener.onEnd();
         }
 
@@ -150,7 +150,8 @@ class RangeStreamServiceTest {
         assertThat(client.chunks).hasSize(1);
         client.allow(6);
         assertThat(client.chunks).hasSize(7);
-        assertThat(openCalls.answerBytes()).isBetween(1L * RangeChunks.CHUNK_BYTES, RangeChunks.CHUNK_BYTES + 100L);
+        assertThat(openCalls.answerBytes())
+                .isBetween(1L * RangeChunkReader.CHUNK_BYTES, RangeChunkReader.CHUNK_BYTES + 100L);
 
         client.allow(CHUNKS);
 
@@ -181,7 +182,7 @@ class RangeStreamServiceTest {
         new Client(ALL.toBuilder(), 1);
 
         assertThat(outcome(ALL.toBuilder())).isEqualTo("UNKNOWN: etcdserver: too many requests");
-        assertThat(openCalls.hasRoom()).isTrue();
+        assertThat(openCalls.hasMemory()).isTrue();
         first.allow(CHUNKS);
         assertThat(first.end).isEqualTo("OK");
         first.leave();

@@ -20,11 +20,11 @@ import io.lockstep.node.error.KvError;
 import io.lockstep.node.error.KvException;
 import io.lockstep.node.rpc.FakeNode;
 import io.lockstep.node.rpc.RpcCall;
-import io.lockstep.node.rpc.ServiceTable;
+import io.lockstep.node.rpc.RpcMethodTable;
 import io.lockstep.node.rpc.TestLimits;
 import io.lockstep.node.rpc.UnaryRpc;
-import io.lockstep.node.rpc.intake.OpenCalls;
-import io.lockstep.node.rpc.port.ClientApi;
+import io.lockstep.node.rpc.intake.OpenCallLimiter;
+import io.lockstep.node.rpc.port.ClientServicesFactory;
 import io.lockstep.proto.site.Site;
 import io.lockstep.proto.site.SiteRecord;
 import io.lockstep.proto.site.SiteRecord.Role;
@@ -59,8 +59,12 @@ class StandbyCallsTest {
     @AutoClose
     private final FakeNode node = new FakeNode();
 
-    private final ServiceTable table = ClientApi.table(
-            node.services(), TestLimits.DEFAULTS, new OpenCalls(TestLimits.DEFAULTS), Runnable::run, node.health());
+    private final RpcMethodTable table = ClientServicesFactory.table(
+            node.services(),
+            TestLimits.DEFAULTS,
+            new OpenCallLimiter(TestLimits.DEFAULTS),
+            Runnable::run,
+            node.health());
 
     private void standAs(Role role) {
         node.site = SiteRecord.newBuilder()

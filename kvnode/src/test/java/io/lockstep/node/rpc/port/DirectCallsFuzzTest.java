@@ -22,7 +22,7 @@ import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Any frames follow the preface of HTTP/2, where {@link DirectCalls} sees them first; {@link FuzzedPort} says what must hold. */
+/** Any frames follow the preface of HTTP/2, where {@link UnaryFastPath} sees them first; {@link FuzzedPort} says what must hold. */
 @Tag("cluster")
 public final class DirectCallsFuzzTest {
     private static final String OPENING = SniffingTest.PREFACE + "\0\0\0\4\0\0\0\0\0";

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
 
 /** grpc.health.v1, asked with gRPC's own stubs. */
 class HealthTest {
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
     private TestPort port;
 
@@ -113,15 +113,15 @@ class HealthTest {
     @Test
     void watch_tellsEachChangeOnce_andThatThePortCloses() {
         Heard heard = watch("");
-        await().atMost(PATIENCE).until(() -> heard.states.equals(List.of(ServingStatus.SERVING)));
+        await().atMost(TIMEOUT).until(() -> heard.states.equals(List.of(ServingStatus.SERVING)));
         port.node.leader = 0;
-        await().atMost(PATIENCE).until(() -> heard.states.size() == 2);
+        await().atMost(TIMEOUT).until(() -> heard.states.size() == 2);
         port.node.leader = 7;
-        await().atMost(PATIENCE).until(() -> heard.states.size() == 3);
+        await().atMost(TIMEOUT).until(() -> heard.states.size() == 3);
 
         port.port.close();
 
-        await().atMost(PATIENCE).until(() -> heard.end != null);
+        await().atMost(TIMEOUT).until(() -> heard.end != null);
         assertThat(heard.states)
                 .containsExactly(
                         ServingStatus.SERVING,
@@ -136,10 +136,10 @@ class HealthTest {
         port.node.learner = true;
         Heard learner = watch("");
         Heard unknown = watch("x");
-        await().atMost(PATIENCE).until(() -> learner.states.equals(List.of(ServingStatus.NOT_SERVING)));
-        await().atMost(PATIENCE).until(() -> unknown.states.equals(List.of(ServingStatus.SERVICE_UNKNOWN)));
+        await().atMost(TIMEOUT).until(() -> learner.states.equals(List.of(ServingStatus.NOT_SERVING)));
+        await().atMost(TIMEOUT).until(() -> unknown.states.equals(List.of(ServingStatus.SERVICE_UNKNOWN)));
         port.node.learner = false;
-        await().atMost(PATIENCE)
+        await().atMost(TIMEOUT)
                 .until(() -> learner.states.equals(List.of(ServingStatus.NOT_SERVING, ServingStatus.SERVING)));
         assertThat(unknown.end).isNull();
         assertThat(unknown.states).hasSize(1);

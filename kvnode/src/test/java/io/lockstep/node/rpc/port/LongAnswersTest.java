@@ -21,7 +21,7 @@ import io.lockstep.api.TxnRequest;
 import io.lockstep.api.TxnResponse;
 import io.lockstep.api.mvcc.KeyValue;
 import io.lockstep.node.rpc.FakeNode;
-import io.lockstep.node.rpc.LongAnswers;
+import io.lockstep.node.rpc.LargeResponseSpooler;
 import io.lockstep.node.rpc.http.HttpLimits;
 import io.lockstep.node.state.mvcc.StoredKeys;
 import io.netty.handler.codec.http2.Http2Settings;
@@ -62,7 +62,7 @@ class LongAnswersTest {
 
     private static StoredKeys keys;
 
-    private LongAnswers longAnswers;
+    private LargeResponseSpooler spooler;
     private TestPort port;
 
     @BeforeAll
@@ -76,21 +76,21 @@ class LongAnswersTest {
     }
 
     /** Room for one such answer at a time. */
-    private void start(int maxWaiting, Duration patience) throws IOException {
-        longAnswers = new LongAnswers(
+    private void start(int maxWaiting, Duration timeout) throws IOException {
+        spooler = new LargeResponseSpooler(
                 temp.resolve("answers"),
-                new LongAnswers.Limits(
-                        HELD_BYTES, maxWaiting, Duration.ofSeconds(20), patience, ANSWER_BYTES * 3L / 2, 0));
+                new LargeResponseSpooler.Limits(
+                        HELD_BYTES, maxWaiting, Duration.ofSeconds(20), timeout, ANSWER_BYTES * 3L / 2, 0));
         FakeNode node = new FakeNode();
         node.views = keys::view;
-        node.longAnswers = longAnswers;
+        node.spooler = spooler;
         port = new TestPort(node, TestPort.LIMITS, HttpLimits.of(TestPort.LIMITS), Optional.empty());
     }
 
     @AfterEach
     void stop() {
         port.close();
-        longAnswers.close();
+        spooler.close();
     }
 
     private KVGrpc.KVFutureStub kv() {
@@ -138,7 +138,7 @@ class LongAnswersTest {
             assertThat(answer.get().getHeader().getMemberId()).isEqualTo(FakeNode.MEMBER_ID);
             requireWhole(answer.get().getKvsList());
         }
-        await().until(() -> longAnswers.bytes() == 0);
+        await().until(() -> spooler.bytes() == 0);
     }
 
     @Test
@@ -165,7 +165,7 @@ class LongAnswersTest {
     }
 
     @Test
-    void rangeAsJson_isAnsweredInChunksAndTheConnectionGoesOn() throws Exception {
+    void rangeAsJson_isAnsweredInChunksAndTheConnectionContinues() throws Exception {
         start(10, Duration.ofSeconds(60));
         String path = "/v3/kv/range";
         HttpResponse<String> answer = port.post(path, "{\"key\":\"aw==\",\"range_end\":\"bA==\"}");
@@ -177,7 +177,7 @@ class LongAnswersTest {
         requireWhole(read.getKvsList());
         assertThat(port.post(path, "{\"key\":\"azAwMDE=\",\"keys_only\":true}").body())
                 .contains("\"count\":\"1\"");
-        await().until(() -> longAnswers.bytes() == 0);
+        await().until(() -> spooler.bytes() == 0);
     }
 
     /** Takes nothing of its answer, which is {@code answerLine} and more. */
@@ -198,8 +198,8 @@ class LongAnswersTest {
     void httpClient_thatTakesNothing_isGivenUp() throws Exception {
         start(10, Duration.ofSeconds(1));
         try (Socket socket = slowHttp("HTTP/1.1", "HTTP/1.1 200 OK")) {
-            assertThat(longAnswers.bytes()).isGreaterThan(ANSWER_BYTES);
-            await().until(() -> longAnswers.bytes() == 0);
+            assertThat(spooler.bytes()).isGreaterThan(ANSWER_BYTES);
+            await().until(() -> spooler.bytes() == 0);
             assertThat(port.metric("lockstep_unread_answers_given_up_total")).isEqualTo(1);
             assertThat(socket.isClosed()).isFalse();
         }
@@ -237,7 +237,7 @@ class LongAnswersTest {
         start(10, Duration.ofSeconds(1));
         CompletableFuture<Status> end = new CompletableFuture<>();
         ClientCall<RangeRequest, RangeResponse> call = slowRead(end);
-        await().until(() -> longAnswers.bytes() > ANSWER_BYTES);
+        await().until(() -> spooler.bytes() > ANSWER_BYTES);
 
         assertThat(held()).as("of %s bytes, in memory", ANSWER_BYTES).isBetween(1.0, 1_000_000.0);
         assertThat(kv().range(ALL.toBuilder().setLimit(1).build()).get().getCount())
@@ -249,7 +249,7 @@ class LongAnswersTest {
                         .hasHeader())
                 .isTrue();
 
-        await().until(() -> longAnswers.bytes() == 0 && held() == 0);
+        await().until(() -> spooler.bytes() == 0 && held() == 0);
         call.request(1);
         assertThat(end.get(30, TimeUnit.SECONDS).getCode()).isEqualTo(Status.Code.CANCELLED);
         assertThat(port.metric("lockstep_unread_answers_given_up_total")).isEqualTo(1);
@@ -260,9 +260,9 @@ class LongAnswersTest {
     void client_thatLeavesInTheMiddle_leavesNothingBehind() throws Exception {
         start(10, Duration.ofSeconds(60));
         ClientCall<RangeRequest, RangeResponse> call = slowRead(new CompletableFuture<>());
-        await().until(() -> longAnswers.bytes() > ANSWER_BYTES);
+        await().until(() -> spooler.bytes() > ANSWER_BYTES);
         call.cancel("enough", null);
-        await().until(() -> longAnswers.bytes() == 0 && held() == 0 && port.metric("lockstep_open_calls") == 0);
+        await().until(() -> spooler.bytes() == 0 && held() == 0 && port.metric("lockstep_open_calls") == 0);
     }
 
     @Test
@@ -272,18 +272,18 @@ class LongAnswersTest {
         List<ClientCall<RangeRequest, RangeResponse>> calls = new ArrayList<>();
         for (int i = 0; i < 2; i++) {
             calls.add(slowRead(new CompletableFuture<>()));
-            await().until(() -> longAnswers.bytes() > ANSWER_BYTES);
+            await().until(() -> spooler.bytes() > ANSWER_BYTES);
         }
-        await().until(() -> longAnswers.bytes() > ANSWER_BYTES * 5L / 4);
+        await().until(() -> spooler.bytes() > ANSWER_BYTES * 5L / 4);
         calls.add(slowRead(new CompletableFuture<>()));
-        await().until(() -> longAnswers.waiting() == 1);
+        await().until(() -> spooler.waiting() == 1);
 
         assertThatThrownBy(() -> kv().range(ALL).get())
                 .hasMessageContaining("too many long answers wait for their turn")
                 .hasMessageContaining("1 wait, which is the limit");
 
         calls.forEach(call -> call.cancel("enough", null));
-        await().until(() -> longAnswers.bytes() == 0);
+        await().until(() -> spooler.bytes() == 0);
     }
 
     private double held() throws Exception {

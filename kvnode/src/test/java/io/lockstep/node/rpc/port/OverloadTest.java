@@ -21,7 +21,7 @@ import io.lockstep.api.RangeResponse;
 import io.lockstep.node.error.KvError;
 import io.lockstep.node.error.KvException;
 import io.lockstep.node.rpc.FakeNode;
-import io.lockstep.node.rpc.LongAnswers;
+import io.lockstep.node.rpc.LargeResponseSpooler;
 import io.lockstep.node.rpc.RpcLimits;
 import io.lockstep.node.rpc.http.HttpLimits;
 import java.io.IOException;
@@ -187,9 +187,9 @@ class OverloadTest {
     @Test
     void answer_notTakenByItsClientInTime_isGivenUpAndOthersReadAgain(@TempDir Path temp) throws Exception {
         FakeNode node = new FakeNode();
-        Duration patience = Duration.ofMillis(500);
-        node.longAnswers = new LongAnswers(
-                temp, new LongAnswers.Limits(4 << 20, 10, Duration.ofSeconds(10), patience, 1 << 20, 0));
+        Duration timeout = Duration.ofMillis(500);
+        node.spooler = new LargeResponseSpooler(
+                temp, new LargeResponseSpooler.Limits(4 << 20, 10, Duration.ofSeconds(10), timeout, 1 << 20, 0));
         RpcLimits limits = limits(100, 100, 1 << 20, Duration.ofSeconds(7));
         port = new TestPort(node, limits, HttpLimits.of(limits), Optional.empty());
         kv().put(PUT.toBuilder()

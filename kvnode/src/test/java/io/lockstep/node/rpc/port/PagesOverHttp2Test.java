@@ -32,7 +32,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Pages and the gateway on a connection that gRPC uses too, as behind a reverse proxy. */
 class PagesOverHttp2Test {
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final RpcLimits LIMITS = TestLimits.DEFAULTS;
     private static final String KEEP_ALIVE = "/v3/lease/keepalive";
     private static final PutRequest PUT =
@@ -56,7 +56,7 @@ class PagesOverHttp2Test {
     private static HttpLimits within(Duration requestTimeout) {
         HttpLimits usual = HttpLimits.of(LIMITS);
         return new HttpLimits(
-                PATIENCE,
+                TIMEOUT,
                 requestTimeout,
                 usual.idleTimeout(),
                 usual.maxRequestLineBytes(),
@@ -74,7 +74,7 @@ class PagesOverHttp2Test {
     private static HttpRequest.Builder post(TestPort port, String path, byte[] body) {
         return HttpRequest.newBuilder(
                         URI.create("https://127.0.0.1:" + port.address().getPort() + path))
-                .timeout(PATIENCE)
+                .timeout(TIMEOUT)
                 .POST(HttpRequest.BodyPublishers.ofByteArray(body));
     }
 
@@ -132,7 +132,7 @@ class PagesOverHttp2Test {
                     .contains("\"8\"");
 
             client.reset(1).flush();
-            await().atMost(PATIENCE).until(() -> echo.ended.get() == 1);
+            await().atMost(TIMEOUT).until(() -> echo.ended.get() == 1);
         }
     }
 
@@ -150,7 +150,7 @@ class PagesOverHttp2Test {
             Answer answer = client.allow(0, 1 << 24).allow(1, 1 << 24).answer(1);
 
             assertThat(answer.data.toStringUtf8().lines()).hasSize(objects);
-            await().atMost(PATIENCE).until(() -> port.metric("lockstep_http_held_bytes") == 0);
+            await().atMost(TIMEOUT).until(() -> port.metric("lockstep_http_held_bytes") == 0);
         }
     }
 

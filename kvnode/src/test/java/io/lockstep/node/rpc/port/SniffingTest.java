@@ -40,7 +40,7 @@ class SniffingTest {
 
     @Test
     void grpc_thisVersion_isTheOneWeKnow() {
-        assertThatCode(Negotiation::requireKnownGrpc).doesNotThrowAnyException();
+        assertThatCode(GrpcProtocolNegotiation::requireKnownGrpc).doesNotThrowAnyException();
     }
 
     @Test

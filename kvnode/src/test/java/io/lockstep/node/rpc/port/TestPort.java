@@ -6,9 +6,9 @@ import io.grpc.netty.NettyChannelBuilder;
 import io.lockstep.node.base.loops.EventLoops;
 import io.lockstep.node.rpc.FakeNode;
 import io.lockstep.node.rpc.RpcLimits;
-import io.lockstep.node.rpc.ServiceTable;
+import io.lockstep.node.rpc.RpcMethodTable;
 import io.lockstep.node.rpc.TestLimits;
-import io.lockstep.node.rpc.http.HttpAccess;
+import io.lockstep.node.rpc.http.HttpAccessConfig;
 import io.lockstep.node.rpc.http.HttpLimits;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -48,23 +48,24 @@ public final class TestPort implements AutoCloseable {
 
     public TestPort(FakeNode node, RpcLimits limits, HttpLimits httpLimits, Optional<ClientTls> tls)
             throws IOException {
-        this(node, config(limits, httpLimits, tls, HttpAccess.OPEN), UnaryOperator.identity());
+        this(node, config(limits, httpLimits, tls, HttpAccessConfig.OPEN), UnaryOperator.identity());
     }
 
     /** With these methods in place of the node's. */
-    public TestPort(RpcLimits limits, ServiceTable table) throws IOException {
+    public TestPort(RpcLimits limits, RpcMethodTable table) throws IOException {
         this(limits, HttpLimits.of(limits), table);
     }
 
-    public TestPort(RpcLimits limits, HttpLimits httpLimits, ServiceTable table) throws IOException {
-        this(new FakeNode(), config(limits, httpLimits, Optional.empty(), HttpAccess.OPEN), own -> table);
+    public TestPort(RpcLimits limits, HttpLimits httpLimits, RpcMethodTable table) throws IOException {
+        this(new FakeNode(), config(limits, httpLimits, Optional.empty(), HttpAccessConfig.OPEN), own -> table);
     }
 
-    public TestPort(HttpAccess access, ServiceTable table) throws IOException {
+    public TestPort(HttpAccessConfig access, RpcMethodTable table) throws IOException {
         this(new FakeNode(), config(LIMITS, HttpLimits.of(LIMITS), Optional.empty(), access), own -> table);
     }
 
-    private TestPort(FakeNode node, ClientPortConfig config, UnaryOperator<ServiceTable> exchanged) throws IOException {
+    private TestPort(FakeNode node, ClientPortConfig config, UnaryOperator<RpcMethodTable> exchanged)
+            throws IOException {
         this.node = node;
         try {
             port = ClientPort.start(config, loops, node.services(), exchanged);
@@ -77,7 +78,7 @@ public final class TestPort implements AutoCloseable {
     }
 
     private static ClientPortConfig config(
-            RpcLimits limits, HttpLimits http, Optional<ClientTls> tls, HttpAccess access) {
+            RpcLimits limits, HttpLimits http, Optional<ClientTls> tls, HttpAccessConfig access) {
         InetSocketAddress any = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
         return new ClientPortConfig(
                 List.of(new ClientPortConfig.Address(any, tls.isPresent())), tls, limits, http, access);

@@ -11,7 +11,7 @@ import io.grpc.StatusRuntimeException;
 import io.lockstep.api.KVGrpc;
 import io.lockstep.api.PutRequest;
 import io.lockstep.node.base.tls.LogLines;
-import io.lockstep.node.base.tls.PortTls;
+import io.lockstep.node.base.tls.PortTlsContexts;
 import io.lockstep.node.base.tls.TestCa;
 import io.lockstep.node.base.tls.TestClient;
 import io.lockstep.node.rpc.FakeNode;
@@ -40,7 +40,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** TLS of the client port, on real sockets. */
 class TlsTest {
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final String OK = "HTTP/1.1 200 OK";
     private static final int HANDSHAKE = 0x16;
     private static final int ALERT = 0x15;
@@ -117,7 +117,7 @@ class TlsTest {
             URI base = URI.create("https://localhost:" + port.address().getPort());
             HttpResponse<String> put = http.send(
                     HttpRequest.newBuilder(base.resolve("/v3/kv/put"))
-                            .timeout(PATIENCE)
+                            .timeout(TIMEOUT)
                             .POST(HttpRequest.BodyPublishers.ofString("{\"key\":\"aw==\",\"value\":\"dg==\"}"))
                             .build(),
                     HttpResponse.BodyHandlers.ofString());
@@ -197,7 +197,7 @@ class TlsTest {
         try (TestPort port = start(Optional.of(trusted));
                 LogLines log = new LogLines(ClientPort.class)) {
             assertThat(nobody.get(port.address(), "TLSv1.3", "/version")).doesNotContain(OK);
-            await().atMost(PATIENCE)
+            await().atMost(TIMEOUT)
                     .untilAsserted(() -> assertThat(log.warnings())
                             .singleElement()
                             .satisfies(line -> assertThat(line)
@@ -230,7 +230,7 @@ class TlsTest {
             assertThat(servedName(port, nobody)).isEqualTo("CN=server");
             ca.issue("renewed").writeTo(certificate, key);
 
-            await().atMost(PATIENCE)
+            await().atMost(TIMEOUT)
                     .untilAsserted(() -> assertThat(servedName(port, nobody)).isEqualTo("CN=renewed"));
         }
     }
@@ -238,11 +238,11 @@ class TlsTest {
     @Test
     void filesThatCanNotBeUsed_leaveWhatIsThereInForce_andAreOneLineInTheLog() throws Exception {
         try (TestPort port = start(Optional.of(trusted));
-                LogLines log = new LogLines(PortTls.class)) {
+                LogLines log = new LogLines(PortTlsContexts.class)) {
             String broken = "-----BEGIN CERTIFICATE-----\nMIIB\n-----END CERTIFICATE-----\n";
             TestCa.write(trusted, broken);
             // Through several looks at the files.
-            await().atMost(PATIENCE).during(Duration.ofMillis(2_500)).until(() -> {
+            await().atMost(TIMEOUT).during(Duration.ofMillis(2_500)).until(() -> {
                 assertThat(ann.get(port.address(), "TLSv1.3", "/version")).startsWith(OK);
                 return !log.warnings().isEmpty();
             });
@@ -256,12 +256,12 @@ class TlsTest {
             String ownKey = Files.readString(key);
             ca.writeTo(trusted);
             ca.issue("other").writeTo(directory.resolve("unused.crt"), key);
-            await().atMost(PATIENCE).until(() -> {
+            await().atMost(TIMEOUT).until(() -> {
                 assertThat(ann.get(port.address(), "TLSv1.3", "/version")).startsWith(OK);
                 return log.warnings().stream().anyMatch(line -> line.contains("is not the key of"));
             });
             Files.delete(key);
-            await().atMost(PATIENCE).until(() -> {
+            await().atMost(TIMEOUT).until(() -> {
                 assertThat(ann.get(port.address(), "TLSv1.3", "/version")).startsWith(OK);
                 return log.warnings().stream().anyMatch(line -> line.contains("does not exist"));
             });
@@ -269,7 +269,7 @@ class TlsTest {
 
             TestCa.write(key, ownKey);
             ca.issue("renewed").writeTo(certificate, key);
-            await().atMost(PATIENCE)
+            await().atMost(TIMEOUT)
                     .untilAsserted(() -> assertThat(servedName(port, ann)).isEqualTo("CN=renewed"));
         }
     }
@@ -284,7 +284,7 @@ class TlsTest {
             assertThat(bob.get(port.address(), version, "/version")).doesNotContain(OK);
 
             next.writeTo(trusted);
-            await().atMost(PATIENCE)
+            await().atMost(TIMEOUT)
                     .untilAsserted(() -> assertThat(bob.get(port.address(), version, "/version"))
                             .startsWith(OK));
 

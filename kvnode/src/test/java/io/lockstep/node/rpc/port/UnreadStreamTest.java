@@ -15,7 +15,7 @@ import io.lockstep.api.WatchCreateRequest;
 import io.lockstep.api.WatchGrpc;
 import io.lockstep.api.WatchRequest;
 import io.lockstep.api.WatchResponse;
-import io.lockstep.node.rpc.Backup;
+import io.lockstep.node.rpc.BackupChunkSource;
 import io.lockstep.node.rpc.FakeNode;
 import io.lockstep.node.rpc.RpcLimits;
 import io.lockstep.node.rpc.TestLimits;
@@ -40,7 +40,7 @@ class UnreadStreamTest {
     private static final ByteString LARGE = ByteString.copyFrom(new byte[32 * 1024]);
 
     /** Longer than a busy machine keeps a client that wants to read from reading. */
-    private static final Duration PATIENCE = Duration.ofSeconds(3);
+    private static final Duration TIMEOUT = Duration.ofSeconds(3);
 
     @AutoClose
     private final FakeNode node = new FakeNode();
@@ -49,7 +49,7 @@ class UnreadStreamTest {
 
     @BeforeEach
     void start() throws IOException {
-        RpcLimits limits = TestLimits.DEFAULTS.with(new RpcLimits.Streams(100, Duration.ofSeconds(3), PATIENCE));
+        RpcLimits limits = TestLimits.DEFAULTS.with(new RpcLimits.Streams(100, Duration.ofSeconds(3), TIMEOUT));
         port = new TestPort(node, limits, HttpLimits.of(limits), Optional.empty());
     }
 
@@ -154,7 +154,7 @@ class UnreadStreamTest {
         }
     }
 
-    private static final class Pieces implements Backup {
+    private static final class Pieces implements BackupChunkSource {
         final AtomicInteger closed = new AtomicInteger();
         private int left;
 

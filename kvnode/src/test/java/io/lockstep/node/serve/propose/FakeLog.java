@@ -3,7 +3,7 @@ package io.lockstep.node.serve.propose;
 import com.google.protobuf.ByteString;
 import io.lockstep.node.error.KvError;
 import io.lockstep.node.error.KvException;
-import io.lockstep.node.state.apply.ClusterLevel;
+import io.lockstep.node.state.apply.ClusterFeatureLevel;
 import io.lockstep.node.state.apply.CommandResult;
 import io.lockstep.node.state.apply.FeatureLevel;
 import io.lockstep.proto.forward.ForwardRequest;
@@ -22,7 +22,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /** A log with one proposer that behaves as badly as Raft allows: entries of a lost leader are kept or dropped by chance. */
-final class FakeLog implements Replication, Levels {
+final class FakeLog implements ReplicatedLog, FeatureLevelGate {
     private final List<Entry> uncommitted = new ArrayList<>();
     private final List<Long> appliedCounters = new ArrayList<>();
     private final Random random;
@@ -31,7 +31,7 @@ final class FakeLog implements Replication, Levels {
     /** What the entries say that they demand. */
     final List<Integer> featureLevels = new CopyOnWriteArrayList<>();
 
-    volatile ClusterLevel cluster = new ClusterLevel(1, List.of());
+    volatile ClusterFeatureLevel cluster = new ClusterFeatureLevel(1, List.of());
     private volatile CompletableFuture<ByteString> leaderAnswer;
     private Proposer proposer;
     private long term = 1;
@@ -79,7 +79,7 @@ final class FakeLog implements Replication, Levels {
 
     private List<Command> decode(ByteBuffer entry) {
         try {
-            if (entry.get() != Batch.ENTRY_FORMAT) {
+            if (entry.get() != ProposalBatch.ENTRY_FORMAT) {
                 throw new IllegalStateException("entry of an unknown format");
             }
             CommandBatch batch = CommandBatch.parseFrom(entry);
@@ -103,7 +103,7 @@ final class FakeLog implements Replication, Levels {
     }
 
     @Override
-    public ClusterLevel cluster() {
+    public ClusterFeatureLevel cluster() {
         return cluster;
     }
 

@@ -7,7 +7,7 @@ import com.google.protobuf.ByteString;
 import io.lockstep.api.PutRequest;
 import io.lockstep.node.error.KvError;
 import io.lockstep.node.error.KvException;
-import io.lockstep.node.state.apply.ClusterLevel;
+import io.lockstep.node.state.apply.ClusterFeatureLevel;
 import io.lockstep.node.state.apply.CommandResult;
 import io.lockstep.proto.forward.ForwardRequest;
 import io.lockstep.proto.forward.ForwardResponse;
@@ -42,7 +42,7 @@ class NewerCommandTest {
 
     /** Two members; the first one knows it all. */
     private void otherKnows(int level) {
-        log.cluster = new ClusterLevel(1, List.of(member("m1", 9), member("m2", level)));
+        log.cluster = new ClusterFeatureLevel(1, List.of(member("m1", 9), member("m2", level)));
     }
 
     private static MemberRecord member(String name, int level) {

@@ -247,7 +247,7 @@ class ProposerTest {
     }
 
     @Test
-    void tick_noLeaderForLongerThanPatience_failsAndIsNotSentLater() throws Exception {
+    void tick_noLeaderForLongerThanTimeout_failsAndIsNotSentLater() throws Exception {
         try (Proposer leaderless = openLeaderless()) {
             CompletableFuture<CommandResult> call = leaderless.propose(put(), later());
             leaderless.onTick(System.nanoTime() + 10_000_000_000L);

@@ -5,8 +5,8 @@ import io.lockstep.api.PutRequest;
 import io.lockstep.node.error.KvError;
 import io.lockstep.node.error.KvException;
 import io.lockstep.node.serve.propose.PendingCall.Caller;
-import io.lockstep.node.serve.propose.Replication.Leadership;
-import io.lockstep.node.state.apply.ClusterLevel;
+import io.lockstep.node.serve.propose.ReplicatedLog.Leadership;
+import io.lockstep.node.state.apply.ClusterFeatureLevel;
 import io.lockstep.proto.forward.ForwardRequest;
 import io.lockstep.proto.log.Command;
 import io.lockstep.proto.log.CommandBatch;
@@ -28,8 +28,8 @@ final class QueueDriver {
     final SendQueue queue;
     long nowNanos = TimeUnit.DAYS.toNanos(1);
     Leadership leader = new Leadership(HERE, 1, true);
-    private ClusterLevel level = new ClusterLevel(1, List.of());
-    private final Deque<Batch> inFlight = new ArrayDeque<>();
+    private ClusterFeatureLevel level = new ClusterFeatureLevel(1, List.of());
+    private final Deque<ProposalBatch> inFlight = new ArrayDeque<>();
     private long counter;
 
     QueueDriver(ProposerLimits.Sending limits) {
@@ -48,7 +48,7 @@ final class QueueDriver {
         leader = new Leadership(member, term, member == HERE);
     }
 
-    void level(ClusterLevel known) {
+    void level(ClusterFeatureLevel known) {
         level = known;
     }
 
@@ -90,23 +90,23 @@ final class QueueDriver {
         return CommandBatch.newBuilder().addCommands(command).build().toByteArray();
     }
 
-    List<Batch> next() {
+    List<ProposalBatch> next() {
         return queue.next(leader, level, nowNanos);
     }
 
     /** Hands over what the queue wants to send now; returns the commands of each entry or request. */
     List<List<Long>> send() {
-        List<Batch> batches = next();
+        List<ProposalBatch> batches = next();
         inFlight.addAll(batches);
         if (leader.self()) {
-            batches.forEach(Batch::accept);
+            batches.forEach(ProposalBatch::accept);
         }
         return batches.stream().map(QueueDriver::commands).toList();
     }
 
     /** The oldest entry in flight is committed. */
     void commit() {
-        Batch batch = inFlight.remove();
+        ProposalBatch batch = inFlight.remove();
         queue.committed(batch.inFlight(), nowNanos);
         batch.answerFollowers(ForwardedCommands.COMMITTED);
     }
@@ -117,10 +117,10 @@ final class QueueDriver {
     }
 
     /** The counters of the commands in the batch's entry, in order. */
-    static List<Long> commands(Batch batch) {
+    static List<Long> commands(ProposalBatch batch) {
         ByteBuffer entry = batch.toEntry();
         try {
-            if (entry.get() != Batch.ENTRY_FORMAT) {
+            if (entry.get() != ProposalBatch.ENTRY_FORMAT) {
                 throw new IllegalStateException("entry of an unknown format");
             }
             return CommandBatch.parseFrom(entry).getCommandsList().stream()

@@ -33,13 +33,13 @@ class SendQueueSimulationTest {
 
     /** An entry in the leader's log, or a request on its way to the leader. Empty: the announcement of a term. */
     private static final class Entry {
-        final Batch batch;
+        final ProposalBatch batch;
         final long term;
         final List<Long> commands;
         /** Whether the queue still counts it as in flight. */
         boolean awaited = true;
 
-        Entry(Batch batch, long term) {
+        Entry(ProposalBatch batch, long term) {
             this.batch = batch;
             this.term = term;
             this.commands = batch == null ? List.of() : QueueDriver.commands(batch);
@@ -125,7 +125,7 @@ class SendQueueSimulationTest {
 
     private void send() {
         boolean leads = driver.leader.self();
-        for (Batch batch : driver.next()) {
+        for (ProposalBatch batch : driver.next()) {
             Entry entry = new Entry(batch, batch.attempt.term);
             assertThat(mayYetBeExecuted()).as("sent a second time").noneMatch(entry.commands::contains);
             assertThat(entry.commands).doesNotHaveDuplicates().noneMatch(executed::contains);

@@ -47,21 +47,21 @@ class ReadGateTest {
     private final Place one = new Place();
     private final Place other = new Place();
     private Place calling = one;
-    private final List<CompletableFuture<Position>> indexes = new ArrayList<>();
-    private final List<CompletableFuture<Position>> revisions = new ArrayList<>();
+    private final List<CompletableFuture<ReadPosition>> indexes = new ArrayList<>();
+    private final List<CompletableFuture<ReadPosition>> revisions = new ArrayList<>();
     private final StalenessBound bound = new StalenessBound(0.01);
     private final ReadGate gate = new ReadGate(
             new ReadGate.Questions(() -> asked(indexes), () -> asked(revisions)), () -> calling, LIMITS, bound);
     private final long deadline = System.nanoTime() + Duration.ofHours(1).toNanos();
 
-    private static CompletableFuture<Position> asked(List<CompletableFuture<Position>> questions) {
-        CompletableFuture<Position> answer = new CompletableFuture<>();
+    private static CompletableFuture<ReadPosition> asked(List<CompletableFuture<ReadPosition>> questions) {
+        CompletableFuture<ReadPosition> answer = new CompletableFuture<>();
         questions.add(answer);
         return answer;
     }
 
     private void answerNewest(long index) {
-        indexes.get(indexes.size() - 1).complete(new Position(index, 0));
+        indexes.get(indexes.size() - 1).complete(new ReadPosition(index, 0));
     }
 
     @Test
@@ -69,15 +69,15 @@ class ReadGateTest {
         gate.onSite(FOLLOWS);
         CompletableFuture<Long> read = gate.await(deadline);
         assertThat(List.of(indexes.size(), revisions.size())).containsExactly(1, 1);
-        revisions.get(0).complete(new Position(0, 7));
-        gate.onPublished(new Position(3, 9));
+        revisions.get(0).complete(new ReadPosition(0, 7));
+        gate.onPublished(new ReadPosition(3, 9));
         one.run();
         assertThat(read).as("the index is not known").isNotDone();
         answerNewest(4);
-        gate.onPublished(new Position(4, 6));
+        gate.onPublished(new ReadPosition(4, 6));
         one.run();
         assertThat(read).as("the revision is missing").isNotDone();
-        gate.onPublished(new Position(5, 7));
+        gate.onPublished(new ReadPosition(5, 7));
         one.run();
         assertThat(read).isCompletedWithValue(4L);
     }
@@ -88,7 +88,7 @@ class ReadGateTest {
         gate.onSite(FOLLOWS);
         CompletableFuture<Long> ofKeys = gate.await(deadline);
         answerNewest(3);
-        gate.onPublished(new Position(3, 1));
+        gate.onPublished(new ReadPosition(3, 1));
         for (int i = 0; i < 10; i++) {
             CompletableFuture<Long> ofCluster = gate.awaitCluster(deadline);
             gate.onTick(System.nanoTime() + Duration.ofMinutes(2).toNanos(), true);
@@ -175,7 +175,7 @@ class ReadGateTest {
         answerNewest(0);
         calling = other;
         CompletableFuture<Long> applied = gate.awaitApplied(1, deadline);
-        gate.onPublished(new Position(1, 0));
+        gate.onPublished(new ReadPosition(1, 0));
         other.run();
         assertThat(applied).isCompleted();
         assertThat(indexes).hasSize(1);
@@ -194,21 +194,21 @@ class ReadGateTest {
 
     @Test
     void awaitRevision_isHere_needsNoRound() {
-        gate.onPublished(new Position(9, 5));
+        gate.onPublished(new ReadPosition(9, 5));
         assertThat(gate.awaitRevision(5, deadline)).isCompleted();
         assertThat(indexes).isEmpty();
         CompletableFuture<?> six = gate.awaitRevision(6, deadline);
-        gate.onPublished(new Position(10, 6));
+        gate.onPublished(new ReadPosition(10, 6));
         one.run();
         assertThat(six).isCompleted();
     }
 
     @Test
     void awaitApplied_endsWhenTheIndexIs() {
-        gate.onPublished(new Position(9, 5));
+        gate.onPublished(new ReadPosition(9, 5));
         assertThat(gate.awaitApplied(9, deadline)).isCompletedWithValue(9L);
         CompletableFuture<Long> ten = gate.awaitApplied(10, deadline);
-        gate.onPublished(new Position(11, 5));
+        gate.onPublished(new ReadPosition(11, 5));
         one.run();
         assertThat(ten).isCompletedWithValue(10L);
         assertThat(indexes).isEmpty();
@@ -228,7 +228,7 @@ class ReadGateTest {
                 while (wanted.get() < index) {
                     Thread.onSpinWait();
                 }
-                raced.onPublished(new Position(index, 0));
+                raced.onPublished(new ReadPosition(index, 0));
             }
         });
         applying.start();
@@ -242,12 +242,12 @@ class ReadGateTest {
 
     @Test
     void round_hasItsIndexApplied_provesWhatWasAcknowledgedAtItsBeginning() {
-        StalenessBound.Mark before = bound.mark();
+        StalenessBound.Timestamp before = bound.timestamp();
         gate.onTick(System.nanoTime(), true);
         gate.probe();
         answerNewest(3);
         assertThat(bound.proven()).isNull();
-        gate.onPublished(new Position(3, 1));
+        gate.onPublished(new ReadPosition(3, 1));
         assertThat(bound.proven()).isNotNull();
         assertThat(bound.ageMillis()).isLessThanOrEqualTo(before.ageMillis());
     }

@@ -17,16 +17,16 @@ import org.junit.jupiter.params.provider.ValueSource;
 class ReadRoundsSimulationTest {
     private static final int STEPS = 20_000;
 
-    private record Arrived(WaitingRead read, Position committed) {}
+    private record Arrived(WaitingRead read, ReadPosition committed) {}
 
     /** @param answer what was committed when the question was asked; it may come at any later time */
-    private record Question(Round round, Position answer) {}
+    private record Question(ReadRound round, ReadPosition answer) {}
 
     private Random random = new Random();
     private final SimulatedReads reads = new SimulatedReads();
     private final List<Arrived> open = new ArrayList<>();
     private final List<Question> questions = new ArrayList<>();
-    private Position committed = new Position(1, 1);
+    private ReadPosition committed = new ReadPosition(1, 1);
     private int asked;
     private int answered;
     private int refused;
@@ -57,7 +57,7 @@ class ReadRoundsSimulationTest {
         switch (random.nextInt(12)) {
             case 0, 1, 2 -> arrive();
             case 3, 4 ->
-                committed = new Position(committed.appliedIndex() + 1, committed.revision() + random.nextInt(2));
+                committed = new ReadPosition(committed.appliedIndex() + 1, committed.revision() + random.nextInt(2));
             case 5, 6 -> apply();
             case 7, 8 -> answer();
             case 9, 10 -> reads.pass(20);

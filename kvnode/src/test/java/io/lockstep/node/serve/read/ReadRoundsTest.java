@@ -35,9 +35,9 @@ class ReadRoundsTest {
     @Test
     void takeOpened_thereWasNone_listIsNotFilledLater() {
         ReadRounds rounds = new ReadRounds(ReadLimits.of(Duration.ofSeconds(1)), 0);
-        List<Round> taken = rounds.takeOpened();
+        List<ReadRound> taken = rounds.takeOpened();
         rounds.add(new WaitingRead(0, 1, WaitingRead.NEWEST, Runnable::run), 3);
-        rounds.published(new Position(3, 1));
+        rounds.published(new ReadPosition(3, 1));
         assertThat(taken).isEmpty();
         assertThat(rounds.takeOpened()).hasSize(1);
     }

@@ -28,14 +28,14 @@ class ReadsAcrossSitesSimulationTest {
     private record Arrived(WaitingRead read, long acknowledged, long committed) {}
 
     /** @param answer null: the other site does not lead */
-    private record Question(Round.Asking round, Position answer) {}
+    private record Question(ReadRound.Asking round, ReadPosition answer) {}
 
     private Random random = new Random();
     private final SimulatedReads reads = new SimulatedReads();
     private final List<Entry> log = new ArrayList<>(List.of(new Entry(1, SiteRecord.getDefaultInstance())));
     private final List<Arrived> open = new ArrayList<>();
     private final List<Question> questions = new ArrayList<>();
-    private final Map<StalenessBound.Mark, Long> acknowledgedAt = new HashMap<>();
+    private final Map<StalenessBound.Timestamp, Long> acknowledgedAt = new HashMap<>();
     /** Of the other site, and whether that one leads. */
     private long otherRevision = 1;
 
@@ -165,12 +165,12 @@ class ReadsAcrossSitesSimulationTest {
     /** What each question gets is decided when it is asked; the answer may come at any later time. */
     private void noteQuestions() {
         for (; asked < reads.begun.size(); asked++) {
-            Round.Asking round = reads.begun.get(asked);
+            ReadRound.Asking round = reads.begun.get(asked);
             acknowledgedAt.put(round.begun, acknowledged());
-            questions.add(new Question(round, new Position(log.size(), 0)));
+            questions.add(new Question(round, new ReadPosition(log.size(), 0)));
             if (round.ofSource() != null) {
-                questions.add(
-                        new Question(round.ofSource(), otherLeads ? new Position(log.size(), otherRevision) : null));
+                questions.add(new Question(
+                        round.ofSource(), otherLeads ? new ReadPosition(log.size(), otherRevision) : null));
             }
         }
     }

@@ -28,7 +28,7 @@ class ReadsAtStandbyTest {
                 .build();
     }
 
-    private Round newestAtSource() {
+    private ReadRound newestAtSource() {
         return Objects.requireNonNull(reads.newest().ofSource(), "the source was not asked");
     }
 
@@ -39,7 +39,7 @@ class ReadsAtStandbyTest {
         reads.answer(reads.newest(), 3);
         reads.publish(3, 1);
         assertThat(read.answer).as("the source may have more").isNotDone();
-        reads.answer(newestAtSource(), new Position(3, 2));
+        reads.answer(newestAtSource(), new ReadPosition(3, 2));
         assertThat(read.answer).isNotDone();
         reads.publish(4, 2);
         assertThat(read.answer).isCompleted();
@@ -62,7 +62,7 @@ class ReadsAtStandbyTest {
 
     private WaitingRead askSource(WaitingRead read, long revisionThere) {
         reads.answer(reads.newest(), 3);
-        reads.answer(newestAtSource(), new Position(3, revisionThere));
+        reads.answer(newestAtSource(), new ReadPosition(3, revisionThere));
         reads.publish(3, 1);
         reads.pass(20);
         return read;
@@ -79,7 +79,7 @@ class ReadsAtStandbyTest {
         reads.publish(5, 1);
         assertThat(read.answer).as("the write is missing here").isNotDone();
         reads.answer(reads.newest(), 5);
-        reads.answer(newestAtSource(), new Position(5, 2));
+        reads.answer(newestAtSource(), new ReadPosition(5, 2));
         reads.publish(6, 2);
         assertThat(read.answer).isCompleted();
         assertThat(reads.proven).hasSize(1);
@@ -103,7 +103,7 @@ class ReadsAtStandbyTest {
         reads.changeSite(FOLLOWS);
         WaitingRead read = reads.read();
         reads.answer(reads.newest(), 3);
-        reads.answer(newestAtSource(), new Position(3, 1_000));
+        reads.answer(newestAtSource(), new ReadPosition(3, 1_000));
         reads.publish(3, 1);
         reads.changeSite(LEADS);
         reads.answer(reads.newest(), 4);
@@ -116,15 +116,15 @@ class ReadsAtStandbyTest {
         reads.changeSite(FOLLOWS);
         WaitingRead first = reads.read();
         reads.answer(reads.newest(), 1);
-        Round firstAtSource = newestAtSource();
+        ReadRound firstAtSource = newestAtSource();
         reads.pass(20);
         WaitingRead second = reads.read();
         reads.answer(reads.newest(), 1);
         reads.publish(1, 1);
-        reads.answer(newestAtSource(), new Position(1, 1));
+        reads.answer(newestAtSource(), new ReadPosition(1, 1));
         assertThat(second.answer).isCompleted();
         assertThat(first.answer).isNotDone();
-        reads.answer(firstAtSource, new Position(1, 1));
+        reads.answer(firstAtSource, new ReadPosition(1, 1));
         assertThat(first.answer).isCompleted();
     }
 
@@ -172,7 +172,7 @@ class ReadsAtStandbyTest {
         reads.pass(20);
         assertThat(reads.begun).hasSize(2);
         reads.answer(reads.newest(), 0);
-        reads.answer(newestAtSource(), Position.START);
+        reads.answer(newestAtSource(), ReadPosition.START);
         assertThat(read.answer).isCompleted();
     }
 
@@ -198,7 +198,7 @@ class ReadsAtStandbyTest {
         reads.answer(reads.newest(), 3);
         reads.publish(3, 1);
         assertThat(reads.proven).isEmpty();
-        reads.answer(newestAtSource(), new Position(3, 1));
+        reads.answer(newestAtSource(), new ReadPosition(3, 1));
         assertThat(reads.proven).containsExactly(reads.newest().begun);
     }
 }

@@ -16,12 +16,12 @@ final class SimulatedReads {
 
     final SiteAwareReadRounds rounds;
     /** In the order in which they began; the newest may be in flight. */
-    final List<Round.Asking> begun = new ArrayList<>();
+    final List<ReadRound.Asking> begun = new ArrayList<>();
 
     private final StalenessBound bound = new StalenessBound(0);
-    final List<StalenessBound.Mark> proven = new ArrayList<>();
+    final List<StalenessBound.Timestamp> proven = new ArrayList<>();
     boolean hasLeader = true;
-    Position here = Position.START;
+    ReadPosition here = ReadPosition.START;
     long nowNanos = Long.MAX_VALUE - Duration.ofSeconds(2).toNanos(); // runs over within most tests
 
     SimulatedReads() {
@@ -33,9 +33,9 @@ final class SimulatedReads {
         pass(20);
     }
 
-    WaitingRead read(long minRevision, long patienceMillis) {
+    WaitingRead read(long minRevision, long timeoutMillis) {
         WaitingRead read = new WaitingRead(
-                nowNanos, nowNanos + Duration.ofMillis(patienceMillis).toNanos(), minRevision, Runnable::run);
+                nowNanos, nowNanos + Duration.ofMillis(timeoutMillis).toNanos(), minRevision, Runnable::run);
         rounds.add(read);
         settle();
         return read;
@@ -45,20 +45,20 @@ final class SimulatedReads {
         return read(0, 7_000);
     }
 
-    Round.Asking newest() {
+    ReadRound.Asking newest() {
         return begun.get(begun.size() - 1);
     }
 
-    void answer(Round round, long index) {
-        answer(round, new Position(index, 0));
+    void answer(ReadRound round, long index) {
+        answer(round, new ReadPosition(index, 0));
     }
 
-    void answer(Round round, Position needed) {
+    void answer(ReadRound round, ReadPosition needed) {
         rounds.answered(round, needed, nowNanos);
         settle();
     }
 
-    void fail(Round round) {
+    void fail(ReadRound round) {
         rounds.failed(round, nowNanos);
         settle();
     }
@@ -75,7 +75,7 @@ final class SimulatedReads {
     }
 
     void publish(long appliedIndex, long revision) {
-        here = new Position(appliedIndex, revision);
+        here = new ReadPosition(appliedIndex, revision);
         settle();
     }
 
@@ -91,8 +91,8 @@ final class SimulatedReads {
     /** What follows from a change; answers are given at once. */
     void settle() {
         rounds.published(here);
-        for (Round round : rounds.takeOpened()) {
-            if (round instanceof Round.OfKeys ofKeys) {
+        for (ReadRound round : rounds.takeOpened()) {
+            if (round instanceof ReadRound.OfKeys ofKeys) {
                 proven.add(ofKeys.begun);
             }
             round.reads.forEach(WaitingRead::giveAnswer);
@@ -102,7 +102,7 @@ final class SimulatedReads {
         }
         rounds.takeRefused().forEach(WaitingRead::giveAnswer);
         if (rounds.isRoundDue(nowNanos)) {
-            begun.add(rounds.begin(nowNanos, bound.mark()));
+            begun.add(rounds.begin(nowNanos, bound.timestamp()));
         }
     }
 

@@ -7,7 +7,7 @@ import org.junit.jupiter.api.Test;
 
 class StalenessBoundTest {
     /** A machine whose clocks stand still unless told otherwise. */
-    private static final class FakeClocks implements Clocks {
+    private static final class FakeClocks implements ClockSource {
         long nanos = 5_000_000_000L;
         long wallMillis = 1_000_000;
         long uptimeMillis = 90_000;
@@ -50,7 +50,7 @@ class StalenessBoundTest {
 
     @Test
     void ageMillis_afterARound_countsFromItsStartWithDriftRoundedUp() {
-        StalenessBound.Mark begun = bound.mark();
+        StalenessBound.Timestamp begun = bound.timestamp();
         clocks.pass(100);
         bound.prove(begun);
         assertThat(bound.ageMillis()).as("100 ms and 1 % of drift").isEqualTo(101);
@@ -60,9 +60,9 @@ class StalenessBoundTest {
 
     @Test
     void prove_olderRoundEndsLater_keepsTheNewer() {
-        StalenessBound.Mark older = bound.mark();
+        StalenessBound.Timestamp older = bound.timestamp();
         clocks.pass(50);
-        StalenessBound.Mark newer = bound.mark();
+        StalenessBound.Timestamp newer = bound.timestamp();
         bound.prove(newer);
         bound.prove(older);
         assertThat(bound.proven()).isSameAs(newer);
@@ -70,30 +70,30 @@ class StalenessBoundTest {
 
     @Test
     void ageMillis_proofTakenBeforeAPause_containsThePause() {
-        bound.prove(bound.mark());
-        StalenessBound.Mark proof = bound.proven();
-        bound.prove(bound.mark());
+        bound.prove(bound.timestamp());
+        StalenessBound.Timestamp proof = bound.proven();
+        bound.prove(bound.timestamp());
         clocks.pass(2_000);
         assertThat(proof.ageMillis()).isEqualTo(2_020);
     }
 
     @Test
     void ageMillis_afterTheMachineSlept_isUnprovenUntilANewRound() {
-        StalenessBound.Mark under = bound.mark();
-        bound.prove(bound.mark());
-        StalenessBound.Mark proof = bound.proven();
+        StalenessBound.Timestamp under = bound.timestamp();
+        bound.prove(bound.timestamp());
+        StalenessBound.Timestamp proof = bound.proven();
         clocks.sleep(3_000);
         assertThat(bound.ageMillis()).isEqualTo(StalenessBound.UNPROVEN);
         assertThat(proof.ageMillis()).isEqualTo(StalenessBound.UNPROVEN);
         bound.prove(under);
         assertThat(bound.ageMillis()).as("of a round from before").isEqualTo(StalenessBound.UNPROVEN);
-        bound.prove(bound.mark());
+        bound.prove(bound.timestamp());
         assertThat(bound.ageMillis()).isZero();
     }
 
     @Test
-    void ageMillis_wallClockIsSet_goesOn() {
-        bound.prove(bound.mark());
+    void ageMillis_wallClockIsSet_continues() {
+        bound.prove(bound.timestamp());
         clocks.pass(10);
         clocks.wallMillis += 86_400_000;
         assertThat(bound.ageMillis()).isEqualTo(11);
@@ -106,14 +106,14 @@ class StalenessBoundTest {
     void ageMillis_uptimeAMillisecondBehind_isNoUnknownUptime() {
         clocks.uptimeMillis = TimeUnit.NANOSECONDS.toMillis(clocks.nanos) - 1;
         StalenessBound behind = new StalenessBound(0.01, clocks);
-        behind.prove(behind.mark());
+        behind.prove(behind.timestamp());
         clocks.wallMillis += 86_400_000;
         assertThat(behind.ageMillis()).isZero();
     }
 
     @Test
-    void examine_sleepHiddenByAWallClockSetBack_isSeen() {
-        bound.prove(bound.mark());
+    void examine_sleepHiddenByAWallClockRolledBack_isSeen() {
+        bound.prove(bound.timestamp());
         clocks.sleep(3_000);
         clocks.wallMillis -= 3_000;
         bound.examine();
@@ -122,9 +122,9 @@ class StalenessBoundTest {
 
     @Test
     void ageMillis_noUptimeToAsk_takesASetWallClockForSleep() {
-        clocks.uptimeMillis = Clocks.UNKNOWN;
+        clocks.uptimeMillis = ClockSource.UNKNOWN;
         StalenessBound blind = new StalenessBound(0.01, clocks);
-        blind.prove(blind.mark());
+        blind.prove(blind.timestamp());
         clocks.wallMillis += 3_000;
         assertThat(blind.ageMillis()).isEqualTo(StalenessBound.UNPROVEN);
     }
@@ -132,9 +132,9 @@ class StalenessBoundTest {
     @Test
     void system_uptimeAndMonotonicClock_goAlike() {
         StalenessBound real = new StalenessBound(0.01);
-        real.prove(real.mark());
+        real.prove(real.timestamp());
         real.examine();
         assertThat(real.ageMillis()).isNotEqualTo(StalenessBound.UNPROVEN);
-        assertThat(Clocks.SYSTEM.uptimeMillis()).isPositive();
+        assertThat(ClockSource.SYSTEM.uptimeMillis()).isPositive();
     }
 }

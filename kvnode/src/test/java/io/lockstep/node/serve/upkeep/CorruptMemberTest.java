@@ -24,9 +24,9 @@ import io.lockstep.api.WatchResponse;
 import io.lockstep.api.mvcc.KeyValue;
 import io.lockstep.node.config.Upkeep;
 import io.lockstep.node.embedded.EmbeddedCluster;
+import io.lockstep.node.state.storage.ColumnFamily;
 import io.lockstep.node.state.storage.Database;
-import io.lockstep.node.state.storage.Family;
-import io.lockstep.node.state.storage.Mutations;
+import io.lockstep.node.state.storage.MutationBatch;
 import io.lockstep.node.state.storage.StorageMemory;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -43,7 +43,7 @@ import org.junit.jupiter.api.Test;
 /** Tests a cluster in which one member's disk holds a different value than was written. */
 @Tag("cluster")
 class CorruptMemberTest {
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final String CORRUPT = "DATA_LOSS: etcdserver: corrupt cluster";
 
     private EmbeddedCluster cluster;
@@ -96,10 +96,10 @@ class CorruptMemberTest {
         byte[] key = "k".getBytes(StandardCharsets.UTF_8);
         try (StorageMemory memory = new StorageMemory(8 << 20, 8 << 20);
                 Database database = Database.open(live, memory)) {
-            KeyValue stored = KeyValue.parseFrom(database.get(Family.CURRENT, key));
-            try (Mutations change = database.newMutations()) {
+            KeyValue stored = KeyValue.parseFrom(database.get(ColumnFamily.CURRENT, key));
+            try (MutationBatch change = database.newMutations()) {
                 change.put(
-                        Family.CURRENT,
+                        ColumnFamily.CURRENT,
                         key,
                         stored.toBuilder()
                                 .setValue(ByteString.copyFromUtf8("wrong"))
@@ -123,23 +123,23 @@ class CorruptMemberTest {
         Watch elsewhere = new Watch(cluster.channel((victim + 1) % 3));
 
         int other = (victim + 1) % 3;
-        await().atMost(PATIENCE)
+        await().atMost(TIMEOUT)
                 .untilAsserted(() -> assertThat(alarms(other))
                         .containsExactly(AlarmMember.newBuilder()
                                 .setMemberID(member)
                                 .setAlarm(AlarmType.CORRUPT)
                                 .build()));
         assertThat(get(cluster.channel(other), false)).isEqualTo("right");
-        await().atMost(PATIENCE)
+        await().atMost(TIMEOUT)
                 .untilAsserted(() -> assertThatThrownBy(() -> get(cluster.channel(victim), true))
                         .hasMessage(CORRUPT));
         assertThatThrownBy(() -> get(cluster.channel(victim), false)).hasMessage(CORRUPT);
         assertThatThrownBy(() -> put(cluster.channel(other), "more")).hasMessage(CORRUPT);
 
         // Watches on that member must end, or their clients would trust wrong data.
-        await().atMost(PATIENCE).until(() -> begunBefore.status != null);
+        await().atMost(TIMEOUT).until(() -> begunBefore.status != null);
         Watch begunAfter = new Watch(cluster.channel(victim));
-        await().atMost(PATIENCE).until(() -> begunAfter.status != null);
+        await().atMost(TIMEOUT).until(() -> begunAfter.status != null);
         assertThat(List.of(begunBefore.status, begunAfter.status))
                 .extracting(status -> status.getCode() + ": " + status.getDescription())
                 .containsOnly(CORRUPT);
@@ -172,7 +172,7 @@ class CorruptMemberTest {
             put(cluster.channel(i % 3), "v" + i);
         }
         await().during(Duration.ofSeconds(2))
-                .atMost(PATIENCE)
+                .atMost(TIMEOUT)
                 .until(() -> alarms(0).isEmpty());
     }
 }

@@ -2,7 +2,7 @@ package io.lockstep.node.serve.upkeep;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.lockstep.node.base.clock.UpkeepClock;
+import io.lockstep.node.base.clock.MaintenanceClock;
 import io.lockstep.node.error.KvError;
 import io.lockstep.node.error.KvException;
 import io.lockstep.node.state.mvcc.ReadView;
@@ -32,7 +32,7 @@ class CorruptionCheckTest implements CorruptionCheck.Cluster {
     private int told;
 
     private CorruptionCheck check(Duration interval) {
-        return new CorruptionCheck(this, interval, Runnable::run, UpkeepClock.SYSTEM);
+        return new CorruptionCheck(this, interval, Runnable::run, MaintenanceClock.SYSTEM);
     }
 
     /** Returns the node's clock at this many seconds after the start. */
@@ -73,7 +73,7 @@ class CorruptionCheckTest implements CorruptionCheck.Cluster {
         check.onTick(after(24));
         assertThat(told).isEqualTo(2);
 
-        assertThat(check.answer(new CorruptionCheck.Question(5, 0)).join()).hasValue(HASH);
+        assertThat(check.answer(new CorruptionCheck.HashRequest(5, 0)).join()).hasValue(HASH);
         check.onTick(after(300));
         assertThat(told).isEqualTo(2);
 
@@ -156,18 +156,19 @@ class CorruptionCheckTest implements CorruptionCheck.Cluster {
     }
 
     @Override
-    public CompletableFuture<Optional<Integer>> ask(long member, CorruptionCheck.Question question, Duration timeout) {
+    public CompletableFuture<Optional<Integer>> ask(
+            long member, CorruptionCheck.HashRequest request, Duration timeout) {
         asked.add(member);
         return answers.get(member);
     }
 
     @Override
-    public void tellLeader() {
+    public void notifyLeader() {
         told++;
     }
 
     @Override
-    public CompletableFuture<?> accuse(long member) {
+    public CompletableFuture<?> raiseAlarm(long member) {
         accused.add(member);
         return CompletableFuture.completedFuture(null);
     }

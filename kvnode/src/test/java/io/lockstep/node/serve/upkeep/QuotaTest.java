@@ -33,7 +33,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("cluster")
 class QuotaTest {
     private static final String NO_SPACE = "RESOURCE_EXHAUSTED: etcdserver: mvcc: database space exceeded";
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final int VALUE_BYTES = 256 << 10;
     private static final Random RANDOM = new Random(1);
 
@@ -109,7 +109,7 @@ class QuotaTest {
                     .build());
 
             // Each member may have raised its own alarm by now, and may still be deleting compacted history.
-            await().atMost(PATIENCE).ignoreExceptions().untilAsserted(() -> {
+            await().atMost(TIMEOUT).ignoreExceptions().untilAsserted(() -> {
                 for (int node = 0; node < 3; node++) {
                     maintenance(cluster.channel(node)).defragment(DefragmentRequest.getDefaultInstance());
                     alarm(
@@ -130,7 +130,7 @@ class QuotaTest {
                 .upkeep(Upkeep.DEFAULT.withMinFreeBytes(1L << 49))
                 .start()) {
             Channel channel = cluster.channel(0);
-            await().atMost(PATIENCE)
+            await().atMost(TIMEOUT)
                     .untilAsserted(() -> assertThat(alarm(channel, AlarmRequest.AlarmAction.GET, 0, AlarmType.NOSPACE)
                                     .getAlarmsList())
                             .hasSize(1));
@@ -166,11 +166,11 @@ class QuotaTest {
                 maintenance(channel).defragment(DefragmentRequest.getDefaultInstance());
             }
 
-            await().atMost(PATIENCE)
+            await().atMost(TIMEOUT)
                     .untilAsserted(() -> assertThat(status(channel).getSpaceWarning())
                             .containsPattern("18 MB of 30 MB.* about 1[123] MB of that is history"));
             compactAll(channel);
-            await().atMost(PATIENCE)
+            await().atMost(TIMEOUT)
                     .until(() -> status(channel).getSpaceWarning().isEmpty());
         }
     }
@@ -193,7 +193,7 @@ class QuotaTest {
 
             putMany(channel, "new", 7_400_000, valueBytes);
 
-            await().atMost(PATIENCE)
+            await().atMost(TIMEOUT)
                     .untilAsserted(() -> assertThat(status(channel).getDbSize()).isLessThan(51_000_000));
         }
     }
@@ -224,7 +224,7 @@ class QuotaTest {
             cluster.stop(0);
             cluster.restart(0);
 
-            await().atMost(PATIENCE)
+            await().atMost(TIMEOUT)
                     .untilAsserted(() -> assertThat(status(cluster.channel(0)).getSpaceWarning())
                             .contains("is history: raise --quota-backend-bytes"));
         }

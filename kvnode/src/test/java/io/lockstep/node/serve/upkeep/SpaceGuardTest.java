@@ -26,7 +26,7 @@ class SpaceGuardTest {
                     return proposal;
                 },
                 Runnable::run);
-        guard.look();
+        guard.measure();
         return guard;
     }
 
@@ -34,32 +34,32 @@ class SpaceGuardTest {
     void hasRoomFor_burstBetweenTwoLooks_countsWhatWasAdmitted() {
         SpaceGuard guard = guard(1_000, 0);
 
-        assertThat(guard.hasRoomFor(600)).isTrue();
-        assertThat(guard.hasRoomFor(600)).isFalse();
-        assertThat(guard.hasRoomFor(399)).isTrue();
-        assertThat(guard.hasRoomFor(1)).isFalse();
+        assertThat(guard.hasSpaceFor(600)).isTrue();
+        assertThat(guard.hasSpaceFor(600)).isFalse();
+        assertThat(guard.hasSpaceFor(399)).isTrue();
+        assertThat(guard.hasSpaceFor(1)).isFalse();
     }
 
     @Test
     void look_stateTookLessThanWasAdmitted_givesTheRoomBack() {
         SpaceGuard guard = guard(1_000, 0);
-        assertThat(guard.hasRoomFor(900)).isTrue();
+        assertThat(guard.hasSpaceFor(900)).isTrue();
         stateBytes.set(100);
 
-        guard.look();
+        guard.measure();
 
-        assertThat(guard.hasRoomFor(800)).isTrue();
+        assertThat(guard.hasSpaceFor(800)).isTrue();
     }
 
     @Test
     void look_stateFilledThroughOtherMembers_raisesTheAlarm() {
         SpaceGuard guard = guard(1_000, 0);
         stateBytes.set(999);
-        guard.look();
+        guard.measure();
         assertThat(proposals).isEmpty();
 
         stateBytes.set(1_000);
-        guard.look();
+        guard.measure();
 
         assertThat(proposals).hasSize(1);
     }
@@ -68,23 +68,23 @@ class SpaceGuardTest {
     void hasRoomFor_noQuota_isAlwaysTrue() {
         stateBytes.set(Long.MAX_VALUE / 2);
 
-        assertThat(guard(0, 0).hasRoomFor(1 << 20)).isTrue();
+        assertThat(guard(0, 0).hasSpaceFor(1 << 20)).isTrue();
     }
 
     @Test
     void tick_diskNearlyFull_raisesTheAlarmOnceAndRefuses() {
         SpaceGuard guard = guard(0, 1_000);
-        assertThat(guard.hasRoomFor(1)).isTrue();
+        assertThat(guard.hasSpaceFor(1)).isTrue();
         freeBytes.set(999);
 
         guard.onTick(System.nanoTime());
-        guard.look();
+        guard.measure();
 
-        assertThat(guard.hasRoomFor(1)).isFalse();
+        assertThat(guard.hasSpaceFor(1)).isFalse();
         assertThat(proposals).hasSize(1);
         raised.set(true);
         proposals.get(0).complete(null);
-        guard.look();
+        guard.measure();
         assertThat(proposals).hasSize(1);
     }
 
@@ -105,14 +105,14 @@ class SpaceGuardTest {
     void look_diskFreedButAlarmDisarmedEarlier_raisesAgainWhenFullAgain() {
         SpaceGuard guard = guard(0, 1_000);
         freeBytes.set(10);
-        guard.look();
+        guard.measure();
         proposals.get(0).complete(null);
         freeBytes.set(5_000);
-        guard.look();
-        assertThat(guard.hasRoomFor(1)).isTrue();
+        guard.measure();
+        assertThat(guard.hasSpaceFor(1)).isTrue();
 
         freeBytes.set(10);
-        guard.look();
+        guard.measure();
 
         assertThat(proposals).hasSize(2);
     }

@@ -44,7 +44,7 @@ final class History implements ChangeHistory {
     }
 
     @Override
-    public ChangeChunk changes(long from, ChangeChunk.Limit limit, Wanted wanted) {
+    public ChangeChunk changes(long from, ChangeChunk.Limit limit, ChangeFilter filter) {
         if (from < compactRevision) {
             throw new KvException.Rejected(KvError.COMPACTED);
         }
@@ -62,7 +62,7 @@ final class History implements ChangeHistory {
                 last = change.revision();
             }
             seen++;
-            if (wanted.of(change.revision(), change.key()) != Wanted.Part.NOTHING) {
+            if (filter.of(change.revision(), change.key()) != ChangeFilter.Part.NOTHING) {
                 found.add(change);
             }
         }

@@ -42,8 +42,8 @@ class WatchCoreSimulationTest {
     }
 
     private static final class Client {
-        final Heard heard = new Heard();
-        final WatchStream stream = new WatchStream(HUB, heard);
+        final RecordingSink sink = new RecordingSink();
+        final WatchStream stream = new WatchStream(HUB, sink);
         final List<Expected> watchers = new ArrayList<>();
     }
 
@@ -59,8 +59,8 @@ class WatchCoreSimulationTest {
     private final WatchCore core = new WatchCore(LIMITS, history::revision, bound -> 0);
     private final Deque<AppliedChanges> queue = new ArrayDeque<>();
     private final List<Client> clients = new ArrayList<>();
-    private CatchUp asked;
-    private CatchUp.Found found;
+    private CatchUpRead asked;
+    private CatchUpRead.Found found;
     private boolean lost;
 
     @ParameterizedTest
@@ -85,7 +85,7 @@ class WatchCoreSimulationTest {
             case 3, 4 -> drain();
             case 5 -> create(random);
             case 6 -> cancel(random);
-            case 7 -> pick(random).heard.mayTake = random.nextInt(4);
+            case 7 -> pick(random).sink.mayTake = random.nextInt(4);
             case 8 -> letRead(pick(random));
             case 9 -> ask();
             case 10 -> read();
@@ -152,11 +152,11 @@ class WatchCoreSimulationTest {
         }
         WatchCreateRequest built = request.build();
         long now = history.revision;
-        int before = client.heard.answers.size();
+        int before = client.sink.answers.size();
         core.create(client.stream, built);
-        WatchResponse created = client.heard.answers.get(before).response();
+        WatchResponse created = client.sink.answers.get(before).response();
         assertThat(created.getCreated()).isTrue();
-        assertThat(client.heard.answers.get(before).revision()).isEqualTo(now);
+        assertThat(client.sink.answers.get(before).revision()).isEqualTo(now);
         client.watchers.add(new Expected(
                 created.getWatchId(),
                 WatchRange.of(built.getKey(), built.getRangeEnd()),
@@ -181,7 +181,7 @@ class WatchCoreSimulationTest {
     }
 
     private void letRead(Client client) {
-        client.heard.mayTake = Integer.MAX_VALUE;
+        client.sink.mayTake = Integer.MAX_VALUE;
         core.ready(client.stream);
     }
 
@@ -207,9 +207,9 @@ class WatchCoreSimulationTest {
 
     private void progress(Random random) {
         Client client = pick(random);
-        int before = client.heard.answers.size();
+        int before = client.sink.answers.size();
         core.progress(client.stream);
-        for (Heard.Answer answer : client.heard.answers.subList(before, client.heard.answers.size())) {
+        for (RecordingSink.Answer answer : client.sink.answers.subList(before, client.sink.answers.size())) {
             assertThat(answer.response().getWatchId()).isEqualTo(-1);
             client.watchers.forEach(watcher -> checkUpTo(client, watcher, answer.revision()));
         }
@@ -233,7 +233,7 @@ class WatchCoreSimulationTest {
 
     /** Checks that the watcher got exactly its events up to the revision, or a prefix of them if it has ended. */
     private void checkUpTo(Client client, Expected watcher, long revision) {
-        List<String> heard = client.heard.of(watcher.id());
+        List<String> heard = client.sink.of(watcher.id());
         List<String> expected = history.changes.stream()
                 .filter(change -> watcher.wants(change, history.revision))
                 .map(WatchCoreSimulationTest::text)
@@ -250,7 +250,7 @@ class WatchCoreSimulationTest {
     }
 
     private static boolean isOver(Client client, Expected watcher) {
-        return client.heard.answers.stream()
+        return client.sink.answers.stream()
                 .anyMatch(answer -> answer.response().getWatchId() == watcher.id()
                         && answer.response().getCanceled());
     }
@@ -258,7 +258,7 @@ class WatchCoreSimulationTest {
     private void checkAnswers(Client client, Expected watcher) {
         boolean over = false;
         long last = 0;
-        for (Heard.Answer answer : client.heard.answers) {
+        for (RecordingSink.Answer answer : client.sink.answers) {
             if (answer.response().getWatchId() != watcher.id()) {
                 continue;
             }

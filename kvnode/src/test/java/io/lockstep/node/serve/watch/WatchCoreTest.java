@@ -27,8 +27,8 @@ class WatchCoreTest {
 
     private final History history = new History();
     private final WatchCore core = new WatchCore(LIMITS, history::revision, bound -> bound - 1);
-    private final Heard heard = new Heard();
-    private final WatchStream stream = new WatchStream(HUB, heard);
+    private final RecordingSink sink = new RecordingSink();
+    private final WatchStream stream = new WatchStream(HUB, sink);
 
     @AfterAll
     static void close() {
@@ -43,10 +43,10 @@ class WatchCoreTest {
         core.create(stream, watch("a").setWatchId(2).build());
         core.create(stream, watch("a").setWatchId(-3).build());
 
-        assertThat(heard.answers)
+        assertThat(sink.answers)
                 .extracting(answer -> answer.response().getWatchId())
                 .containsExactly(0L, 1L, 2L, -1L, -3L);
-        assertThat(heard.answers.get(3).response())
+        assertThat(sink.answers.get(3).response())
                 .isEqualTo(WatchResponse.newBuilder()
                         .setWatchId(-1)
                         .setCreated(true)
@@ -58,7 +58,7 @@ class WatchCoreTest {
     @Test
     void streamWithoutMemoryForAnAnswer_failsAloneAndTheOthersHearAll() {
         AtomicInteger failures = new AtomicInteger();
-        WatchStream full = new WatchStream(HUB, new WatchOutlet() {
+        WatchStream full = new WatchStream(HUB, new WatchResponseSink() {
             @Override
             public boolean isReady() {
                 return true;
@@ -81,18 +81,18 @@ class WatchCoreTest {
         core.changes(history.batch(List.of(List.of("a"))));
 
         assertThat(failures).hasValue(1);
-        assertThat(heard.of(0)).containsExactly("2+a");
+        assertThat(sink.of(0)).containsExactly("2+a");
     }
 
     @Test
     void rangeWithoutKeysAndNegativeRevision_areRefusedAsEtcdDoes() {
         core.create(stream, watch("b").setRangeEnd(bytes("a")).build());
-        assertThat(heard.last().getCancelReason()).isEqualTo("mvcc: watcher range is empty");
-        assertThat(heard.last().getWatchId()).isEqualTo(-1);
+        assertThat(sink.last().getCancelReason()).isEqualTo("mvcc: watcher range is empty");
+        assertThat(sink.last().getWatchId()).isEqualTo(-1);
 
         core.create(stream, watch("b").setStartRevision(-1).build());
-        assertThat(heard.last().getCancelReason()).isEqualTo("etcdserver: mvcc: required revision has been compacted");
-        assertThat(heard.last().getCompactRevision()).isZero();
+        assertThat(sink.last().getCancelReason()).isEqualTo("etcdserver: mvcc: required revision has been compacted");
+        assertThat(sink.last().getCompactRevision()).isZero();
         assertThat(core.watchers()).isZero();
     }
 
@@ -105,29 +105,29 @@ class WatchCoreTest {
         core.progress(stream);
         core.tick(1);
         core.tick(TimeUnit.SECONDS.toNanos(20));
-        assertThat(heard.answers).hasSize(1);
+        assertThat(sink.answers).hasSize(1);
 
         happen("a");
-        assertThat(heard.of(0)).containsExactly("4+a");
+        assertThat(sink.of(0)).containsExactly("4+a");
         core.progress(stream);
-        assertThat(heard.last().getWatchId()).isEqualTo(-1);
+        assertThat(sink.last().getWatchId()).isEqualTo(-1);
     }
 
     @Test
     void progress_withoutWatchersOrWithAnUnsyncedOne_isNotAnswered() {
         core.progress(stream);
-        assertThat(heard.answers).isEmpty();
+        assertThat(sink.answers).isEmpty();
 
         happen("a");
         core.create(stream, watch("a").setStartRevision(2).build());
         core.progress(stream);
-        assertThat(heard.answers).hasSize(1);
+        assertThat(sink.answers).hasSize(1);
 
         catchUp();
         core.progress(stream);
-        assertThat(heard.of(0)).containsExactly("2+a");
-        assertThat(heard.answers.get(2).response().getWatchId()).isEqualTo(-1);
-        assertThat(heard.answers.get(2).revision()).isEqualTo(2);
+        assertThat(sink.of(0)).containsExactly("2+a");
+        assertThat(sink.answers.get(2).response().getWatchId()).isEqualTo(-1);
+        assertThat(sink.answers.get(2).revision()).isEqualTo(2);
     }
 
     /** etcd #15220: a notification must not come before an event that it covers. */
@@ -137,10 +137,10 @@ class WatchCoreTest {
         AppliedChanges waiting = history.batch(List.of(List.of("a")));
 
         core.progress(stream);
-        assertThat(heard.answers.get(1).revision()).isEqualTo(1);
+        assertThat(sink.answers.get(1).revision()).isEqualTo(1);
         core.changes(waiting);
 
-        assertThat(heard.of(0)).containsExactly("2+a");
+        assertThat(sink.of(0)).containsExactly("2+a");
     }
 
     /** An earlier notification would take this watcher back to the revision of the other one. */
@@ -151,16 +151,16 @@ class WatchCoreTest {
         core.create(
                 stream, watch("a").setStartRevision(1).setProgressNotify(true).build());
         catchUp();
-        assertThat(heard.of(1)).containsExactly("2+a");
+        assertThat(sink.of(1)).containsExactly("2+a");
 
         core.progress(stream);
         core.tick(1);
         core.tick(TimeUnit.SECONDS.toNanos(20));
-        assertThat(heard.answers).hasSize(3);
+        assertThat(sink.answers).hasSize(3);
 
         core.changes(waiting);
         core.progress(stream);
-        assertThat(heard.answers.get(3).revision()).isEqualTo(2);
+        assertThat(sink.answers.get(3).revision()).isEqualTo(2);
     }
 
     @Test
@@ -168,16 +168,16 @@ class WatchCoreTest {
         core.create(stream, watch("a").setProgressNotify(true).build());
         core.tick(1);
         core.tick(TimeUnit.SECONDS.toNanos(9));
-        assertThat(heard.answers).hasSize(1);
+        assertThat(sink.answers).hasSize(1);
         core.tick(TimeUnit.SECONDS.toNanos(11) + 10);
-        assertThat(heard.answers).hasSize(2);
-        assertThat(heard.last())
+        assertThat(sink.answers).hasSize(2);
+        assertThat(sink.last())
                 .isEqualTo(WatchResponse.newBuilder().setWatchId(0).build());
 
         happen("a");
         core.tick(TimeUnit.SECONDS.toNanos(22));
         core.tick(TimeUnit.SECONDS.toNanos(30));
-        assertThat(heard.answers).hasSize(3);
+        assertThat(sink.answers).hasSize(3);
     }
 
     @Test
@@ -191,8 +191,8 @@ class WatchCoreTest {
         catchUp();
         catchUp();
 
-        assertThat(heard.answers.get(0).response().getCreated()).isTrue();
-        Heard.Answer end = heard.answers.get(2);
+        assertThat(sink.answers.get(0).response().getCreated()).isTrue();
+        RecordingSink.Answer end = sink.answers.get(2);
         assertThat(end.response())
                 .isEqualTo(WatchResponse.newBuilder()
                         .setWatchId(0)
@@ -200,27 +200,27 @@ class WatchCoreTest {
                         .setCompactRevision(3)
                         .build());
         assertThat(end.revision()).isZero();
-        assertThat(heard.of(1)).containsExactly("3+a", "4+a");
+        assertThat(sink.of(1)).containsExactly("3+a", "4+a");
     }
 
     /** etcd #17529: events that a slow client has not accepted are read from disk later, never dropped. */
     @Test
     void slowClient_fallsBackToHistoryAndMissesNothing() {
         core.create(stream, watch("a").build());
-        heard.mayTake = 1;
+        sink.mayTake = 1;
         happen("a");
         happen("a");
         happen("a");
-        assertThat(heard.of(0)).containsExactly("2+a");
+        assertThat(sink.of(0)).containsExactly("2+a");
         assertThat(core.unsynced()).isEqualTo(1);
         assertThat(core.slowCount()).isEqualTo(1);
         assertThat(core.nextCatchUp()).isNull();
 
-        heard.mayTake = Integer.MAX_VALUE;
+        sink.mayTake = Integer.MAX_VALUE;
         core.ready(stream);
         catchUp();
 
-        assertThat(heard.of(0)).containsExactly("2+a", "3+a", "4+a");
+        assertThat(sink.of(0)).containsExactly("2+a", "3+a", "4+a");
         assertThat(core.unsynced()).isZero();
     }
 
@@ -229,14 +229,14 @@ class WatchCoreTest {
     void changesWhileHistoryIsRead_needNoSecondReading() {
         happen("a");
         core.create(stream, watch("a").setStartRevision(2).build());
-        CatchUp asked = core.nextCatchUp();
-        CatchUp.Found found = asked.read(history, LIMITS.history());
+        CatchUpRead asked = core.nextCatchUp();
+        CatchUpRead.Found found = asked.read(history, LIMITS.history());
         happen("a");
         happen("b");
         happen("a");
         core.caughtUp(found);
 
-        assertThat(heard.of(0)).containsExactly("2+a", "3+a", "5+a");
+        assertThat(sink.of(0)).containsExactly("2+a", "3+a", "5+a");
         assertThat(core.unsynced()).isZero();
         assertThat(core.nextCatchUp()).isNull();
     }
@@ -245,12 +245,12 @@ class WatchCoreTest {
     void answerToAnotherCore_isNotHeard() {
         happen("a");
         core.create(stream, watch("a").setStartRevision(2).build());
-        CatchUp.Found found = core.nextCatchUp().read(history, LIMITS.history());
+        CatchUpRead.Found found = core.nextCatchUp().read(history, LIMITS.history());
         WatchCore next = new WatchCore(LIMITS, history::revision, bound -> 0);
         next.caughtUp(found);
 
         assertThat(next.watchers()).isZero();
-        assertThat(heard.of(0)).isEmpty();
+        assertThat(sink.of(0)).isEmpty();
     }
 
     @Test
@@ -258,11 +258,11 @@ class WatchCoreTest {
         core.create(stream, watch("a").build());
         history.batch(List.of(List.of("a")));
         happen("a");
-        assertThat(heard.answers).hasSize(1);
+        assertThat(sink.answers).hasSize(1);
 
         catchUp();
 
-        assertThat(heard.of(0)).containsExactly("2+a", "3+a");
+        assertThat(sink.of(0)).containsExactly("2+a", "3+a");
     }
 
     /** etcd #15271: after a snapshot, a watcher resumes at exactly its next revision. */
@@ -276,8 +276,8 @@ class WatchCoreTest {
         core.lost();
         catchUp();
 
-        assertThat(heard.of(0)).containsExactly("2+a", "3+a", "4+a", "5+a");
-        assertThat(heard.of(1)).containsExactly("5+a");
+        assertThat(sink.of(0)).containsExactly("2+a", "3+a", "4+a", "5+a");
+        assertThat(sink.of(1)).containsExactly("5+a");
     }
 
     @Test
@@ -289,7 +289,7 @@ class WatchCoreTest {
         core.lost();
         catchUp();
 
-        assertThat(heard.last().getCompactRevision()).isEqualTo(4);
+        assertThat(sink.last().getCompactRevision()).isEqualTo(4);
         assertThat(core.watchers()).isZero();
     }
 
@@ -300,14 +300,14 @@ class WatchCoreTest {
 
         core.changes(large(2, "a", "b", "c"));
 
-        List<WatchResponse> first = heard.answers.stream()
-                .map(Heard.Answer::response)
+        List<WatchResponse> first = sink.answers.stream()
+                .map(RecordingSink.Answer::response)
                 .filter(answer -> answer.getWatchId() == 0 && !answer.getCreated())
                 .toList();
         assertThat(first).extracting(WatchResponse::getFragment).containsExactly(true, true, false);
         assertThat(first).extracting(WatchResponse::getEventsCount).containsExactly(1, 1, 1);
-        assertThat(heard.last().getWatchId()).isEqualTo(1);
-        assertThat(heard.last().getEventsCount()).isEqualTo(3);
+        assertThat(sink.last().getWatchId()).isEqualTo(1);
+        assertThat(sink.last().getEventsCount()).isEqualTo(3);
     }
 
     @Test
@@ -317,8 +317,8 @@ class WatchCoreTest {
         core.cancel(stream, 0);
         happen("a");
 
-        assertThat(heard.answers).hasSize(2);
-        assertThat(heard.last())
+        assertThat(sink.answers).hasSize(2);
+        assertThat(sink.last())
                 .isEqualTo(WatchResponse.newBuilder()
                         .setWatchId(0)
                         .setCanceled(true)
@@ -333,8 +333,8 @@ class WatchCoreTest {
         happen("-a");
         happen("a");
 
-        assertThat(heard.answers).hasSize(2);
-        assertThat(heard.of(0)).containsExactly("3+a");
+        assertThat(sink.answers).hasSize(2);
+        assertThat(sink.of(0)).containsExactly("3+a");
     }
 
     private AppliedChanges large(long revision, String... keys) {
@@ -356,7 +356,7 @@ class WatchCoreTest {
     }
 
     private void catchUp() {
-        CatchUp asked = core.nextCatchUp();
+        CatchUpRead asked = core.nextCatchUp();
         assertThat(asked).isNotNull();
         core.caughtUp(asked.read(history, LIMITS.history()));
     }

@@ -4,8 +4,8 @@ import com.google.protobuf.ByteString;
 import io.lockstep.api.mvcc.KeyValue;
 import io.lockstep.node.error.KvError;
 import io.lockstep.node.error.KvException;
-import io.lockstep.node.site.source.Newest;
 import io.lockstep.node.site.source.SourceClient;
+import io.lockstep.node.site.source.SourceHeadRevision;
 import io.lockstep.node.state.apply.CommandResult;
 import io.lockstep.proto.log.Command;
 import io.lockstep.proto.log.Place;
@@ -15,7 +15,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /** Refuses every other command, as a busy site may do. */
-final class BusySite implements Standby {
+final class BusySite implements LocalStandbyNode {
     final CompletableFuture<Command> firstProposed = new CompletableFuture<>();
     final List<Place> placed = new ArrayList<>();
     /** The site inherits the prefix "shared/". The test completes {@link #rows} when they are to be here. */
@@ -72,7 +72,7 @@ final class BusySite implements Standby {
     }
 
     @Override
-    public CompletableFuture<Newest> verify(SourceClient source) {
+    public CompletableFuture<SourceHeadRevision> verify(SourceClient source) {
         return source.newest(SourceClient.ANSWER_TIMEOUT);
     }
 

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.within;
 
-import io.lockstep.node.state.apply.RestoredSite;
+import io.lockstep.node.state.apply.SiteRestoreRules;
 import io.lockstep.proto.site.Site;
 import io.lockstep.proto.site.SiteFitness;
 import io.lockstep.proto.site.SiteRecord;
@@ -58,7 +58,7 @@ final class PromotionRulesTest {
         long shared = promoted(10, 0, START_MILLIS);
         for (int minutes = 0; minutes < 60; minutes++) {
             long nowMillis = START_MILLIS + minutes * MINUTE_MILLIS;
-            long recovered = shared + RestoredSite.skippedByForce(shared, 1, nowMillis * 1_000);
+            long recovered = shared + SiteRestoreRules.skippedByForce(shared, 1, nowMillis * 1_000);
 
             assertThat(recovered).isGreaterThanOrEqualTo(shared + 100_000_000);
             assertThat(promoted(shared, 1, nowMillis + MINUTE_MILLIS)).isGreaterThan(recovered + 100_000_000);

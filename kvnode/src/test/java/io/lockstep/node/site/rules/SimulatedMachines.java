@@ -5,15 +5,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.lockstep.node.error.KvException;
 import io.lockstep.node.site.rules.SimulatedStore.Change;
 import io.lockstep.node.site.rules.SiteState.Software;
-import io.lockstep.node.site.rules.SourceRules.Step;
+import io.lockstep.node.site.rules.SourceHistoryRules.Step;
 import io.lockstep.node.state.apply.SiteRecords;
 import io.lockstep.proto.log.SetSite;
 import io.lockstep.proto.site.Site;
 import io.lockstep.proto.site.SiteRecord.Role;
 import io.lockstep.proto.site.Timeline;
-import io.lockstep.proto.timeline.Marks;
-import io.lockstep.proto.timeline.Relation;
-import io.lockstep.proto.timeline.Timelines;
+import io.lockstep.proto.timeline.SiteHistoryRelation;
+import io.lockstep.proto.timeline.TermIdLists;
+import io.lockstep.proto.timeline.TimelineLists;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -56,10 +56,10 @@ final class SimulatedMachines {
         return from.runs && to.runs && !cuts.contains(from.address + ">" + to.address);
     }
 
-    SiteAnswer look(SimulatedStore from, Site site) {
+    SiteProbeResult look(SimulatedStore from, Site site) {
         SimulatedStore other = at(site);
         if (!reaches(from, other)) {
-            return new SiteAnswer(SiteAnswer.Reach.SILENT, null, "no answer in time");
+            return new SiteProbeResult(SiteProbeResult.Reachability.SILENT, null, "no answer in time");
         }
         if (other.leads() && !other.checked) {
             askPeers(other);
@@ -67,7 +67,7 @@ final class SimulatedMachines {
         if (other.leads() && site.equals(from.record.getSource())) {
             from.heardRevision = other.revision;
         }
-        return SiteAnswer.at(other.state(), other.leads());
+        return SiteProbeResult.at(other.state(), other.leads());
     }
 
     /** The clocks of two sites differ by less than half a second, and steps are at least a second apart. */
@@ -100,10 +100,10 @@ final class SimulatedMachines {
         return taken;
     }
 
-    /** As {@code FirstTimeline}. */
+    /** As {@code TimelineInitializer}. */
     void begin(SimulatedStore store) {
         boolean isDue = store.record.getTimelinesCount() > 0
-                ? Timelines.awaitsId(store.record.getTimelinesList())
+                ? TimelineLists.awaitsId(store.record.getTimelinesList())
                 : store.leads() && store.software == Software.CURRENT;
         if (isDue) {
             propose(store, beginning(store), false);
@@ -117,7 +117,7 @@ final class SimulatedMachines {
                 .build();
     }
 
-    /** As {@code LeadCheck} and {@code PeerSite}. */
+    /** As {@code SiteLeadershipGuard} and {@code RemoteSitePoller}. */
     void askPeers(SimulatedStore store) {
         store.checked = true;
         for (Site listed : store.leads() ? SiteRecords.sitesKnownTo(store.record) : List.<Site>of()) {
@@ -127,12 +127,12 @@ final class SimulatedMachines {
             }
             SiteState here = store.state();
             store.fence.onAnswer(here, other.state(), nanos());
-            switch (Rivals.verdict(here, listed, other.state())) {
+            switch (CompetingLeaderRules.verdict(here, listed, other.state())) {
                 case NONE, REPORT -> {}
-                case FORGET -> propose(store, Rivals.forget(here, listed), false);
+                case FORGET -> propose(store, CompetingLeaderRules.forget(here, listed), false);
                 case GIVE_WAY -> giveWay(store, other);
                 case STOP_IT -> {
-                    if (Rivals.mustObey(other.state(), here)) {
+                    if (CompetingLeaderRules.mustStepDown(other.state(), here)) {
                         giveWay(other, store);
                     }
                 }
@@ -142,7 +142,7 @@ final class SimulatedMachines {
 
     private void giveWay(SimulatedStore store, SimulatedStore other) {
         store.reign.gaveWay = other.leads() && other.reign == store.reign.replaced;
-        propose(store, Rivals.giveWay(store.state(), other.state()), false);
+        propose(store, CompetingLeaderRules.stepDown(store.state(), other.state()), false);
     }
 
     private long nanos() {
@@ -167,14 +167,15 @@ final class SimulatedMachines {
             return false;
         }
         if (store.keepsMarks && store.record.getMarkedTerm() == 0) {
-            store.record = SiteRecords.marked(store.record, random.nextLong() | 1, store.revision)
+            store.record = SiteRecords.withTermId(store.record, random.nextLong() | 1, store.revision)
                     .setMarkedTerm(1)
                     .build();
         }
         store.content = new Change(store.content, ++store.revision);
-        long timeline = Timelines.newestId(store.record.getTimelinesList());
+        long timeline = TimelineLists.newestId(store.record.getTimelinesList());
         assertThat(timeline == 0
-                        || written.add(List.of(timeline, Marks.newestId(store.record.getMarksList()), store.revision)))
+                        || written.add(
+                                List.of(timeline, TermIdLists.newestId(store.record.getMarksList()), store.revision)))
                 .as("T4: a timeline and a revision name one change")
                 .isTrue();
         assertThat(!store.reign.byPromotion || writtenAfterPromotions.add(store.revision))
@@ -188,85 +189,89 @@ final class SimulatedMachines {
         writtenAfterPromotions.removeIf(revision -> revision > after && revision <= upTo);
     }
 
-    Advice advice(SimulatedStore store) {
+    OperatorAdvice advice(SimulatedStore store) {
         SiteState here = store.state();
-        SiteAnswer look = look(store, store.record.getSource());
-        List<SiteAnswer> others = NextSource.candidates(here, look).stream()
+        SiteProbeResult look = look(store, store.record.getSource());
+        List<SiteProbeResult> others = NextSourceSelector.candidates(here, look).stream()
                 .map(site -> look(store, site))
                 .toList();
-        return new Advice(here, look, others, store.heardRevision);
+        return new OperatorAdvice(here, look, others, store.heardRevision);
     }
 
     String stall(SimulatedStore store) {
         return store.stalled && store.record.getRole() == Role.FOLLOWS ? "the disk is full" : "";
     }
 
-    /** As {@code SourceCheck}. */
+    /** As {@code SourceSitePoller}. */
     void poll(SimulatedStore store, boolean mayBeLate) {
         if (store.leads()) {
             return;
         }
-        Advice seen = advice(store);
-        SiteState here = seen.here();
-        SiteState source = seen.look().site();
+        OperatorAdvice seen = advice(store);
+        SiteState here = seen.local();
+        SiteState source = seen.sourceProbe().site();
         assertThat(seen.refusesSource() && here.record().getRole() != Role.FOLLOWS)
                 .as("only a standby has a source to refuse")
                 .isFalse();
         if (here.record().getPromoting()) {
-            finishPromotion(store, seen.look());
+            finishPromotion(store, seen.sourceProbe());
         } else if (seen.leader().isPresent()) {
-            propose(store, NextSource.follow(here, seen.look(), seen.leader().get()), mayBeLate);
+            propose(
+                    store,
+                    NextSourceSelector.follow(
+                            here, seen.sourceProbe(), seen.leader().get()),
+                    mayBeLate);
         } else if (source == null || here.record().getRole() != Role.FOLLOWS) {
             return;
         } else if (source.hasYieldedTo(here)) {
-            if (SwitchRules.obstacle(here, source).isEmpty()) {
-                SwitchRules.takeOver(here, source, List.of(), fresh())
+            if (SwitchoverRules.obstacle(here, source).isEmpty()) {
+                SwitchoverRules.takeOver(here, source, List.of(), fresh())
                         .ifPresent(lead -> propose(store, lead, mayBeLate));
             }
         } else if (source.leads()
                 && verify(store, mayBeLate) != null
                 && !source.record().getStandbysList().contains(here.site())
                 && (store.leaseMillis == 0
-                        || Fence.objection(source, look(at(source.site()), here.site()))
+                        || SiteLeaseFence.objection(source, look(at(source.site()), here.site()))
                                 .isEmpty())) {
             propose(at(source.site()), source.change().setStandby(here.site()).build(), mayBeLate);
         }
     }
 
-    List<SiteAnswer> lookAtOthers(SimulatedStore store) {
+    List<SiteProbeResult> lookAtOthers(SimulatedStore store) {
         return SiteRecords.sitesKnownTo(store.record).stream()
                 .map(site -> look(store, site))
                 .toList();
     }
 
-    /** As {@code Promotion}. */
-    void finishPromotion(SimulatedStore store, SiteAnswer look) {
+    /** As {@code StandbyPromotion}. */
+    void finishPromotion(SimulatedStore store, SiteProbeResult look) {
         long waitedNanos = TimeUnit.MILLISECONDS.toNanos(nowMillis - store.promotingMillis);
-        if (!store.record.getPromoting() || waitedNanos >= Fence.waitNanos(store.record)) {
+        if (!store.record.getPromoting() || waitedNanos >= SiteLeaseFence.waitNanos(store.record)) {
             store.undoCopy();
-            List<SiteAnswer> looks =
+            List<SiteProbeResult> looks =
                     Stream.concat(Stream.of(look), lookAtOthers(store).stream()).toList();
             store.apply(PromotionRules.promote(store.state(), looks, fresh()), nowMillis);
         }
     }
 
     /**
-     * As {@code HistoryCheck}; returns the source if changes may be taken from it. The content is compared only where
+     * As {@code SourceHistoryVerifier}; returns the source if changes may be taken from it. The content is compared only where
      * timelines are missing, so that it can't make up for a mistake in them.
      */
     private @Nullable SimulatedStore verify(SimulatedStore store, boolean mayBeLate) {
         SiteState here = store.state();
-        SiteAnswer look = look(store, store.record.getSource());
+        SiteProbeResult look = look(store, store.record.getSource());
         SiteState source = look.site();
         if (source == null) {
             return null;
         }
         SimulatedStore other = at(source.site());
-        Step step = SourceRules.check(here, source, look.serves());
+        Step step = SourceHistoryRules.check(here, source, look.serves());
         if (step instanceof Step.Proceed
                 && !store.record.getCopyFirst()
-                && here.relationTo(source).kind() == Relation.Kind.UNKNOWN) {
-            step = SourceRules.check(here, source, look.serves(), sample(store, other));
+                && here.relationTo(source).kind() == SiteHistoryRelation.Kind.UNKNOWN) {
+            step = SourceHistoryRules.check(here, source, look.serves(), sample(store, other));
         }
         if (step instanceof Step.UndoCopy) {
             store.undoCopy();
@@ -279,13 +284,13 @@ final class SimulatedMachines {
         return other;
     }
 
-    private static SourceRules.Content sample(SimulatedStore store, SimulatedStore source) {
+    private static SourceHistoryRules.Content sample(SimulatedStore store, SimulatedStore source) {
         if (source.compacted > store.revision) {
-            return SourceRules.Content.NOT_COMPARED;
+            return SourceHistoryRules.Content.NOT_COMPARED;
         }
         return Change.at(source.content, store.revision) == store.content
-                ? SourceRules.Content.SAME
-                : SourceRules.Content.DIFFERENT;
+                ? SourceHistoryRules.Content.SAME
+                : SourceHistoryRules.Content.DIFFERENT;
     }
 
     /** As {@code SourceFollower}: takes one change, or makes half a copy. Returns whether anything has arrived. */
@@ -317,7 +322,7 @@ final class SimulatedMachines {
                 Stream.of(store.content, store.halfCopied).allMatch(own -> own == null || own.isIn(source.content));
         if (!isOrdered && !isContained && SiteRecords.followedTimeline(store.record) == 0) {
             store.undoCopy(); // Copy finds keys that contradict this site's
-            propose(store, SourceRules.distrust(store.record), false);
+            propose(store, SourceHistoryRules.distrust(store.record), false);
             return;
         }
         assertThat(isOrdered || isContained)

@@ -7,7 +7,7 @@ import io.lockstep.proto.log.SetSite;
 import io.lockstep.proto.site.FollowSiteRequest;
 import io.lockstep.proto.site.Site;
 import io.lockstep.proto.site.SiteRecord.Role;
-import io.lockstep.proto.timeline.Relation;
+import io.lockstep.proto.timeline.SiteHistoryRelation;
 import java.util.Optional;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
@@ -34,7 +34,7 @@ final class SimulatedOperator {
         if (force) {
             overtake(store, source);
             request(store, source, FollowSiteRequest.newBuilder().setKeepChanges(true));
-            Relation relation = store.state().relationTo(source.state());
+            SiteHistoryRelation relation = store.state().relationTo(source.state());
             long shared = relation.isProven() ? relation.sharedRevision() : 0;
             for (Change change = store.content; change != null && change.revision > shared; change = change.parent) {
                 change.saved = true;
@@ -44,9 +44,9 @@ final class SimulatedOperator {
         store.followed = null;
     }
 
-    /** As {@code Overtaking}. */
+    /** As {@code LeadingSiteRevisionBump}. */
     private void overtake(SimulatedStore store, SimulatedStore source) {
-        Relation relation = store.state().relationTo(source.state());
+        SiteHistoryRelation relation = store.state().relationTo(source.state());
         boolean isRelated = relation.isProven() && relation.sharedRevision() > 0;
         boolean isReplaced = source.record.getEpoch() > store.record.getEpoch()
                 || (store.record.getRole() == Role.SUPERSEDED && source.record.getEpoch() == store.record.getEpoch());
@@ -66,18 +66,18 @@ final class SimulatedOperator {
     private void request(SimulatedStore store, SimulatedStore source, FollowSiteRequest.Builder request) {
         SiteState seen = machines.look(store, site(source.address)).site();
         if (seen == null) {
-            throw OtherSite.refusal("no answer");
+            throw RemoteSiteDescriptions.refusal("no answer");
         }
-        apply(store, FollowRules.follow(store.state(), seen, request.build(), store.content != null));
+        apply(store, FollowRequestRules.follow(store.state(), seen, request.build(), store.content != null));
     }
 
     /** The first half of a switch. The successor completes it by itself. */
     void switchTo(SimulatedStore successor) {
         SimulatedStore source = successor.leads() ? successor : machines.at(successor.record.getSource());
         if (!source.leads() || !machines.reaches(source, successor)) {
-            throw OtherSite.refusal("no site can yield");
+            throw RemoteSiteDescriptions.refusal("no site can yield");
         }
-        apply(source, SwitchRules.yieldTo(source.state(), successor.state(), problem(successor)));
+        apply(source, SwitchoverRules.yieldTo(source.state(), successor.state(), problem(successor)));
     }
 
     void abort(SimulatedStore store) {
@@ -85,25 +85,25 @@ final class SimulatedOperator {
         if (!other.runs
                 || !store.state().follows(other.state())
                 || !other.state().follows(store.state())) {
-            throw OtherSite.refusal("no switch is under way");
+            throw RemoteSiteDescriptions.refusal("no switch is under way");
         }
         SimulatedStore higher = store.record.getEpoch() > other.record.getEpoch() ? store : other;
         SimulatedStore lower = higher == store ? other : store;
         if (!higher.record.getDeclined()) {
-            apply(lower, SwitchRules.decline(lower.state(), higher.record.getEpoch()));
+            apply(lower, SwitchoverRules.decline(lower.state(), higher.record.getEpoch()));
         }
     }
 
     void promote(SimulatedStore store, boolean force) {
         if (store.leads()) {
-            throw OtherSite.refusal("it leads already");
+            throw RemoteSiteDescriptions.refusal("it leads already");
         }
-        SiteAnswer look = machines.look(store, store.record.getSource());
+        SiteProbeResult look = machines.look(store, store.record.getSource());
         if (!force && !store.record.getPromoting()) {
             PromotionRules.objection(store.state(), look, store.heardRevision)
                     .or(() -> PromotionRules.objection(store.state(), machines.lookAtOthers(store)))
                     .ifPresent(why -> {
-                        throw OtherSite.refusal(why);
+                        throw RemoteSiteDescriptions.refusal(why);
                     });
         }
         apply(store, PromotionRules.stopConfirming(store.state()));
@@ -117,7 +117,7 @@ final class SimulatedOperator {
     void forget(SimulatedStore store, String address) {
         for (Site known : SiteRecords.sitesKnownTo(store.record)) {
             if (known.getEndpoints(0).equals(address)) {
-                apply(store, Rivals.forget(store.state(), known));
+                apply(store, CompetingLeaderRules.forget(store.state(), known));
                 SimulatedStore.Reign other = machines.at(known).reign;
                 store.reign.replaced = store.reign.replaced == other ? null : store.reign.replaced;
             }
@@ -138,7 +138,7 @@ final class SimulatedOperator {
             return machines.advice(store).problem(machines.stall(store));
         }
         Site standby = machines.unconfirmed(store);
-        return standby == null ? "" : Advice.ofFence(store.state(), standby);
+        return standby == null ? "" : OperatorAdvice.ofFence(store.state(), standby);
     }
 
     /** Runs the last command that a line names, as it is printed. Returns its words, or nothing if there is none. */

@@ -5,15 +5,15 @@ import io.lockstep.node.error.KvError;
 import io.lockstep.node.error.KvException;
 import io.lockstep.node.site.rules.SiteState.Software;
 import io.lockstep.node.state.apply.FeatureLevel;
-import io.lockstep.node.state.apply.RestoredSite;
-import io.lockstep.node.state.apply.SiteRules;
+import io.lockstep.node.state.apply.SiteRestoreRules;
+import io.lockstep.node.state.apply.SiteRoleTransitions;
 import io.lockstep.proto.log.Command;
 import io.lockstep.proto.log.SetSite;
 import io.lockstep.proto.site.Site;
 import io.lockstep.proto.site.SiteFitness;
 import io.lockstep.proto.site.SiteRecord;
 import io.lockstep.proto.site.SiteRecord.Role;
-import io.lockstep.proto.timeline.Timelines;
+import io.lockstep.proto.timeline.TimelineLists;
 import org.jspecify.annotations.Nullable;
 
 /** One cluster of the simulation. Its record changes by the real rules; its content is a chain of changes. */
@@ -58,11 +58,11 @@ final class SimulatedStore {
 
     final String address;
     final long clusterId;
-    final Fence fence;
+    final SiteLeaseFence fence;
     final long leaseMillis;
     SiteRecord record = SiteRecord.getDefaultInstance();
     Software software;
-    long revision = Timelines.EMPTY;
+    long revision = TimelineLists.EMPTY;
     long compacted;
 
     @Nullable
@@ -95,7 +95,7 @@ final class SimulatedStore {
         this.clusterId = clusterId;
         this.software = software;
         this.leaseMillis = leaseMillis;
-        this.fence = new Fence(leaseMillis);
+        this.fence = new SiteLeaseFence(leaseMillis);
     }
 
     SiteState state() {
@@ -105,17 +105,17 @@ final class SimulatedStore {
                 record,
                 SiteFitness.newBuilder()
                         .setLeaseMillis(leaseMillis)
-                        .setFeatureLevel(keepsMarks ? FeatureLevel.MARKS : 0)
+                        .setFeatureLevel(keepsMarks ? FeatureLevel.TERM_IDS : 0)
                         .build(),
                 software);
     }
 
-    SiteRules rules() {
-        return new SiteRules(record, clusterId, revision);
+    SiteRoleTransitions rules() {
+        return new SiteRoleTransitions(record, clusterId, revision);
     }
 
-    RestoredSite asRestored() {
-        return new RestoredSite(record, clusterId, revision);
+    SiteRestoreRules asRestored() {
+        return new SiteRestoreRules(record, clusterId, revision);
     }
 
     boolean leads() {

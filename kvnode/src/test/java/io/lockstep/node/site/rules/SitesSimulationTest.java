@@ -8,7 +8,7 @@ import io.lockstep.node.site.rules.SiteState.Software;
 import io.lockstep.node.state.apply.SiteRecords;
 import io.lockstep.proto.site.Site;
 import io.lockstep.proto.site.SiteRecord;
-import io.lockstep.proto.timeline.Timelines;
+import io.lockstep.proto.timeline.TimelineLists;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -74,7 +74,7 @@ class SitesSimulationTest {
         /** As in a real cluster, the id follows from the address. */
         private SimulatedStore bootstrapped(String address, Software software) {
             SimulatedStore store = new SimulatedStore(address, address.hashCode(), software, leaseMillis);
-            store.bootstrapRevision = software == Software.CURRENT ? Timelines.EMPTY : 0;
+            store.bootstrapRevision = software == Software.CURRENT ? TimelineLists.EMPTY : 0;
             store.keepsMarks = keepMarks;
             return store;
         }
@@ -164,7 +164,7 @@ class SitesSimulationTest {
 
         private void restore(SimulatedStore old, List<String> source) {
             if (backups.isEmpty() || source.contains(old.address)) {
-                throw OtherSite.refusal("nothing to restore");
+                throw RemoteSiteDescriptions.refusal("nothing to restore");
             }
             SimulatedStore backup = backups.get(random.nextInt(backups.size()));
             long bump = source.isEmpty() && random.nextBoolean() ? 1_000 : 0;
@@ -185,7 +185,7 @@ class SitesSimulationTest {
             SimulatedStore image = store.backup();
             for (int writes = 1 + random.nextInt(3); writes > 0; writes--) {
                 if (!machines.write(store)) {
-                    throw OtherSite.refusal("it accepts no writes");
+                    throw RemoteSiteDescriptions.refusal("it accepts no writes");
                 }
             }
             SiteRecord written = store.record;
@@ -277,7 +277,7 @@ class SitesSimulationTest {
 
         private void checkRivals(SimulatedStore one, SimulatedStore other) {
             boolean areRivals = one.state().sharesTimelineWith(other.state())
-                    && !Timelines.areIndependent(one.record.getTimelinesList(), other.record.getTimelinesList());
+                    && !TimelineLists.areIndependent(one.record.getTimelinesList(), other.record.getTimelinesList());
             assertThat(areRivals && machines.reaches(one, other) && names(SiteRecords.sitesKnownTo(one.record), other))
                     .as("T3: %s reaches %s, and both accept writes", one.address, other.address)
                     .isFalse();

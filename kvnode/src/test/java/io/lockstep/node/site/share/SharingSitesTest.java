@@ -11,11 +11,11 @@ import io.lockstep.api.AlarmRequest;
 import io.lockstep.api.AlarmRequest.AlarmAction;
 import io.lockstep.api.AlarmType;
 import io.lockstep.node.KvNode;
-import io.lockstep.node.boot.ports.SparePorts;
+import io.lockstep.node.boot.ports.TestPortAllocator;
 import io.lockstep.node.config.HostPort;
 import io.lockstep.node.config.NodeConfig;
-import io.lockstep.node.datadir.restore.Restoration;
-import io.lockstep.node.datadir.restore.RestorationTest;
+import io.lockstep.node.datadir.restore.BackupRestorer;
+import io.lockstep.node.datadir.restore.BackupRestorerTest;
 import io.lockstep.node.embedded.ClientLink;
 import io.lockstep.node.embedded.EmbeddedCluster;
 import io.lockstep.proto.share.Conflict;
@@ -248,7 +248,7 @@ class SharingSitesTest {
         a.awaitCaughtUp();
         b.put("early", "1");
         b.put("deleted", "1");
-        Path backup = RestorationTest.save(b.channel(), directory.resolve("backup"));
+        Path backup = BackupRestorerTest.save(b.channel(), directory.resolve("backup"));
         b.put("late", "2");
         b.delete("deleted");
         a.awaitKeys(Map.of("early", "1", "late", "2"));
@@ -281,7 +281,7 @@ class SharingSitesTest {
         a.put("stays", "1");
         a.put("deleted", "1");
         b.awaitKeys(Map.of("stays", "1", "deleted", "1"));
-        Path backup = RestorationTest.save(b.channel(), directory.resolve("backup"));
+        Path backup = BackupRestorerTest.save(b.channel(), directory.resolve("backup"));
         a.delete("deleted");
         soon().until(() -> a.share().getForgotten() > 0);
         b.setCut(true);
@@ -310,9 +310,9 @@ class SharingSitesTest {
     }
 
     private static KvNode restore(Path backup, Path data) throws IOException {
-        HostPort peer = new HostPort("127.0.0.1", SparePorts.take(), false);
-        var unused = new Restoration("r", data, Map.of("r", peer), "restored", 0, false, false).from(backup);
-        int clientPort = SparePorts.take();
+        HostPort peer = new HostPort("127.0.0.1", TestPortAllocator.take(), false);
+        var unused = new BackupRestorer("r", data, Map.of("r", peer), "restored", 0, false, false).from(backup);
+        int clientPort = TestPortAllocator.take();
         return KvNode.start(NodeConfig.embedded(data)
                 .memberOf("r", Map.of("r", peer.url()), "restored")
                 .clientUrls("http://127.0.0.1:" + clientPort)

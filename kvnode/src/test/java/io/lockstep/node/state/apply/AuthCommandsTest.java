@@ -125,7 +125,7 @@ class AuthCommandsTest {
 
     /** One such command ended every member of an etcd 3.4, and again at each start. */
     @Test
-    void grantWithoutPermission_inTheLog_isRefusedAndTheNextCommandGoesOn() {
+    void grantWithoutPermission_inTheLog_isRefusedAndTheNextCommandContinues() {
         run(Command.newBuilder().setRoleAdd(AuthRoleAddRequest.newBuilder().setName("r")));
         assertThat(run(Command.newBuilder()
                         .setRoleGrantPermission(
@@ -275,7 +275,7 @@ class AuthCommandsTest {
     }
 
     @Test
-    void grantAnew_ofTheSameRange_replacesItsType() {
+    void grantAgain_ofTheSameRange_replacesItsType() {
         enable();
         long revision = permissions().revision();
         assertThat(as("root", grant("r", Permission.Type.READ, "a", "b"))).isNull();
@@ -310,7 +310,8 @@ class AuthCommandsTest {
                 .isNull();
         assertThat(harness.authEvents)
                 .containsExactly(
-                        new AuthEvent.LoggedIn("u", bytes("hash-of-token"), password), new AuthEvent.UserEnded("u"));
+                        new AuthEvent.LoggedIn("u", bytes("hash-of-token"), password),
+                        new AuthEvent.UserTokensRevoked("u"));
     }
 
     @Test

@@ -52,7 +52,7 @@ public final class ChangingState implements AutoCloseable {
     }
 
     public void cutOffOldViews() {
-        node.nowNanos += node.limits.upkeep().viewAge().toNanos() + 1;
+        node.nowNanos += node.limits.maintenance().viewAge().toNanos() + 1;
         node.state.tick();
     }
 

@@ -136,7 +136,7 @@ class CommandKindTest {
 
     private static boolean isAllowed(Command.Builder command, Permissions permissions) {
         try {
-            CommandAccess.check(command, permissions, (lease, from) -> null);
+            CommandAuthorizer.check(command, permissions, (lease, from) -> null);
             return true;
         } catch (KvException.Rejected e) {
             return false;

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lockstep.api.mvcc.Event;
 import io.lockstep.api.mvcc.KeyValue;
+import io.lockstep.node.state.mvcc.AllChangesFilter;
 import io.lockstep.node.state.mvcc.ChangeChunk;
-import io.lockstep.node.state.mvcc.EveryChange;
 import io.lockstep.node.state.mvcc.KeyChange;
 import io.lockstep.proto.log.Command;
 import io.lockstep.proto.log.Follow;
@@ -82,7 +82,7 @@ class InheritanceSimulationTest {
     }
 
     @Test
-    void standby_ofASourceThatWasSetBackBeforeARevisionArrived_dropsTheLostRows() throws IOException {
+    void standby_ofASourceThatWasRolledBackBeforeARevisionArrived_dropsTheLostRows() throws IOException {
         try (Sites sites = new Sites(temp, 0)) {
             sites.catchUp();
             Path image = sites.a.copyOfDisk();
@@ -152,7 +152,7 @@ class InheritanceSimulationTest {
         private static SharingState atLevelOfMarks(SharingState site) throws IOException {
             Path disk = site.copyOfDisk();
             try (StateHarness raised = new StateHarness(disk)) {
-                raised.run(FeatureLevel.MARKS, StateHarness.delete("nothing"));
+                raised.run(FeatureLevel.TERM_IDS, StateHarness.delete("nothing"));
             }
             site.setBack(disk);
             return site;
@@ -239,7 +239,7 @@ class InheritanceSimulationTest {
                 return false;
             }
             Follow.Builder revision = Follow.newBuilder().setPreviousRevision(next - 1);
-            for (KeyChange change : a.view(view -> view.changes(next, ONE_REVISION, new EveryChange()))
+            for (KeyChange change : a.view(view -> view.changes(next, ONE_REVISION, new AllChangesFilter()))
                     .changes()) {
                 KeyValue deleted = KeyValue.newBuilder()
                         .setKey(change.key())

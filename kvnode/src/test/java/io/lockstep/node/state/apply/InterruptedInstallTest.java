@@ -69,14 +69,14 @@ class InterruptedInstallTest {
 
     @Test
     void crashBeforeCurrentIsWritten_leavesTheOldState() throws Exception {
-        StateDirectory.open(directory).bringIn(checkpoint);
+        StateDirectory.open(directory).importCheckpoint(checkpoint);
         assertThat(databases()).containsExactly("db-1", "db-2");
         assertOpensAt(OLD_INDEX, "db-1");
     }
 
     @Test
     void crashWhileCurrentIsWritten_leavesTheOldState() throws Exception {
-        StateDirectory.open(directory).bringIn(checkpoint);
+        StateDirectory.open(directory).importCheckpoint(checkpoint);
         Files.writeString(directory.resolve("CURRENT.tmp"), "db-");
         assertOpensAt(OLD_INDEX, "db-1");
     }
@@ -84,14 +84,14 @@ class InterruptedInstallTest {
     @Test
     void crashAfterCurrentIsWritten_leavesTheNewState() throws Exception {
         StateDirectory files = StateDirectory.open(directory);
-        files.makeCurrent(files.bringIn(checkpoint));
+        files.makeCurrent(files.importCheckpoint(checkpoint));
         assertOpensAt(NEW_INDEX, "db-2");
     }
 
     @Test
     void crashWhileTheOldStateIsRemoved_leavesTheNewState() throws Exception {
         StateDirectory files = StateDirectory.open(directory);
-        files.makeCurrent(files.bringIn(checkpoint));
+        files.makeCurrent(files.importCheckpoint(checkpoint));
         Files.delete(directory.resolve("db-1").resolve("CURRENT"));
         assertOpensAt(NEW_INDEX, "db-2");
     }
@@ -119,7 +119,7 @@ class InterruptedInstallTest {
     }
 
     @Test
-    void crashWhileFounding_foundsAnew() throws Exception {
+    void crashWhileBootstrapping_bootstrapsAgain() throws Exception {
         Path fresh = temp.resolve("fresh");
         Files.createDirectories(fresh.resolve("db-1"));
         Files.writeString(fresh.resolve("db-1").resolve("000004.sst"), "cut short");

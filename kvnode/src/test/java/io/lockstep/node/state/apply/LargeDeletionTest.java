@@ -43,7 +43,7 @@ class LargeDeletionTest {
             .build();
     private static final int LEASES = 3;
     private static final ChangeChunk.Limit NO_LIMIT = new ChangeChunk.Limit(1 << 20, 1 << 30, 1 << 30);
-    private static final ChangeHistory.Wanted EVERYTHING = new ChangeHistory.Wanted() {
+    private static final ChangeHistory.ChangeFilter EVERYTHING = new ChangeHistory.ChangeFilter() {
         @Override
         public Part of(long revision, ByteString key) {
             return Part.WITH_PREVIOUS;
@@ -251,7 +251,7 @@ class LargeDeletionTest {
             long deleted = node.run(large("k", "l")).revision();
             ChangeChunk.Limit limit = new ChangeChunk.Limit(100, 100_000, 1_500);
             Set<String> without = new TreeSet<>();
-            ChangeHistory.Wanted previousAtFirst = new ChangeHistory.Wanted() {
+            ChangeHistory.ChangeFilter previousAtFirst = new ChangeHistory.ChangeFilter() {
                 @Override
                 public Part of(long revision, ByteString key) {
                     return without.contains(key.toStringUtf8()) ? Part.CHANGE : Part.WITH_PREVIOUS;
@@ -295,7 +295,7 @@ class LargeDeletionTest {
                         new StateLimits.Batch(1 << 20, 1000, limitBytes),
                         usual.flush(),
                         usual.memory(),
-                        usual.upkeep()));
+                        usual.maintenance()));
     }
 
     private static List<Command.Builder> revokeAmongWrites() {

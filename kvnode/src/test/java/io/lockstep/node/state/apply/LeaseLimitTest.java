@@ -23,7 +23,7 @@ class LeaseLimitTest {
         StateLimits small = StateHarness.smallLimits();
         StateLimits.Batch batch = new StateLimits.Batch(1 << 20, 1000, commandChangeBytes);
         return new StateHarness(
-                temp.resolve("state"), new StateLimits(batch, small.flush(), small.memory(), small.upkeep()));
+                temp.resolve("state"), new StateLimits(batch, small.flush(), small.memory(), small.maintenance()));
     }
 
     private static Command.Builder grant() {

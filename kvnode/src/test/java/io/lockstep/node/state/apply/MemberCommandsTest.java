@@ -113,7 +113,7 @@ class MemberCommandsTest {
     }
 
     @Test
-    void deadVoter_leavesBesideAnother() {
+    void deadVoter_leavesNextToAnother() {
         try (StateHarness node = new StateHarness(temp.resolve("s"))) {
             assertDone(node, add(1, false));
             assertDone(
@@ -168,7 +168,7 @@ class MemberCommandsTest {
     }
 
     @Test
-    void learner_isPromotedOnceAndNotBesideAnotherChange() {
+    void learner_isPromotedOnceAndNotNextToAnotherChange() {
         try (StateHarness node = new StateHarness(temp.resolve("s"))) {
             Command.Builder promote = Command.newBuilder()
                     .setPromoteMember(PromoteMember.newBuilder().setMemberId(1));

@@ -10,7 +10,7 @@ import io.lockstep.api.WatchResponse;
 import io.lockstep.api.mvcc.Event;
 import io.lockstep.node.serve.watch.WatchHub;
 import io.lockstep.node.serve.watch.WatchLimits;
-import io.lockstep.node.serve.watch.WatchOutlet;
+import io.lockstep.node.serve.watch.WatchResponseSink;
 import io.lockstep.node.state.storage.LargeValues;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -23,7 +23,7 @@ class ReplacedValueTest {
     private static final String LARGE = "x".repeat(LargeValues.MIN_BYTES);
 
     /** Holds the watch thread from the creation of the watch until the test releases it. */
-    private static final class HeldOutlet implements WatchOutlet {
+    private static final class HeldOutlet implements WatchResponseSink {
         final CompletableFuture<Void> created = new CompletableFuture<>();
         final CompletableFuture<Void> released = new CompletableFuture<>();
         final CompletableFuture<Event> event = new CompletableFuture<>();

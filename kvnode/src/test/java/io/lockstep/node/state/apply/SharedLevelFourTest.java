@@ -11,7 +11,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
-import io.lockstep.node.state.share.Moves;
+import io.lockstep.node.state.share.PeerRelocationRules;
 import io.lockstep.proto.log.Command;
 import io.lockstep.proto.share.ChangeShareRequest;
 import io.lockstep.proto.share.ConflictRule;
@@ -99,15 +99,16 @@ class SharedLevelFourTest extends SharingSites {
         connect(a, b);
         PullRequest original =
                 b.request(a).toBuilder().setClusterId(a.peer(b).getClusterId()).build();
-        assertThat(Moves.isAnnounced(original, a.peer(b))).isFalse();
+        assertThat(PeerRelocationRules.isAnnounced(original, a.peer(b))).isFalse();
 
         b.restore(b.backup());
         b.tend();
 
         PullRequest moved = b.request(a);
-        assertThat(Moves.isAnnounced(moved, a.peer(b))).isTrue();
+        assertThat(PeerRelocationRules.isAnnounced(moved, a.peer(b))).isTrue();
         for (ByteString guess : new ByteString[] {ByteString.EMPTY, a.peer(b).getPassHash()}) {
-            assertThat(Moves.isAnnounced(moved.toBuilder().setPass(guess).build(), a.peer(b)))
+            assertThat(PeerRelocationRules.isAnnounced(
+                            moved.toBuilder().setPass(guess).build(), a.peer(b)))
                     .isFalse();
         }
     }
@@ -134,7 +135,7 @@ class SharedLevelFourTest extends SharingSites {
     }
 
     @Test
-    void setBackSite_mergesAfterItWasExpelled_keepsBothWritesOfAReusedNumber() throws IOException {
+    void rolledBackSite_mergesAfterItWasExpelled_keepsBothWritesOfAReusedNumber() throws IOException {
         connect(a, b);
         Path disk = b.copyOfDisk();
         b.put("c/k", "before");
@@ -151,7 +152,7 @@ class SharedLevelFourTest extends SharingSites {
     }
 
     @Test
-    void setBackSite_peerJoinsAnewBeforeItNotices_isRefused() throws IOException {
+    void rolledBackSite_peerJoinsAgainBeforeItNotices_isRefused() throws IOException {
         connect(a, b);
         Path disk = b.copyOfDisk();
         b.put("c/k", "before");
@@ -167,7 +168,7 @@ class SharedLevelFourTest extends SharingSites {
 
     @ParameterizedTest
     @ValueSource(ints = {1, 5})
-    void setBackSite_writesAndIsRestoredBeforeItNotices_isRefusedUntilItMerges(int lostWrites) throws IOException {
+    void rolledBackSite_writesAndIsRestoredBeforeItNotices_isRefusedUntilItMerges(int lostWrites) throws IOException {
         connect(a, b);
         Path disk = b.copyOfDisk();
         IntStream.range(0, lostWrites).forEach(i -> b.put("c/k", "before"));

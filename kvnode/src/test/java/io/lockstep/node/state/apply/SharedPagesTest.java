@@ -220,7 +220,7 @@ class SharedPagesTest extends SharingSites {
                         sound.toBuilder().setKnown(b.peer(a).toBuilder().setPosition(99)));
 
         faults.forEach((reason, request) -> {
-            assertThat(a.<Boolean>read(reader -> reader.hasNews(request.build())))
+            assertThat(a.<Boolean>read(reader -> reader.hasChanges(request.build())))
                     .isTrue();
             assertThatThrownBy(() -> a.read(reader -> reader.page(request.build())))
                     .hasMessageContaining(reason);

@@ -151,7 +151,7 @@ final class SharingState implements AutoCloseable {
             assertThat(site.keys()).isEqualTo(sites[0].keys());
             assertThat(site.conflicts()).isEqualTo(sites[0].conflicts());
             for (SharingState other : sites) {
-                boolean hasNews = site != other && other.read(reader -> reader.hasNews(site.request(other)));
+                boolean hasNews = site != other && other.read(reader -> reader.hasChanges(site.request(other)));
                 assertThat(hasNews)
                         .as("%s has news for %s", other.name, site.name)
                         .isFalse();
@@ -278,12 +278,12 @@ final class SharingState implements AutoCloseable {
     void restoreAsSpare(Path backup, String... source) throws IOException {
         restore(
                 backup,
-                new RestoredState.Changes(StateHarness.CLUSTER, StateHarness.founders(), 0, false, List.of(source)));
+                new StateRestorer.Changes(StateHarness.CLUSTER, StateHarness.founders(), 0, false, List.of(source)));
     }
 
-    void restore(Path backup, RestoredState.Changes changes) throws IOException {
+    void restore(Path backup, StateRestorer.Changes changes) throws IOException {
         Path directory = home.resolve("restored-" + ++directories);
-        RestoredState.make(
+        StateRestorer.make(
                 directory,
                 database -> {
                     Files.deleteIfExists(database);

@@ -5,7 +5,7 @@ import io.lockstep.api.RangeRequest;
 import io.lockstep.api.mvcc.Event;
 import io.lockstep.api.mvcc.KeyValue;
 import io.lockstep.node.state.mvcc.ChangeChunk;
-import io.lockstep.node.state.mvcc.ChangeHistory.Wanted;
+import io.lockstep.node.state.mvcc.ChangeHistory.ChangeFilter;
 import io.lockstep.node.state.mvcc.KeyChange;
 import io.lockstep.node.state.mvcc.ReadView;
 import io.lockstep.proto.log.Command;
@@ -28,7 +28,7 @@ final class SimulatedSite implements AutoCloseable {
     private static final ChangeChunk.Limit NO_LIMIT =
             new ChangeChunk.Limit(Integer.MAX_VALUE, Long.MAX_VALUE, Long.MAX_VALUE);
 
-    private static final Wanted ALL = new Wanted() {
+    private static final ChangeFilter ALL = new ChangeFilter() {
         @Override
         public Part of(long revision, ByteString key) {
             return Part.WITH_PREVIOUS;

@@ -44,7 +44,7 @@ class SiteCommandsTest {
                         new StateLimits.Batch(1 << 20, 1000, MAX_CHANGES),
                         limits.flush(),
                         limits.memory(),
-                        limits.upkeep()));
+                        limits.maintenance()));
     }
 
     @AfterEach

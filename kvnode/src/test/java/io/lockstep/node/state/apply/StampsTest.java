@@ -6,12 +6,12 @@ import com.google.protobuf.ByteString;
 import io.lockstep.api.CompactionRequest;
 import io.lockstep.api.DeleteRangeRequest;
 import io.lockstep.api.PutRequest;
+import io.lockstep.node.state.mvcc.AllChangesFilter;
 import io.lockstep.node.state.mvcc.ChangeChunk;
-import io.lockstep.node.state.mvcc.EveryChange;
+import io.lockstep.node.state.mvcc.ChangeStamp;
 import io.lockstep.node.state.mvcc.MvccWriter;
 import io.lockstep.node.state.mvcc.ReadView;
-import io.lockstep.node.state.mvcc.Revisions;
-import io.lockstep.node.state.mvcc.Stamp;
+import io.lockstep.node.state.mvcc.RevisionBounds;
 import io.lockstep.node.state.storage.ApplyBatch;
 import io.lockstep.node.state.storage.Database;
 import io.lockstep.node.state.storage.StorageMemory;
@@ -42,7 +42,7 @@ final class StampsTest {
     private ReplicatedState open() {
         Path folder = temp.resolve("" + opened.size());
         opened.add(ReplicatedState.open(
-                new StateConfig(folder, 1, 0, 0, List.of(), StateLimits.defaults()), ApplyListener.NOBODY));
+                new StateConfig(folder, 1, 0, 0, List.of(), StateLimits.defaults()), ApplyListener.NONE));
         return opened.get(opened.size() - 1);
     }
 
@@ -69,7 +69,7 @@ final class StampsTest {
     private static List<String> stamps(ReplicatedState state, long from) {
         try (ReadView view = state.acquireView()) {
             return view
-                    .changes(from, new ChangeChunk.Limit(100, 1 << 20, 1 << 20), new EveryChange())
+                    .changes(from, new ChangeChunk.Limit(100, 1 << 20, 1 << 20), new AllChangesFilter())
                     .changes()
                     .stream()
                     .map(change ->
@@ -149,14 +149,14 @@ final class StampsTest {
                 ReadView other = stamped.acquireView()) {
             assertThat(other.hashKv(0)).isEqualTo(one.hashKv(0));
         }
-        assertThat(countedBytes(new Stamp(10, "user ada"))).as("A6").isEqualTo(countedBytes(Stamp.UNKNOWN));
+        assertThat(countedBytes(new ChangeStamp(10, "user ada"))).as("A6").isEqualTo(countedBytes(ChangeStamp.UNKNOWN));
     }
 
-    private long countedBytes(Stamp stamp) {
+    private long countedBytes(ChangeStamp stamp) {
         try (StorageMemory memory = new StorageMemory(8 << 20, 8 << 20)) {
             Database database = Database.open(temp.resolve("count-" + stamp.millis()), memory);
             ApplyBatch batch = new ApplyBatch(database);
-            MvccWriter writer = new MvccWriter(batch, Revisions.NEW_STORE, Long.MAX_VALUE);
+            MvccWriter writer = new MvccWriter(batch, RevisionBounds.NEW_STORE, Long.MAX_VALUE);
             writer.stamp(stamp);
             writer.put(ByteString.copyFromUtf8("k"), ByteString.EMPTY, 0, null);
             database.close();

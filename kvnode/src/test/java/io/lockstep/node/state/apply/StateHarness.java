@@ -7,7 +7,7 @@ import io.lockstep.api.PutRequest;
 import io.lockstep.api.TxnRequest;
 import io.lockstep.node.state.auth.AuthEvent;
 import io.lockstep.node.state.lease.Lease;
-import io.lockstep.node.state.lease.LeaseEvents;
+import io.lockstep.node.state.lease.LeaseListener;
 import io.lockstep.node.state.mvcc.ReadView;
 import io.lockstep.proto.log.Command;
 import io.lockstep.proto.log.CommandBatch;
@@ -90,7 +90,7 @@ final class StateHarness implements AutoCloseable {
                 new StateLimits.Batch(batchBytes, batchCommands, 64 << 20),
                 new StateLimits.Flush(64 << 20, 100_000, Duration.ofSeconds(10)),
                 new StateLimits.Memory(8 << 20, 4 << 20),
-                new StateLimits.Upkeep(Duration.ofSeconds(60), compactionStepChanges));
+                new StateLimits.Maintenance(Duration.ofSeconds(60), compactionStepChanges));
     }
 
     ApplyListener listener() {
@@ -112,8 +112,8 @@ final class StateHarness implements AutoCloseable {
             }
 
             @Override
-            public LeaseEvents leases() {
-                return new LeaseEvents() {
+            public LeaseListener leases() {
+                return new LeaseListener() {
                     @Override
                     public void loaded(List<Lease> all) {
                         leaseEvents.add("all: " + all.stream().map(Lease::id).toList());

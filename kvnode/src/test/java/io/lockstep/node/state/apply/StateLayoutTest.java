@@ -19,9 +19,9 @@ import io.lockstep.api.PutRequest;
 import io.lockstep.api.auth.Permission;
 import io.lockstep.api.mvcc.Event;
 import io.lockstep.api.mvcc.KeyValue;
+import io.lockstep.node.state.storage.ColumnFamily;
 import io.lockstep.node.state.storage.Cursor;
 import io.lockstep.node.state.storage.Database;
-import io.lockstep.node.state.storage.Family;
 import io.lockstep.node.state.storage.StorageMemory;
 import io.lockstep.proto.log.AddMember;
 import io.lockstep.proto.log.Command;
@@ -237,8 +237,9 @@ class StateLayoutTest {
         try (StorageMemory memory = new StorageMemory(8 << 20, 8 << 20)) {
             Database database = Database.open(path, memory);
             try {
-                for (Family family :
-                        Arrays.stream(Family.values()).filter(database::has).toList()) {
+                for (ColumnFamily family : Arrays.stream(ColumnFamily.values())
+                        .filter(database::has)
+                        .toList()) {
                     try (Cursor cursor = database.cursor(family, FIRST, null)) {
                         for (; cursor.valid(); cursor.next()) {
                             rows.append(family.name().toLowerCase(Locale.ROOT))

@@ -27,7 +27,7 @@ class KeyIntervalsTest {
     }
 
     @Test
-    void key_granted_isCoveredAloneAndNothingBesideIt() {
+    void key_granted_isCoveredAloneAndNothingNextToIt() {
         assertThat(covers("k", "k", "")).isTrue();
         assertThat(covers("k", "k\0", "")).isFalse();
         assertThat(covers("k", "k", "k\0")).isTrue();
@@ -63,7 +63,7 @@ class KeyIntervalsTest {
             keys.add(bytes("c/" + i));
         }
         AtomicInteger looks = new AtomicInteger();
-        LeaseKeys ofLease = (lease, from) -> {
+        LeaseKeyLookup ofLease = (lease, from) -> {
             looks.incrementAndGet();
             return keys.ceiling(from);
         };

@@ -13,9 +13,9 @@ public final class KnownUsers {
      * @param namesAndPasswords pairs of a name and its password as stored
      */
     public static Permissions at(long revision, String... namesAndPasswords) {
-        NavigableMap<ByteString, User> users = new TreeMap<>(Names.ORDER);
+        NavigableMap<ByteString, User> users = new TreeMap<>(UserAndRoleNames.ORDER);
         for (int i = 0; i < namesAndPasswords.length; i += 2) {
-            ByteString name = Names.of(namesAndPasswords[i]);
+            ByteString name = UserAndRoleNames.of(namesAndPasswords[i]);
             users.put(
                     name,
                     User.newBuilder()
@@ -23,6 +23,6 @@ public final class KnownUsers {
                             .setPassword(ByteString.copyFromUtf8(namesAndPasswords[i + 1]))
                             .build());
         }
-        return new Permissions(true, revision, users, new TreeMap<>(Names.ORDER));
+        return new Permissions(true, revision, users, new TreeMap<>(UserAndRoleNames.ORDER));
     }
 }

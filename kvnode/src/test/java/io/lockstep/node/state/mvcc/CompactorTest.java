@@ -4,9 +4,9 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
+import io.lockstep.node.state.storage.ColumnFamily;
 import io.lockstep.node.state.storage.Cursor;
 import io.lockstep.node.state.storage.Database;
-import io.lockstep.node.state.storage.Family;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -47,9 +47,10 @@ class CompactorTest {
 
     private List<String> landmarks() {
         List<String> rows = new ArrayList<>();
-        try (Cursor cursor = database.cursor(Family.LANDMARKS, new byte[0], null)) {
+        try (Cursor cursor = database.cursor(ColumnFamily.LANDMARKS, new byte[0], null)) {
             for (; cursor.valid(); cursor.next()) {
-                rows.add(new String(LandmarkKey.userKeyOf(cursor.key()), UTF_8) + LandmarkKey.revisionOf(cursor.key()));
+                rows.add(new String(HistoryIndexKey.userKeyOf(cursor.key()), UTF_8)
+                        + HistoryIndexKey.revisionOf(cursor.key()));
             }
         }
         return rows;
@@ -57,11 +58,11 @@ class CompactorTest {
 
     private List<String> history() {
         List<String> rows = new ArrayList<>();
-        try (Cursor cursor = database.cursor(Family.HISTORY, new byte[0], null)) {
+        try (Cursor cursor = database.cursor(ColumnFamily.HISTORY, new byte[0], null)) {
             for (; cursor.valid(); cursor.next()) {
-                byte[] replaced = Change.replacedIn(cursor.value());
-                rows.add(Change.revisionIn(cursor.key())
-                        + new String(Change.userKeyIn(cursor.key()), UTF_8)
+                byte[] replaced = HistoryRow.replacedIn(cursor.value());
+                rows.add(HistoryRow.revisionIn(cursor.key())
+                        + new String(HistoryRow.userKeyIn(cursor.key()), UTF_8)
                         + (replaced == null ? "" : StoredKeyValue.of(replaced).modRevision()));
             }
         }
@@ -102,7 +103,7 @@ class CompactorTest {
             ByteString key = ByteString.copyFromUtf8("k" + i);
             store.writer.put(key, key, 0, store.writer.newest(key));
         }
-        store.writer.keepCommand();
+        store.writer.commitCommand();
         store.put("c"); // 11
         store.batch.write();
         compact(2, 10);

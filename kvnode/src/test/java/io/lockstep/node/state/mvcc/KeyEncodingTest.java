@@ -31,23 +31,23 @@ class KeyEncodingTest {
             @ForAll @LongRange(min = 0) long s) {
         int keys = Integer.signum(Arrays.compareUnsigned(a, b));
         int order = keys != 0 ? keys : Long.compare(r, s);
-        assertThat(Integer.signum(Arrays.compareUnsigned(LandmarkKey.of(a, r), LandmarkKey.of(b, s))))
+        assertThat(Integer.signum(Arrays.compareUnsigned(HistoryIndexKey.of(a, r), HistoryIndexKey.of(b, s))))
                 .isEqualTo(order);
     }
 
     @Property
     void row_givesBackItsKeyAndRevision(@ForAll("keys") byte[] key, @ForAll @LongRange(min = 0) long revision) {
-        byte[] row = LandmarkKey.of(key, revision);
-        assertThat(LandmarkKey.userKeyOf(row)).isEqualTo(key);
-        assertThat(LandmarkKey.revisionOf(row)).isEqualTo(revision);
+        byte[] row = HistoryIndexKey.of(key, revision);
+        assertThat(HistoryIndexKey.userKeyOf(row)).isEqualTo(key);
+        assertThat(HistoryIndexKey.revisionOf(row)).isEqualTo(revision);
     }
 
     @Property
     void boundsOfAKey_holdItsRowsAndNoOther(
             @ForAll("keys") byte[] key, @ForAll("keys") byte[] other, @ForAll @LongRange(min = 0) long revision) {
-        byte[] row = LandmarkKey.of(other, revision);
-        boolean within = Arrays.compareUnsigned(LandmarkKey.first(key), row) <= 0
-                && Arrays.compareUnsigned(row, LandmarkKey.after(key)) < 0;
+        byte[] row = HistoryIndexKey.of(other, revision);
+        boolean within = Arrays.compareUnsigned(HistoryIndexKey.first(key), row) <= 0
+                && Arrays.compareUnsigned(row, HistoryIndexKey.after(key)) < 0;
         assertThat(within).isEqualTo(Arrays.equals(key, other));
     }
 
@@ -61,22 +61,25 @@ class KeyEncodingTest {
             @ForAll boolean replaces,
             @ForAll boolean landmark) {
         byte[] replaced = replaces ? new byte[] {7, 0} : null;
-        Change a = new Change(r, key, 1, newBytes, replaces ? 2 : 0, landmark);
-        Change b = new Change(s, other, 0, newBytes, 0, false);
+        HistoryRow a = new HistoryRow(r, key, 1, newBytes, replaces ? 2 : 0, landmark);
+        HistoryRow b = new HistoryRow(s, other, 0, newBytes, 0, false);
         int order = r == s ? Integer.signum(Arrays.compareUnsigned(key, other)) : Long.compare(r, s);
         assertThat(Integer.signum(Arrays.compareUnsigned(a.rowKey(), b.rowKey())))
                 .isEqualTo(order);
-        assertThat(Arrays.compareUnsigned(Change.firstKeyOf(r), a.rowKey())).isNotPositive();
+        assertThat(Arrays.compareUnsigned(HistoryRow.firstKeyOf(r), a.rowKey())).isNotPositive();
         byte[] row = a.rowValue(replaced);
-        assertThat(Change.decode(a.rowKey(), row)).usingRecursiveComparison().isEqualTo(a);
-        assertThat(Change.replacedIn(row)).isEqualTo(replaced);
+        assertThat(HistoryRow.decode(a.rowKey(), row))
+                .usingRecursiveComparison()
+                .isEqualTo(a);
+        assertThat(HistoryRow.replacedIn(row)).isEqualTo(replaced);
     }
 
     @Example
     void keyWithZeros_liesBehindItsPrefixAndBeforeTheNext() {
         byte[][] ascending = {{}, {0}, {0, 0}, {0, 1}, {0, (byte) 0xff}, {1}, {(byte) 0xff}, {(byte) 0xff, 0}};
         for (int i = 1; i < ascending.length; i++) {
-            assertThat(Arrays.compareUnsigned(LandmarkKey.of(ascending[i - 1], 0), LandmarkKey.of(ascending[i], 9)))
+            assertThat(Arrays.compareUnsigned(
+                            HistoryIndexKey.of(ascending[i - 1], 0), HistoryIndexKey.of(ascending[i], 9)))
                     .isNegative();
         }
     }

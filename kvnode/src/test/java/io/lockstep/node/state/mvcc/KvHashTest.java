@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.protobuf.ByteString;
 import io.lockstep.api.mvcc.KeyValue;
 import io.lockstep.node.state.storage.ApplyBatch;
-import io.lockstep.node.state.storage.Family;
+import io.lockstep.node.state.storage.ColumnFamily;
 import io.lockstep.node.state.storage.OpenDatabase;
 import java.nio.file.Path;
 import java.util.SplittableRandom;
@@ -26,7 +26,7 @@ class KvHashTest {
                 .setCreateRevision(revision)
                 .setVersion(1)
                 .build();
-        batch.put(Family.CURRENT, k.toByteArray(), kv.toByteArray());
+        batch.put(ColumnFamily.CURRENT, k.toByteArray(), kv.toByteArray());
     }
 
     @Test
@@ -39,12 +39,12 @@ class KvHashTest {
                 long other = random.nextLong();
                 put(batch, 1, 2, one);
                 put(batch, 2, 3, other);
-                int hash = KvHash.of(new Versions(batch, new Revisions(3, -1)), 3, () -> {});
+                int hash = KvHash.of(new VersionedKeyReader(batch, new RevisionBounds(3, -1)), 3, () -> {});
                 put(batch, 1, 2, other);
                 put(batch, 2, 3, one);
-                assertThat(KvHash.of(new Versions(batch, new Revisions(3, -1)), 3, () -> {}))
+                assertThat(KvHash.of(new VersionedKeyReader(batch, new RevisionBounds(3, -1)), 3, () -> {}))
                         .isNotEqualTo(hash);
-                batch.dropCommand();
+                batch.rollBackCommand();
             }
         }
     }

@@ -8,11 +8,11 @@ import io.lockstep.api.Compare;
 import io.lockstep.api.RangeRequest;
 import io.lockstep.api.TxnRequest;
 import io.lockstep.api.mvcc.KeyValue;
+import io.lockstep.node.state.storage.ColumnFamily;
 import io.lockstep.node.state.storage.Cursor;
 import io.lockstep.node.state.storage.Database;
-import io.lockstep.node.state.storage.Family;
 import io.lockstep.node.state.storage.LargeValues;
-import io.lockstep.node.state.storage.Mutations;
+import io.lockstep.node.state.storage.MutationBatch;
 import io.lockstep.node.state.storage.OpenDatabase;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -56,7 +56,7 @@ class LargeValuesTest {
     }
 
     private static void write(WrittenStore store) {
-        store.writer.keepCommand();
+        store.writer.commitCommand();
         store.writer.endBatch();
         store.batch.write();
     }
@@ -74,8 +74,8 @@ class LargeValuesTest {
                         .as("the stored values at step %d", seed)
                         .containsExactlyInAnyOrderElementsOf(stubs(apart.database));
             }
-            assertThat(apart.database.has(Family.VALUES)).isTrue();
-            assertThat(inline.database.has(Family.VALUES)).isFalse();
+            assertThat(apart.database.has(ColumnFamily.VALUES)).isTrue();
+            assertThat(inline.database.has(ColumnFamily.VALUES)).isFalse();
         }
     }
 
@@ -89,7 +89,7 @@ class LargeValuesTest {
                 writer.put(key(number), value, random.nextInt(2), writer.newest(key(number)));
             }
             if (choice == 0) {
-                writer.dropCommand();
+                writer.rollBackCommand();
             }
         } else if (choice < 14) {
             writer.delete(KeyRange.of(key, random.nextBoolean() ? ByteString.EMPTY : key(KEYS)));
@@ -138,13 +138,13 @@ class LargeValuesTest {
     private static List<ByteString> read(WrittenStore store, RangeRequest.Builder request) {
         return store.writer
                 .ranges(() -> {})
-                .execute(request.build(), AnswerBudget.UNLIMITED)
+                .execute(request.build(), ResponseMemoryBudget.UNLIMITED)
                 .encodedKvs();
     }
 
     private static List<Object> everything(WrittenStore store) {
         List<Object> found = new ArrayList<>();
-        Revisions revisions = store.writer.revisions();
+        RevisionBounds revisions = store.writer.revisions();
         long first = Math.max(1, revisions.compact());
         for (long revision = first; revision <= revisions.current(); revision++) {
             for (boolean keysOnly : List.of(false, true)) {
@@ -152,7 +152,7 @@ class LargeValuesTest {
                 found.add(
                         read(store, all().clearRangeEnd().setRevision(revision).setKeysOnly(keysOnly)));
             }
-            found.add(KvHash.of(new Versions(store.database, revisions), revision, () -> {}));
+            found.add(KvHash.of(new VersionedKeyReader(store.database, revisions), revision, () -> {}));
         }
         for (KeyChange change : changesFrom(first, store)) {
             found.add(Arrays.asList(
@@ -174,7 +174,7 @@ class LargeValuesTest {
     }
 
     private static List<KeyChange> changesFrom(long revision, WrittenStore store) {
-        ChangeHistory.Wanted all = new ChangeHistory.Wanted() {
+        ChangeHistory.ChangeFilter all = new ChangeHistory.ChangeFilter() {
             @Override
             public Part of(long at, ByteString key) {
                 return Part.WITH_PREVIOUS;
@@ -185,15 +185,15 @@ class LargeValuesTest {
                 throw new AssertionError("revision " + at + " is too large");
             }
         };
-        return new ChangeReader(store.database, store.writer.revisions())
+        return new WatchHistoryReader(store.database, store.writer.revisions())
                 .read(revision, new ChangeChunk.Limit(1_000, 1 << 20, 1 << 20), all)
                 .changes();
     }
 
     private static List<ByteString> addresses(Database database) {
         List<ByteString> found = new ArrayList<>();
-        if (database.has(Family.VALUES)) {
-            try (Cursor rows = database.cursor(Family.VALUES, FIRST, null)) {
+        if (database.has(ColumnFamily.VALUES)) {
+            try (Cursor rows = database.cursor(ColumnFamily.VALUES, FIRST, null)) {
                 for (; rows.valid(); rows.next()) {
                     found.add(ByteString.copyFrom(rows.key()));
                 }
@@ -204,10 +204,10 @@ class LargeValuesTest {
 
     private static List<ByteString> stubs(Database database) {
         List<ByteString> found = new ArrayList<>();
-        for (Family family : List.of(Family.CURRENT, Family.HISTORY)) {
+        for (ColumnFamily family : List.of(ColumnFamily.CURRENT, ColumnFamily.HISTORY)) {
             try (Cursor rows = database.cursor(family, FIRST, null)) {
                 for (; rows.valid(); rows.next()) {
-                    byte[] row = family == Family.CURRENT ? rows.value() : Change.replacedIn(rows.value());
+                    byte[] row = family == ColumnFamily.CURRENT ? rows.value() : HistoryRow.replacedIn(rows.value());
                     if (row != null && LargeValues.isStub(row)) {
                         found.add(ByteString.copyFrom(LargeValues.addressIn(row)));
                     }
@@ -221,8 +221,8 @@ class LargeValuesTest {
         apart.put("k0", value(new Random(1), LARGE));
         apart.put("k0", value(new Random(2), LARGE));
         write(apart);
-        try (Mutations lose = apart.database.newMutations()) {
-            addresses(apart.database).forEach(address -> lose.delete(Family.VALUES, address.toByteArray()));
+        try (MutationBatch lose = apart.database.newMutations()) {
+            addresses(apart.database).forEach(address -> lose.delete(ColumnFamily.VALUES, address.toByteArray()));
             apart.database.write(lose);
         }
     }
@@ -240,9 +240,9 @@ class LargeValuesTest {
         putTwiceAndLoseTheValues();
 
         assertThat(apart.writer.delete(KeyRange.of(key(0), key(KEYS)))).hasSize(1);
-        apart.writer.dropCommand();
+        apart.writer.rollBackCommand();
         assertThat(apart.writer.delete(KeyRange.of(key(0), ByteString.EMPTY))).hasSize(1);
-        apart.writer.dropCommand();
+        apart.writer.rollBackCommand();
         apart.put("k0");
         assertThat(apart.writer.newest(key(0)).version()).isEqualTo(3);
     }
@@ -278,14 +278,14 @@ class LargeValuesTest {
         }
         apart.database.flush();
         new Compactor(apart.database, 100).step(12);
-        assertThat(new DeadValues(apart.database).isMergeDue()).isFalse();
+        assertThat(new LargeValueGarbageCollector(apart.database).isMergeDue()).isFalse();
         new Compactor(apart.database, 100).step(14);
-        DeadValues dead = new DeadValues(apart.database);
+        LargeValueGarbageCollector dead = new LargeValueGarbageCollector(apart.database);
         assertThat(dead.isMergeDue()).isTrue();
 
         dead.merge();
 
-        assertThat(apart.database.bytes(Family.VALUES)).isBetween(6L << 20, 8L << 20);
+        assertThat(apart.database.bytes(ColumnFamily.VALUES)).isBetween(6L << 20, 8L << 20);
         assertThat(dead.isMergeDue()).isFalse();
     }
 
@@ -305,7 +305,7 @@ class LargeValuesTest {
         write(apart);
         apart.database.checkpoint(other.resolve("db"));
         try (OpenDatabase copy = OpenDatabase.in(other)) {
-            byte[] row = copy.database().get(Family.CURRENT, key(0).toByteArray());
+            byte[] row = copy.database().get(ColumnFamily.CURRENT, key(0).toByteArray());
             assertThat(StoredKeyValue.whole(copy.database(), row).value()).isEqualTo(value(new Random(1), LARGE));
         }
     }

@@ -20,24 +20,24 @@ public final class StoredKeys implements AutoCloseable {
     public StoredKeys(Path folder, int count, int valueBytes) throws IOException {
         opened = OpenDatabase.in(Files.createDirectories(folder));
         ApplyBatch batch = new ApplyBatch(opened.database());
-        writer = new MvccWriter(batch, Revisions.NEW_STORE, 8 << 20);
+        writer = new MvccWriter(batch, RevisionBounds.NEW_STORE, 8 << 20);
         byte[] value = new byte[valueBytes];
         for (int i = 0; i < count; i++) {
             ByteString key = ByteString.copyFromUtf8(String.format("k%04d", i));
             Arrays.fill(value, (byte) ('0' + i % 10));
             writer.put(key, ByteString.copyFrom(value), 0, writer.newest(key));
-            writer.keepCommand();
+            writer.commitCommand();
         }
         batch.write();
     }
 
     /** Returns a new view, which the caller must close. */
     public ReadView view() {
-        return new DatabaseView(
+        return new SnapshotReadView(
                 opened.database().snapshot(),
                 writer.revisions(),
                 new StatePosition(1, 1, 1),
-                new ClusterFacts(1, List.of(), Set.of(), List.of(), SiteRecord.getDefaultInstance(), List.of()),
+                new ClusterMetadata(1, List.of(), Set.of(), List.of(), SiteRecord.getDefaultInstance(), List.of()),
                 Permissions.NONE,
                 writer.counts(),
                 writer.stamps());

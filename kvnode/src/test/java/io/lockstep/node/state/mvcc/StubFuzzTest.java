@@ -5,11 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.protobuf.ByteString;
 import io.lockstep.api.mvcc.KeyValue;
 import io.lockstep.node.FuzzFolder;
+import io.lockstep.node.state.storage.ColumnFamily;
 import io.lockstep.node.state.storage.Cursor;
 import io.lockstep.node.state.storage.Database;
-import io.lockstep.node.state.storage.Family;
 import io.lockstep.node.state.storage.LargeValues;
-import io.lockstep.node.state.storage.Reader;
+import io.lockstep.node.state.storage.RowReader;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.Arrays;
@@ -27,9 +27,9 @@ public final class StubFuzzTest {
             .setVersion(1)
             .build();
 
-    private static final class OneValue implements Reader {
+    private static final class OneValue implements RowReader {
         @Override
-        public byte[] get(Family family, byte[] address) {
+        public byte[] get(ColumnFamily family, byte[] address) {
             if (!Arrays.equals(address, LargeValues.address(2, 0))) {
                 throw new UncheckedIOException(new IOException("no such value"));
             }
@@ -37,7 +37,7 @@ public final class StubFuzzTest {
         }
 
         @Override
-        public Cursor cursor(Family family, byte[] from, byte @Nullable [] to) {
+        public Cursor cursor(ColumnFamily family, byte[] from, byte @Nullable [] to) {
             throw new AssertionError("a row needs no scan");
         }
     }

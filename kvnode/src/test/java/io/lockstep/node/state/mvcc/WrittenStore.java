@@ -17,7 +17,7 @@ final class WrittenStore implements AutoCloseable {
         opened = OpenDatabase.in(folder);
         database = opened.database();
         batch = new ApplyBatch(database);
-        writer = new MvccWriter(batch, Revisions.NEW_STORE, 64 << 20);
+        writer = new MvccWriter(batch, RevisionBounds.NEW_STORE, 64 << 20);
     }
 
     void put(String key) {
@@ -27,12 +27,12 @@ final class WrittenStore implements AutoCloseable {
     void put(String key, ByteString value) {
         ByteString k = ByteString.copyFromUtf8(key);
         writer.put(k, value, 0, writer.newest(k));
-        writer.keepCommand();
+        writer.commitCommand();
     }
 
     void delete(String key) {
         writer.delete(KeyRange.of(ByteString.copyFromUtf8(key), ByteString.EMPTY));
-        writer.keepCommand();
+        writer.commitCommand();
     }
 
     @Override

@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
 import io.lockstep.node.state.storage.ApplyBatch;
+import io.lockstep.node.state.storage.ColumnFamily;
 import io.lockstep.node.state.storage.Cursor;
 import io.lockstep.node.state.storage.Database;
-import io.lockstep.node.state.storage.Family;
 import io.lockstep.node.state.storage.StorageMemory;
 import io.lockstep.proto.log.Command;
 import io.lockstep.proto.share.Peer;
@@ -28,7 +28,7 @@ class ShareTableTest {
             .setProposerWallMillis(1_000)
             .setTendShare(PREFIX)
             .build();
-    private static final VisibleKeys UNTOUCHED = new VisibleKeys() {
+    private static final VisibleKeyWriter UNTOUCHED = new VisibleKeyWriter() {
         @Override
         public void put(ByteString key, ByteString value) {
             throw new AssertionError(key);
@@ -66,17 +66,17 @@ class ShareTableTest {
                 .setDeletions(deletions)
                 .addPeers(Peer.newBuilder().setSite("b").setSettled(settled))
                 .build();
-        batch.put(Family.META, ShareRows.recordKey(share), share.toByteArray());
+        batch.put(ColumnFamily.META, ShareRows.recordKey(share), share.toByteArray());
         return new ShareTable(batch, UNTOUCHED);
     }
 
     private static void delete(ShareTable table, String key) {
-        table.wrote(new ShareTable.Write(ByteString.copyFromUtf8(key), ByteString.EMPTY, null, 0), NOW);
+        table.recordWrite(new ShareTable.Write(ByteString.copyFromUtf8(key), ByteString.EMPTY, null, 0), NOW);
     }
 
     private List<Integer> storedValueSizes() {
         List<Integer> sizes = new ArrayList<>();
-        try (Cursor rows = batch.cursor(Family.META, new byte[0], null)) {
+        try (Cursor rows = batch.cursor(ColumnFamily.META, new byte[0], null)) {
             for (; rows.valid(); rows.next()) {
                 sizes.add(rows.value().length);
             }
@@ -89,7 +89,7 @@ class ShareTableTest {
         ShareTable table = table(0, 0);
         ByteString value = ByteString.copyFrom(new byte[1_000]);
         for (int i = 0; i < 3; i++) {
-            table.wrote(new ShareTable.Write(KEY, i == 0 ? null : value, value, 0), NOW);
+            table.recordWrite(new ShareTable.Write(KEY, i == 0 ? null : value, value, 0), NOW);
         }
 
         assertThat(storedValueSizes()).as("with the prefix's record").hasSize(3).allMatch(size -> size < 60);
@@ -101,7 +101,7 @@ class ShareTableTest {
         delete(table, "c/confirmed");
         delete(table, "c/unconfirmed");
 
-        Share share = table.tend(NOW);
+        Share share = table.collectGarbage(NOW);
 
         assertThat(share.getForgotten()).isEqualTo(1);
         assertThat(share.getDeletions()).isEqualTo(ShareLimits.MANY_DELETIONS + 1);

@@ -36,7 +36,7 @@ final class ApplyBatchTest {
     }
 
     private @Nullable String read(String key) {
-        byte[] value = batch.get(Family.CURRENT, bytes(key));
+        byte[] value = batch.get(ColumnFamily.CURRENT, bytes(key));
         return value == null ? null : new String(value, StandardCharsets.UTF_8);
     }
 
@@ -48,19 +48,19 @@ final class ApplyBatchTest {
             String key = "k" + random.nextInt(20);
             switch (random.nextInt(5)) {
                 case 0 -> {
-                    batch.delete(Family.CURRENT, bytes(key));
-                    batch.keepCommand();
+                    batch.delete(ColumnFamily.CURRENT, bytes(key));
+                    batch.commitCommand();
                     model.remove(key);
                 }
                 case 1 -> {
-                    batch.put(Family.CURRENT, bytes(key), bytes("taken back"));
-                    batch.dropCommand();
+                    batch.put(ColumnFamily.CURRENT, bytes(key), bytes("taken back"));
+                    batch.rollBackCommand();
                 }
                 case 2 -> batch.write();
                 default -> {
                     String value = "v" + step;
-                    batch.put(Family.CURRENT, bytes(key), bytes(value));
-                    batch.keepCommand();
+                    batch.put(ColumnFamily.CURRENT, bytes(key), bytes(value));
+                    batch.commitCommand();
                     model.put(key, value);
                 }
             }
@@ -74,24 +74,24 @@ final class ApplyBatchTest {
         for (int step = 0; step < 5_000; step++) {
             byte[] key = bytes("k" + random.nextInt(10));
             switch (random.nextInt(6)) {
-                case 0 -> batch.delete(Family.META, key);
+                case 0 -> batch.delete(ColumnFamily.META, key);
                 case 1 -> {
-                    batch.put(Family.META, key, bytes("taken back"));
+                    batch.put(ColumnFamily.META, key, bytes("taken back"));
                     assertThat(batch.getFrequent(key)).isEqualTo(bytes("taken back"));
-                    batch.dropCommand();
+                    batch.rollBackCommand();
                 }
                 case 2 -> batch.write();
                 case 3 -> {
                     batch.write();
-                    batch.deleteRange(Family.META, key, bytes("l"));
-                    batch.keepCommand();
+                    batch.deleteRange(ColumnFamily.META, key, bytes("l"));
+                    batch.commitCommand();
                     batch.write();
                 }
-                default -> batch.put(Family.META, key, bytes("v" + step));
+                default -> batch.put(ColumnFamily.META, key, bytes("v" + step));
             }
-            batch.keepCommand();
+            batch.commitCommand();
 
-            assertThat(batch.getFrequent(key)).as("step %d", step).isEqualTo(batch.get(Family.META, key));
+            assertThat(batch.getFrequent(key)).as("step %d", step).isEqualTo(batch.get(ColumnFamily.META, key));
         }
     }
 }

@@ -16,8 +16,8 @@ final class ChurnTest {
     @TempDir
     private Path temp;
 
-    private static void put(Database database, Family family, int row, int bytes) {
-        try (Mutations mutations = database.newMutations()) {
+    private static void put(Database database, ColumnFamily family, int row, int bytes) {
+        try (MutationBatch mutations = database.newMutations()) {
             mutations.put(family, Ints.toByteArray(row), new byte[bytes]);
             database.write(mutations);
         }
@@ -26,9 +26,9 @@ final class ChurnTest {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void rowCache_growsOnlyForKeysThatExist(boolean deleted) {
-        RecentRows rows = new RecentRows(48 << 20);
+        RowCache rows = new RowCache(48 << 20);
         for (int key = 0; key < 20_000; key++) {
-            try (RecentRows.Write write = rows.newWrite()) {
+            try (RowCache.Write write = rows.newWrite()) {
                 write.put(Ints.toByteArray(key), new byte[100]);
                 if (deleted) {
                     write.put(Ints.toByteArray(key), null);
@@ -43,9 +43,9 @@ final class ChurnTest {
     @Test
     void frequentRow_deleted_leavesTheCache() {
         try (OpenDatabase opened = OpenDatabase.in(temp)) {
-            FrequentRows rows = new FrequentRows();
+            MetaRowCache rows = new MetaRowCache();
             byte[] key = Ints.toByteArray(1);
-            put(opened.database(), Family.META, 1, 7);
+            put(opened.database(), ColumnFamily.META, 1, 7);
             assertThat(rows.get(key, opened.database())).hasSize(7);
             rows.written(key, ApplyBatch.DELETED);
             assertThat(rows.get(key, opened.database())).as("read again").hasSize(7);
@@ -57,9 +57,9 @@ final class ChurnTest {
         try (OpenDatabase opened = OpenDatabase.in(temp)) {
             Database database = opened.database();
             for (int round = 0; round < 30; round++) {
-                put(database, Family.META, 1, 100_000);
+                put(database, ColumnFamily.META, 1, 100_000);
                 database.compact();
-                assertThat(database.get(Family.META, Ints.toByteArray(1))).isNotNull();
+                assertThat(database.get(ColumnFamily.META, Ints.toByteArray(1))).isNotNull();
             }
             assertThat(opened.memory().cache().getUsage()).isLessThan(1_500_000);
         }
@@ -70,12 +70,12 @@ final class ChurnTest {
         try (OpenDatabase opened = OpenDatabase.in(temp)) {
             Database database = opened.database();
             for (int row = 0; row < 4; row++) {
-                put(database, Family.HISTORY, row, 100_000);
+                put(database, ColumnFamily.HISTORY, row, 100_000);
                 database.flush();
             }
             database.joinSmallTables();
             assertThat(database.tables()).isEqualTo(1);
-            assertThat(database.bytes(Family.HISTORY)).isLessThan(100_000);
+            assertThat(database.bytes(ColumnFamily.HISTORY)).isLessThan(100_000);
         }
         assertThat(Files.readAllLines(temp.resolve("db/LOG"))).noneMatch(line -> line.contains("[JOB"));
     }

@@ -17,8 +17,8 @@ final class DatabaseOptionsTest {
     @TempDir
     private Path temp;
 
-    private static void put(Database database, Family family, int row) {
-        try (Mutations mutations = database.newMutations()) {
+    private static void put(Database database, ColumnFamily family, int row) {
+        try (MutationBatch mutations = database.newMutations()) {
             mutations.put(family, new byte[] {(byte) row}, new byte[100]);
             database.write(mutations);
         }
@@ -26,8 +26,8 @@ final class DatabaseOptionsTest {
 
     /** With two rows, the tables overlap. Otherwise RocksDB would move them instead of merging them. */
     private static void flushTable(Database database) {
-        put(database, Family.CURRENT, 1);
-        put(database, Family.CURRENT, 2);
+        put(database, ColumnFamily.CURRENT, 1);
+        put(database, ColumnFamily.CURRENT, 2);
         database.flush();
     }
 
@@ -48,16 +48,16 @@ final class DatabaseOptionsTest {
             Database database = opened.database();
             Set<String> history;
             try (Snapshot older = database.snapshot()) {
-                put(database, Family.HISTORY, 1);
-                put(database, Family.HISTORY, 2);
+                put(database, ColumnFamily.HISTORY, 1);
+                put(database, ColumnFamily.HISTORY, 2);
                 database.flush();
-                database.merge(Family.HISTORY);
+                database.merge(ColumnFamily.HISTORY);
                 history = tables();
-                put(database, Family.CURRENT, 1);
+                put(database, ColumnFamily.CURRENT, 1);
             }
             database.flush();
             // Merges run one at a time, so a pending merge of history finishes before this one.
-            database.merge(Family.CURRENT);
+            database.merge(ColumnFamily.CURRENT);
             assertThat(history).hasSize(1);
             assertThat(tables()).containsAll(history);
         }
@@ -69,8 +69,8 @@ final class DatabaseOptionsTest {
         try (OpenDatabase opened = OpenDatabase.in(temp)) {
             Database database = opened.database();
             for (int flush = 0; flush < 40; flush++) {
-                try (Mutations mutations = database.newMutations()) {
-                    mutations.put(Family.CURRENT, new byte[20_000], new byte[1]);
+                try (MutationBatch mutations = database.newMutations()) {
+                    mutations.put(ColumnFamily.CURRENT, new byte[20_000], new byte[1]);
                     database.write(mutations);
                 }
                 database.compact();

@@ -43,7 +43,7 @@ public final class LogTailFuzzTest {
     public static void fuzzerTestOneInput(byte[] input) throws IOException {
         WalScan.Outcome found = scan(input);
         assertThat(found.wholeBytes()).isBetween(0L, (long) input.length);
-        assertThat(found.isWhole() && found.goesOnAfterDamage()).isFalse();
+        assertThat(found.isWhole() && found.continuesAfterDamage()).isFalse();
         assertThat(scan(Arrays.copyOf(input, (int) found.wholeBytes())).isWhole())
                 .isTrue();
     }

@@ -144,7 +144,7 @@ public final class LockstepExtension
             EmbeddedCluster cluster = startOnce(context, key).cluster();
             Class<?> tests = context.getRequiredTestClass();
             SHARED.merge(tests, cluster, (other, own) -> builder == null ? own : other);
-            Cleanup.after(context, () -> SHARED.remove(tests, cluster));
+            CleanupAction.after(context, () -> SHARED.remove(tests, cluster));
             use(cluster, context);
         });
     }
@@ -196,7 +196,7 @@ public final class LockstepExtension
         if (stored(method, TURN).isEmpty()) {
             shared(method).ifPresent(shared -> {
                 shared.turn().lock();
-                Cleanup.after(method, shared.turn()::unlock);
+                CleanupAction.after(method, shared.turn()::unlock);
                 store(method).put(TURN, shared);
                 use(shared.cluster(), method);
             });
@@ -206,13 +206,13 @@ public final class LockstepExtension
     private void use(EmbeddedCluster cluster, ExtensionContext context) {
         Use use = new Use(Thread.currentThread(), cluster);
         uses.addFirst(use);
-        Cleanup.after(context, () -> uses.remove(use));
+        CleanupAction.after(context, () -> uses.remove(use));
     }
 
     private Running startOnce(ExtensionContext context, Object key) {
         return stored(context, key).orElseGet(() -> {
             Running running = new Running(launch(context), depthOf(context), new ReentrantLock(true));
-            Cleanup.after(context, running.cluster()::close);
+            CleanupAction.after(context, running.cluster()::close);
             store(context).put(key, running);
             return running;
         });
@@ -220,7 +220,7 @@ public final class LockstepExtension
 
     private EmbeddedCluster launch(ExtensionContext context) {
         Optional<Lockstep> annotation =
-                onMethod(context).or(() -> Nearest.to(context).map(Nearest::annotation));
+                onMethod(context).or(() -> NearestAnnotation.to(context).map(NearestAnnotation::annotation));
         try {
             return builder != null
                     ? builder.start()
@@ -243,9 +243,9 @@ public final class LockstepExtension
     private Optional<Object> sharedKey(ExtensionContext context) {
         return builder != null
                 ? Optional.of(builder)
-                : Nearest.to(context)
+                : NearestAnnotation.to(context)
                         .filter(nearest -> !nearest.annotation().perMethod())
-                        .map(Nearest::annotated);
+                        .map(NearestAnnotation::annotated);
     }
 
     private Optional<Running> shared(ExtensionContext context) {
@@ -263,8 +263,8 @@ public final class LockstepExtension
 
     @Override
     public boolean supportsParameter(ParameterContext parameter, ExtensionContext context) {
-        return Argument.of(parameter.getParameter()).isPresent()
-                && Resolvers.of(parameter.getDeclaringExecutable(), context).stream()
+        return InjectableParameter.of(parameter.getParameter()).isPresent()
+                && ParameterResolverLookup.of(parameter.getDeclaringExecutable(), context).stream()
                         .noneMatch(other -> other instanceof LockstepExtension rival
                                 ? rival.nearness(context) > nearness(context)
                                 : other.supportsParameter(parameter, context));
@@ -294,6 +294,6 @@ public final class LockstepExtension
                                 + " runs outside the test method, which has a cluster of its own: move the parameter "
                                 + parameter.getParameter().getType().getSimpleName() + " to a @BeforeEach method"));
         Parameter declared = parameter.getParameter();
-        return Argument.of(declared).orElseThrow().from(running.cluster(), declared, context);
+        return InjectableParameter.of(declared).orElseThrow().from(running.cluster(), declared, context);
     }
 }

@@ -19,7 +19,7 @@ import java.util.Map;
 /** Parses and prints the gateway's messages as etcd's JSON, and converts HTTP headers to gRPC metadata. */
 public final class GatewayJson {
     static final String METADATA_PREFIX = "grpc-metadata-";
-    static final String DIAL_PREFIX = "lockstep-";
+    static final String LOCKSTEP_PREFIX = "lockstep-";
     private static final String TOKEN_HEADER = "authorization";
     private static final JsonFormat.Printer PRINTER =
             JsonFormat.printer().preservingProtoFieldNames().omittingInsignificantWhitespace();
@@ -43,7 +43,7 @@ public final class GatewayJson {
      */
     public static <Q extends Message> Q parse(ByteString body, Message prototype, int maxBytes) {
         Message.Builder request = prototype.newBuilderForType();
-        MessageReader.merge(body, request);
+        JsonRequestParser.merge(body, request);
         Message built = request.build();
         if (built.getSerializedSize() > maxBytes) {
             throw new Unreadable(ErrorMapping.messageTooLarge(built.getSerializedSize(), maxBytes));
@@ -72,7 +72,7 @@ public final class GatewayJson {
             String name = header.getKey().toLowerCase(Locale.ROOT);
             if (name.startsWith(METADATA_PREFIX) && !name.endsWith(Metadata.BINARY_HEADER_SUFFIX)) {
                 put(metadata, name.substring(METADATA_PREFIX.length()), header.getValue());
-            } else if (name.startsWith(DIAL_PREFIX) || name.equals(TOKEN_HEADER)) {
+            } else if (name.startsWith(LOCKSTEP_PREFIX) || name.equals(TOKEN_HEADER)) {
                 put(metadata, name, header.getValue());
             }
         }

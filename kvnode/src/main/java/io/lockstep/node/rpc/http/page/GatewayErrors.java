@@ -12,7 +12,7 @@ import io.netty.handler.codec.http.HttpResponseStatus;
 public final class GatewayErrors {
     private GatewayErrors() {}
 
-    public static HttpAnswer answer(Status status) {
+    public static HttpEndpointResponse answer(Status status) {
         JsonObject error = new JsonObject();
         error.addProperty("error", text(status));
         addStatus(error, status);
@@ -20,7 +20,8 @@ public final class GatewayErrors {
         boolean happened = status.getCode() == Status.Code.UNKNOWN
                 && (text(status).startsWith(KvError.ANSWER_LOST.text())
                         || text(status).startsWith(KvError.ANSWER_GONE.text()));
-        return HttpAnswer.json(happened ? HttpResponseStatus.GONE : httpStatus(status.getCode()), error.toString());
+        return HttpEndpointResponse.json(
+                happened ? HttpResponseStatus.GONE : httpStatus(status.getCode()), error.toString());
     }
 
     /** Returns the last line of a stream that has failed. */
@@ -45,12 +46,12 @@ public final class GatewayErrors {
         return status.getDescription() == null ? "" : status.getDescription();
     }
 
-    static HttpAnswer notFound() {
-        return HttpAnswer.text(HttpResponseStatus.NOT_FOUND, "Not Found\n");
+    static HttpEndpointResponse notFound() {
+        return HttpEndpointResponse.text(HttpResponseStatus.NOT_FOUND, "Not Found\n");
     }
 
-    static HttpAnswer onlyPost() {
-        return HttpAnswer.text(HttpResponseStatus.METHOD_NOT_ALLOWED, "Method Not Allowed\n");
+    static HttpEndpointResponse onlyPost() {
+        return HttpEndpointResponse.text(HttpResponseStatus.METHOD_NOT_ALLOWED, "Method Not Allowed\n");
     }
 
     public static HttpResponseStatus httpStatus(Status.Code code) {

@@ -2,12 +2,12 @@ package io.lockstep.node.rpc.http.page;
 
 import io.grpc.MethodDescriptor;
 import io.grpc.ServiceDescriptor;
-import io.lockstep.node.rpc.Rpc;
 import io.lockstep.node.rpc.RpcCall;
-import io.lockstep.node.rpc.ServiceTable;
+import io.lockstep.node.rpc.RpcDefinition;
+import io.lockstep.node.rpc.RpcMethodTable;
 import io.lockstep.node.rpc.StreamRpc;
 import io.lockstep.node.rpc.UnaryRpc;
-import io.lockstep.node.rpc.intake.CallIntake;
+import io.lockstep.node.rpc.intake.AdmissionComponents;
 import io.netty.handler.codec.http.HttpMethod;
 import java.util.HashMap;
 import java.util.List;
@@ -16,36 +16,36 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
-/** Maps the paths of the JSON gateway to their methods. Each method's row ({@link Rpc}) names its paths. */
-public final class GatewayRoutes implements HttpPages {
+/** Maps the paths of the JSON gateway to their methods. Each method's row ({@link RpcDefinition}) names its paths. */
+public final class GatewayRoutes implements HttpEndpoint {
     /** etcd serves every path under both prefixes. */
     private static final List<String> PREFIXES = List.of("/v3/", "/v3beta/");
 
-    private final Map<String, HttpPages> byPath = new HashMap<>();
-    private final Map<String, StreamGateway<?, ?>> streamsByPath = new HashMap<>();
+    private final Map<String, HttpEndpoint> byPath = new HashMap<>();
+    private final Map<String, StreamingJsonGateway<?, ?>> streamsByPath = new HashMap<>();
 
-    public GatewayRoutes(ServiceTable table, CallIntake intake, Executor pool, boolean strictJson) {
+    public GatewayRoutes(RpcMethodTable table, AdmissionComponents intake, Executor pool, boolean strictJson) {
         for (ServiceDescriptor service : table.services()) {
             for (MethodDescriptor<?, ?> generated : service.getMethods()) {
                 StreamRpc<?, ?> stream = table.findStream(generated.getFullMethodName());
                 UnaryRpc<?, ?> unary = table.find(generated.getFullMethodName());
                 if (stream != null) {
-                    route(stream, new StreamGateway<>(stream, generated, intake, strictJson), streamsByPath);
+                    route(stream, new StreamingJsonGateway<>(stream, generated, intake, strictJson), streamsByPath);
                 } else if (unary != null) {
-                    route(unary, new Gateway<>(unary, generated, intake, pool, strictJson)::answer, byPath);
+                    route(unary, new UnaryJsonGateway<>(unary, generated, intake, pool, strictJson)::answer, byPath);
                 }
             }
         }
     }
 
-    private static <T> void route(Rpc rpc, T gateway, Map<String, T> routes) {
+    private static <T> void route(RpcDefinition rpc, T gateway, Map<String, T> routes) {
         for (String path : rpc.json().paths()) {
             PREFIXES.forEach(prefix -> routes.put(prefix + path, gateway));
         }
     }
 
     /** Returns the streaming methods by path. A POST to one of these paths bypasses {@link #answer}. */
-    public Map<String, StreamGateway<?, ?>> streams() {
+    public Map<String, StreamingJsonGateway<?, ?>> streams() {
         return streamsByPath;
     }
 
@@ -54,8 +54,8 @@ public final class GatewayRoutes implements HttpPages {
     }
 
     @Override
-    public CompletableFuture<HttpAnswer> answer(HttpRequestIn request, RpcCall call) {
-        @Nullable HttpPages page = byPath.get(request.path());
+    public CompletableFuture<HttpEndpointResponse> answer(BufferedHttpRequest request, RpcCall call) {
+        @Nullable HttpEndpoint page = byPath.get(request.path());
         if (page == null && streamsByPath.containsKey(request.path())) {
             return CompletableFuture.completedFuture(GatewayErrors.onlyPost());
         }

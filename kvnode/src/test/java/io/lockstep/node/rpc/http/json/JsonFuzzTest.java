@@ -60,7 +60,7 @@ public final class JsonFuzzTest {
 
     /** An empty one stands for the refusal. */
     private static List<ByteString> objects(byte[] input, int pieceBytes) {
-        JsonObjects stream = new JsonObjects(MAX_BYTES);
+        JsonObjectSplitter stream = new JsonObjectSplitter(MAX_BYTES);
         List<ByteString> found = new ArrayList<>();
         try {
             for (int at = 0; at < input.length; at += pieceBytes) {

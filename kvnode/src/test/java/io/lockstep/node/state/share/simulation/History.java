@@ -49,7 +49,7 @@ final class History implements AutoCloseable {
         heal();
         requireAllOldThingsGo();
         if (world.level >= 4) {
-            new SetBack(world).run();
+            new DiskRollback(world).run();
         }
     }
 

@@ -40,7 +40,7 @@ final class Links {
         }
         PullRequest request = PullRules.request(site.share(), peer.get());
         Page page = from.read(reader -> reader.page(request));
-        if (page.getRowsCount() > 0 && !from.read(reader -> reader.hasNews(request))) {
+        if (page.getRowsCount() > 0 && !from.read(reader -> reader.hasChanges(request))) {
             throw new AssertionError("site " + from + " has rows for site " + site + ", and says that it has no news");
         }
         Sent next = new Sent(site, reliable || !world.oneIn(3) ? page : shortened(page), Map.copyOf(from.knowledge));

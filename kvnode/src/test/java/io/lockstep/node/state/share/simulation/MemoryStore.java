@@ -5,14 +5,14 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Parser;
 import io.lockstep.api.mvcc.KeyValue;
 import io.lockstep.node.error.KvException;
-import io.lockstep.node.state.share.RestoredLinks;
+import io.lockstep.node.state.share.RestoredLinkDisabler;
 import io.lockstep.node.state.share.ShareReader;
 import io.lockstep.node.state.share.ShareTable;
-import io.lockstep.node.state.share.VisibleKeys;
+import io.lockstep.node.state.share.VisibleKeyWriter;
 import io.lockstep.node.state.storage.ApplyBatch;
+import io.lockstep.node.state.storage.ColumnFamily;
 import io.lockstep.node.state.storage.Cursor;
 import io.lockstep.node.state.storage.Database;
-import io.lockstep.node.state.storage.Family;
 import io.lockstep.proto.log.Command;
 import io.lockstep.proto.log.StoredRow;
 import io.lockstep.proto.log.StoredVersion;
@@ -27,9 +27,9 @@ import java.util.function.Predicate;
 
 /**
  * Runs the real {@link ShareTable} on a batch that is never written, which is hundreds of times faster than opening a
- * database for each site. Only the ordinary keys are imitated. {@link DiskTwin} shows that the imitation is faithful.
+ * database for each site. Only the ordinary keys are imitated. {@link DiskReplica} shows that the imitation is faithful.
  */
-final class MemoryStore implements VisibleKeys {
+final class MemoryStore implements VisibleKeyWriter {
     /** The start of all rows and indexes, and that of the rows of the first shared prefix, as on the disk. */
     private static final String ROWS_AND_INDEXES = "s/";
 
@@ -54,13 +54,13 @@ final class MemoryStore implements VisibleKeys {
         try {
             execute(command);
         } catch (KvException.Rejected rejected) {
-            table.dropCommand();
-            batch.dropCommand();
+            table.rollBackCommand();
+            batch.rollBackCommand();
             return Optional.of(rejected);
         }
-        table.keepCommand();
+        table.commitCommand();
         table.endBatch();
-        batch.keepCommand();
+        batch.commitCommand();
         if (batch.mustBeWritten()) {
             // The only range that a command deletes here is that of the rows, when the site joins as a copy.
             batch = copyOfBatch(key -> !key.startsWith(ROWS_AND_INDEXES));
@@ -75,7 +75,7 @@ final class MemoryStore implements VisibleKeys {
         } else if (command.hasMergePage()) {
             table.merge(command);
         } else if (command.hasTendShare()) {
-            table.tend(command);
+            table.collectGarbage(command);
         } else if (command.hasResolve()) {
             table.resolve(command);
         } else {
@@ -91,7 +91,7 @@ final class MemoryStore implements VisibleKeys {
             put(key, bytes(value));
         }
         if (table.isShared(key)) {
-            table.wrote(new ShareTable.Write(key, bytes(before), bytes(value), 0), command);
+            table.recordWrite(new ShareTable.Write(key, bytes(before), bytes(value), 0), command);
         }
     }
 
@@ -99,13 +99,13 @@ final class MemoryStore implements VisibleKeys {
     public void put(ByteString key, ByteString value) {
         keyChanges++;
         KeyValue stored = KeyValue.newBuilder().setValue(value).build();
-        batch.put(Family.CURRENT, key.toByteArray(), stored.toByteArray());
+        batch.put(ColumnFamily.CURRENT, key.toByteArray(), stored.toByteArray());
     }
 
     @Override
     public void delete(ByteString key) {
         keyChanges++;
-        batch.delete(Family.CURRENT, key.toByteArray());
+        batch.delete(ColumnFamily.CURRENT, key.toByteArray());
     }
 
     /** Forgets all that is not stored. */
@@ -117,9 +117,9 @@ final class MemoryStore implements VisibleKeys {
     void beginTerm(long mark) {
         if (level >= 4) {
             table.beginTerm(mark);
-            table.keepCommand();
+            table.commitCommand();
             table.endBatch();
-            batch.keepCommand();
+            batch.commitCommand();
         }
     }
 
@@ -133,15 +133,15 @@ final class MemoryStore implements VisibleKeys {
     MemoryStore restored() {
         MemoryStore restored = backup();
         ShareTable.restore(restored.batch, false);
-        RestoredLinks.cut(restored.batch);
-        restored.batch.keepCommand();
+        RestoredLinkDisabler.cut(restored.batch);
+        restored.batch.commitCommand();
         restored.restart();
         return restored;
     }
 
     private ApplyBatch copyOfBatch(Predicate<String> keeps) {
         ApplyBatch copy = new ApplyBatch(empty);
-        for (Family family : List.of(Family.META, Family.CURRENT)) {
+        for (ColumnFamily family : List.of(ColumnFamily.META, ColumnFamily.CURRENT)) {
             try (Cursor rows = batch.cursor(family, new byte[0], null)) {
                 for (; rows.valid(); rows.next()) {
                     if (keeps.test(text(rows.key()))) {
@@ -150,7 +150,7 @@ final class MemoryStore implements VisibleKeys {
                 }
             }
         }
-        copy.keepCommand();
+        copy.commitCommand();
         return copy;
     }
 
@@ -169,7 +169,7 @@ final class MemoryStore implements VisibleKeys {
 
     /** Returns null if the key is absent. */
     String value(String key) {
-        byte[] stored = batch.get(Family.CURRENT, bytes(key).toByteArray());
+        byte[] stored = batch.get(ColumnFamily.CURRENT, bytes(key).toByteArray());
         return stored == null ? null : valueIn(stored);
     }
 
@@ -177,7 +177,7 @@ final class MemoryStore implements VisibleKeys {
     Map<String, String> keys(String from, String to) {
         Map<String, String> keys = new TreeMap<>();
         try (Cursor rows = batch.cursor(
-                Family.CURRENT, bytes(from).toByteArray(), bytes(to).toByteArray())) {
+                ColumnFamily.CURRENT, bytes(from).toByteArray(), bytes(to).toByteArray())) {
             for (; rows.valid(); rows.next()) {
                 keys.put(text(rows.key()), valueIn(rows.value()));
             }
@@ -187,7 +187,7 @@ final class MemoryStore implements VisibleKeys {
 
     /** Returns the versions in the key's row, the visible one first. Their values are not reliable. */
     List<Version> versions(String key) {
-        byte[] stored = batch.get(Family.META, bytes(ROWS + key).toByteArray());
+        byte[] stored = batch.get(ColumnFamily.META, bytes(ROWS + key).toByteArray());
         return stored == null
                 ? List.of()
                 : parse(StoredRow.parser(), stored).getVersionsList().stream()

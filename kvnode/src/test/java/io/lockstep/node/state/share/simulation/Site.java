@@ -42,13 +42,13 @@ final class Site implements AutoCloseable {
     boolean away;
 
     private final World world;
-    private final DiskTwin twin;
+    private final DiskReplica twin;
 
     Site(String name, World world) {
         this.name = name;
         this.world = world;
         this.store = new MemoryStore(world.empty, world.level);
-        this.twin = world.disk == null ? null : new DiskTwin(world.disk.resolve(name), name.hashCode());
+        this.twin = world.disk == null ? null : new DiskReplica(world.disk.resolve(name), name.hashCode());
     }
 
     boolean shares() {
@@ -73,8 +73,8 @@ final class Site implements AutoCloseable {
     Optional<KvException.Rejected> run(Command.Builder builder) {
         Command command = builder.setProposerWallMillis(wallMillis())
                 .setOrigin(Origin.newBuilder()
-                        .setMemberId(DiskTwin.MEMBER)
-                        .setBootId(DiskTwin.BOOT)
+                        .setMemberId(DiskReplica.MEMBER)
+                        .setBootId(DiskReplica.BOOT)
                         .setCounter(world.nextNumber()))
                 .build();
         long changesBefore = store.keyChanges();

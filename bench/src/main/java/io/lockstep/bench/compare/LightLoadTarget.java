@@ -1,0 +1,74 @@
+package io.lockstep.bench.compare;
+
+import io.lockstep.bench.load.GrpcConnections;
+import io.lockstep.bench.load.LoadFailedException;
+import io.lockstep.bench.load.LoadGenerator;
+import io.lockstep.bench.load.LoadSpec;
+import io.lockstep.bench.load.RunLatencies;
+import io.lockstep.harness.cluster.LoopbackCluster;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+
+/** One system of a {@link LightLoadComparison}, with a connection to its leader and one to a follower. */
+final class LightLoadTarget implements AutoCloseable {
+    /** etcd commits its database up to 0.1 s after a put. This pause keeps that work out of the other system's turn. */
+    private static final long PAUSE_MILLIS = 120;
+
+    /** A turn at the leader and one at the follower, and the CPU time of all members for both. */
+    record Visit(RunLatencies leader, RunLatencies follower, double cpuSeconds) {
+        RunLatencies both() {
+            return leader.plus(follower);
+        }
+    }
+
+    private final LoopbackCluster cluster;
+    private final int leader;
+    private final GrpcConnections atLeader;
+    private final GrpcConnections atFollower;
+    private long seed;
+
+    LightLoadTarget(LoopbackCluster cluster) throws InterruptedException {
+        this.cluster = cluster;
+        this.leader = cluster.leader();
+        this.atLeader = connect(leader);
+        this.atFollower = connect((leader + 1) % cluster.endpoints().size());
+    }
+
+    private GrpcConnections connect(int member) {
+        GrpcConnections connections = new GrpcConnections(
+                new LoadSpec.Target(List.of(cluster.endpoints().get(member)), 1));
+        var unused = connections.isServed(); // so that no turn waits for the handshake
+        return connections;
+    }
+
+    Visit visit(LoadSpec load, Duration each) throws IOException, InterruptedException {
+        double before = cluster.usage().cpuSeconds();
+        RunLatencies first = new LoadGenerator(atLeader).turn(load.reseeded(++seed), each);
+        RunLatencies second = new LoadGenerator(atFollower).turn(load.reseeded(++seed), each);
+        TimeUnit.MILLISECONDS.sleep(PAUSE_MILLIS);
+        return new Visit(first, second, cluster.usage().cpuSeconds() - before);
+    }
+
+    /** Waits until the JIT compilers are idle, because they would slow down the other system's turns too. */
+    void settle() throws IOException, InterruptedException {
+        cluster.settle();
+    }
+
+    double residentMiBOfAMember() throws IOException {
+        return (double) cluster.usage().residentMiB() / cluster.endpoints().size();
+    }
+
+    void requireSameLeader() throws InterruptedException {
+        if (cluster.leader() != leader) {
+            throw new LoadFailedException("a leader has changed, so the roles are mixed: repeat the run");
+        }
+    }
+
+    @Override
+    public void close() {
+        atLeader.close();
+        atFollower.close();
+    }
+}

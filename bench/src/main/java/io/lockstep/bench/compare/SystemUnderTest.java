@@ -1,0 +1,320 @@
+package io.lockstep.bench.compare;
+
+import io.lockstep.bench.load.GrpcConnections;
+import io.lockstep.bench.load.LoadClient;
+import io.lockstep.bench.load.LoadFailedException;
+import io.lockstep.bench.load.LoadSpec;
+import io.lockstep.bench.load.WorkloadMix;
+import io.lockstep.bench.load.ZooKeeperSessions;
+import io.lockstep.harness.cluster.LoopbackCluster;
+import io.lockstep.harness.process.ChildJvmCommand;
+import io.lockstep.harness.server.CdsArchive;
+import io.lockstep.harness.server.EtcdServer;
+import io.lockstep.harness.server.LockstepServer;
+import io.lockstep.harness.server.PatchCompiler;
+import io.lockstep.harness.server.ServerKind;
+import java.io.File;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.apache.zookeeper.Version;
+
+/** A system that can be measured, and how its members are started. */
+public sealed interface SystemUnderTest extends LoopbackCluster.Servers {
+    /** The prefix of a name that selects Lockstep with more JVM options. */
+    String LOCKSTEP_WITH = "lockstep=";
+
+    /** The prefix of a name that selects Lockstep with a patch. */
+    String PATCHED = "patched=";
+
+    @Override
+    default int members() {
+        return 3;
+    }
+
+    @Override
+    default boolean answers(String endpoint) throws IOException {
+        try (LoadClient caller = connect(new LoadSpec.Target(List.of(endpoint), 1))) {
+            return caller.isServed();
+        }
+    }
+
+    /** Opens the connections through which a load calls the members. */
+    default LoadClient connect(LoadSpec.Target target) throws IOException {
+        return new GrpcConnections(target);
+    }
+
+    /** Whether the system supports the calls of this load. */
+    default boolean serves(WorkloadMix mix) {
+        return true;
+    }
+
+    /** Whether it keeps old versions until they are compacted. Those systems also name their leader. */
+    default boolean keepsHistory() {
+        return hasFollowers();
+    }
+
+    /** Whether its members name their leader through etcd's API. */
+    default boolean hasFollowers() {
+        return true;
+    }
+
+    /** A real etcd with its defaults, including fsync, except for a quota that no benchmark reaches. */
+    record Etcd(Path binary, String version) implements SystemUnderTest {
+        /** The largest quota that etcd recommends. */
+        private static final long QUOTA_BYTES = 8L << 30;
+
+        private static final Pattern ETCD_VERSION = Pattern.compile("etcd Version: (\\S+)");
+
+        static Etcd of(Path binary) {
+            if (!Files.isExecutable(binary)) {
+                throw new IllegalArgumentException(binary + " is not an executable file");
+            }
+            return new Etcd(binary, askVersion(binary));
+        }
+
+        private static String askVersion(Path binary) {
+            try {
+                Process process = new ProcessBuilder(binary.toString(), "--version")
+                        .redirectErrorStream(true)
+                        .start();
+                String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+                if (output.contains("Lockstep Version")) {
+                    throw new IllegalArgumentException(
+                            binary + " is Lockstep in etcd's place: set ETCD_BIN to a real etcd");
+                }
+                Matcher matcher = ETCD_VERSION.matcher(output);
+                if (!matcher.find()) {
+                    throw new IllegalArgumentException(binary + " is not etcd: --version prints no etcd version");
+                }
+                return matcher.group(1);
+            } catch (IOException e) {
+                throw new IllegalArgumentException(binary + " can't be run: " + e.getMessage(), e);
+            }
+        }
+
+        @Override
+        public String label() {
+            return "etcd " + version;
+        }
+
+        @Override
+        public List<String> command(ServerKind.Launch launch) {
+            List<String> command =
+                    new ArrayList<>(List.of(binary.toAbsolutePath().toString()));
+            command.addAll(launch.flags());
+            command.addAll(List.of("--quota-backend-bytes", Long.toString(QUOTA_BYTES), "--log-level", "error"));
+            return command;
+        }
+    }
+
+    /** Lockstep from the class path of this process, started as {@code kv node} starts it, with fsync. */
+    record Lockstep(String label, List<String> javaOptions) implements SystemUnderTest {
+        public Lockstep {
+            javaOptions = List.copyOf(javaOptions);
+            if (!LockstepServer.isPresent()) {
+                throw new IllegalArgumentException(LockstepServer.MAIN_CLASS + " is not on the class path");
+            }
+        }
+
+        @Override
+        public List<String> command(ServerKind.Launch launch) {
+            List<String> command = new ArrayList<>(java());
+            if (!javaOptions.contains("-cp")) {
+                command.addAll(CdsArchive.flagsFor(classPath()));
+            }
+            command.addAll(javaOptions);
+            command.add(LockstepServer.MAIN_CLASS);
+            command.addAll(launch.flags());
+            return command;
+        }
+    }
+
+    /**
+     * Lockstep with a patched server, to find an upper limit or to try out an idea.
+     *
+     * @param patch a file inside the project's source tree
+     */
+    record Patched(Path patch, List<String> javaOptions) implements SystemUnderTest {
+        public Patched {
+            javaOptions = List.copyOf(javaOptions);
+            if (!Files.isReadable(patch)) {
+                throw new IllegalArgumentException(patch + " is not a file that can be read");
+            }
+        }
+
+        @Override
+        public String label() {
+            return patch.getFileName().toString().replace(".patch", "");
+        }
+
+        @Override
+        public List<String> command(ServerKind.Launch launch) {
+            List<String> options = new ArrayList<>(javaOptions);
+            options.addAll(List.of(
+                    "-cp", patched(launch.dataFolder().resolveSibling("patched")) + File.pathSeparator + classPath()));
+            return new Lockstep(label(), options).command(launch);
+        }
+
+        /** Compiles the patch into a jar, once for all members. The jar is removed with their data. */
+        private Path patched(Path folder) {
+            try {
+                Path jar = folder.resolve("patched.jar");
+                return Files.exists(jar) ? jar : PatchCompiler.jar(patch, folder, classPath());
+            } catch (IOException e) {
+                throw new LoadFailedException(String.valueOf(e.getMessage()));
+            }
+        }
+    }
+
+    /** ZooKeeper, the closest relative of etcd on the JVM, from the class path of this process. */
+    record ZooKeeper() implements SystemUnderTest {
+        @Override
+        public String label() {
+            return "zookeeper " + Version.getVersion();
+        }
+
+        @Override
+        public List<String> command(ServerKind.Launch launch) {
+            List<String> command = new ArrayList<>(java());
+            command.addAll(List.of(
+                    "-Xmx1g",
+                    ZooKeeperMember.class.getName(),
+                    launch.member().name(),
+                    launch.dataFolder().toString(),
+                    Integer.toString(launch.member().clientPort()),
+                    launch.initialCluster()));
+            return command;
+        }
+
+        @Override
+        public LoadClient connect(LoadSpec.Target target) throws IOException {
+            return new ZooKeeperSessions(target);
+        }
+
+        @Override
+        public boolean serves(WorkloadMix mix) {
+            return ZooKeeperSessions.serves(mix);
+        }
+
+        @Override
+        public boolean hasFollowers() {
+            return false;
+        }
+    }
+
+    /** The null server, in one process. */
+    record Null() implements SystemUnderTest {
+        @Override
+        public String label() {
+            return "null";
+        }
+
+        @Override
+        public int members() {
+            return 1;
+        }
+
+        @Override
+        public List<String> command(ServerKind.Launch launch) {
+            List<String> command = new ArrayList<>(java());
+            command.add("io.lockstep.bench.BenchCommand");
+            command.addAll(List.of(
+                    "null-server", "--port", Integer.toString(launch.member().clientPort())));
+            return command;
+        }
+
+        @Override
+        public boolean hasFollowers() {
+            return false;
+        }
+    }
+
+    /** A system whose command has more words before it, such as {@code taskset}, or more flags after it. */
+    record Wrapped(List<String> before, SystemUnderTest system, List<String> after) implements SystemUnderTest {
+        @Override
+        public String label() {
+            return system.label();
+        }
+
+        @Override
+        public int members() {
+            return system.members();
+        }
+
+        @Override
+        public List<String> command(ServerKind.Launch launch) {
+            return Stream.of(before, system.command(launch), after)
+                    .flatMap(List::stream)
+                    .toList();
+        }
+
+        @Override
+        public LoadClient connect(LoadSpec.Target target) throws IOException {
+            return system.connect(target);
+        }
+
+        @Override
+        public boolean serves(WorkloadMix mix) {
+            return system.serves(mix);
+        }
+    }
+
+    /** Returns the command that starts a JVM with the class path of this process. */
+    private static List<String> java() {
+        return ChildJvmCommand.command("-cp", classPath());
+    }
+
+    /** Surefire starts tests with a jar that only points to the class path, and puts the real one in a property. */
+    private static String classPath() {
+        return System.getProperty("surefire.test.class.path", System.getProperty("java.class.path"));
+    }
+
+    /**
+     * Returns the system with this name: lockstep, lockstep=OPTIONS (with more JVM options), patched=FILE, zookeeper,
+     * null, etcd (from ETCD_BIN, or else the PATH) or etcd=BINARY.
+     *
+     * @throws IllegalArgumentException if there is no such system
+     */
+    public static SystemUnderTest named(String word, List<String> javaOptions) {
+        if (word.equals("lockstep")) {
+            return new Lockstep(word, javaOptions);
+        } else if (word.startsWith(LOCKSTEP_WITH)) {
+            List<String> all = new ArrayList<>(javaOptions);
+            all.addAll(List.of(word.substring(LOCKSTEP_WITH.length()).trim().split("\\s+", -1)));
+            return new Lockstep("lockstep*", all);
+        } else if (word.startsWith(PATCHED)) {
+            return new Patched(Path.of(word.substring(PATCHED.length())), javaOptions);
+        } else if (word.equals("archiving")) {
+            // The members run in their cluster's folder, so they share this one.
+            return new Wrapped(List.of(), new Lockstep(word, javaOptions), List.of("--archive=archive"));
+        } else if (word.equals("null")) {
+            return new Null();
+        } else if (word.equals("zookeeper")) {
+            return new ZooKeeper();
+        } else if (word.equals("etcd")) {
+            return Etcd.of(etcdBinary());
+        } else if (word.startsWith("etcd=")) {
+            return Etcd.of(Path.of(word.substring("etcd=".length())));
+        }
+        throw new IllegalArgumentException(
+                "unknown system " + word
+                        + ": choose from lockstep, lockstep=OPTIONS, patched=FILE, archiving, etcd, etcd=BINARY, zookeeper and null");
+    }
+
+    private static Path etcdBinary() {
+        String configured = System.getenv("ETCD_BIN");
+        if (configured != null && !configured.isBlank()) {
+            return Path.of(configured);
+        }
+        return EtcdServer.find()
+                .orElseThrow(() ->
+                        new IllegalArgumentException("no etcd to compare with; set ETCD_BIN or put one on the PATH"));
+    }
+}

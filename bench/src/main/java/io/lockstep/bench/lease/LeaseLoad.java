@@ -1,0 +1,152 @@
+package io.lockstep.bench.lease;
+
+import com.google.protobuf.ByteString;
+import io.grpc.CallOptions;
+import io.grpc.ManagedChannel;
+import io.grpc.Metadata;
+import io.grpc.netty.NettyChannelBuilder;
+import io.lockstep.api.LeaseGrantRequest;
+import io.lockstep.api.LeaseGrpc;
+import io.lockstep.api.PutRequest;
+import io.lockstep.bench.load.BoundedCallBatch;
+import io.lockstep.bench.load.GrpcConnections;
+import io.lockstep.bench.load.LoadClient;
+import io.lockstep.bench.load.LoadFailedException;
+import io.lockstep.bench.load.Pacer;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLongArray;
+
+/**
+ * Many leases with one key each, kept alive over one stream to each endpoint. Each lease is renewed about three times
+ * per TTL, and the renewals are spread evenly. A lease has at most one renewal in flight. Its TTL counts from the time
+ * when its last acknowledged request was sent.
+ */
+public final class LeaseLoad implements AutoCloseable {
+    private static final int GRANTS_AT_A_TIME = 64;
+    private static final int TICKS_PER_SECOND = 20;
+    private static final Duration CALL_TIMEOUT = Duration.ofSeconds(20);
+    private static final int RENEWALS_PER_TTL = 3;
+    private static final long NOT_GRANTED = Long.MIN_VALUE;
+
+    private final List<ManagedChannel> channels = new ArrayList<>();
+    private final List<KeepAliveStream> streams = new ArrayList<>();
+    private final int count;
+    private final int ttlSeconds;
+    /** Lease ids are consecutive from this one, so a lease's number follows from its id. */
+    private final long firstId = ThreadLocalRandom.current().nextLong(1L << 40, 1L << 60);
+    /** When each lease's last acknowledged request was sent, in nanoseconds. gRPC's threads write and read it. */
+    private final AtomicLongArray aliveSince;
+
+    private final LeaseExpiryWatcher expiries;
+    private final int slots;
+    private final KeepAliveStream.Renewals renewals = new KeepAliveStream.Renewals();
+    private final Pacer pacer = new Pacer("bench-leases", TICKS_PER_SECOND, (tick, dueNanos) -> renew(tick));
+
+    /** Connects to the endpoints. {@link #grant} creates the leases. */
+    public LeaseLoad(List<String> endpoints, int count, int ttlSeconds) {
+        this.count = count;
+        this.ttlSeconds = ttlSeconds;
+        this.aliveSince = new AtomicLongArray(count);
+        for (int number = 0; number < count; number++) {
+            aliveSince.set(number, NOT_GRANTED);
+        }
+        this.slots = ttlSeconds * TICKS_PER_SECOND / RENEWALS_PER_TTL;
+        for (String endpoint : endpoints) {
+            ManagedChannel channel = NettyChannelBuilder.forTarget("dns:///" + endpoint)
+                    .usePlaintext()
+                    .build();
+            channels.add(channel);
+            streams.add(new KeepAliveStream(LeaseGrpc.newStub(channel), firstId, aliveSince, renewals));
+        }
+        this.expiries = new LeaseExpiryWatcher(channels.get(0), aliveSince, TimeUnit.SECONDS.toNanos(ttlSeconds));
+        pacer.start();
+    }
+
+    /**
+     * Grants all leases and attaches a key to each. The leases granted so far are kept alive meanwhile.
+     *
+     * @throws LoadFailedException with the first failure
+     */
+    public void grant() throws InterruptedException {
+        expiries.begin();
+        BoundedCallBatch batch = new BoundedCallBatch("granting the leases", GRANTS_AT_A_TIME);
+        for (int number = 0; number < count; number++) {
+            grant(number, batch.next());
+        }
+        batch.await();
+    }
+
+    private void grant(int number, LoadClient.Completion completion) {
+        ManagedChannel channel = channels.get(number % channels.size());
+        long sent = System.nanoTime();
+        LeaseGrantRequest request = LeaseGrantRequest.newBuilder()
+                .setID(firstId + number)
+                .setTTL(ttlSeconds)
+                .build();
+        PutRequest put = PutRequest.newBuilder()
+                .setKey(LeaseExpiryWatcher.key(number))
+                .setValue(ByteString.copyFromUtf8("up"))
+                .setLease(firstId + number)
+                .build();
+        var call =
+                channel.newCall(LeaseGrpc.getLeaseGrantMethod(), CallOptions.DEFAULT.withDeadlineAfter(CALL_TIMEOUT));
+        GrpcConnections.send(call, new Metadata(), request, (response, status) -> {
+            if (status.isOk()) {
+                aliveSince.set(number, sent);
+                GrpcConnections.put(channel, put, CALL_TIMEOUT, completion);
+            } else {
+                completion.done(null, status);
+            }
+        });
+    }
+
+    /** Renews one slot: the leases whose number equals the tick's, modulo {@link #slots}. */
+    private void renew(long tick) {
+        for (int number = (int) (tick % slots); number < count; number += slots) {
+            if (aliveSince.get(number) != NOT_GRANTED) {
+                streams.get(number % streams.size()).renew(number);
+            }
+        }
+    }
+
+    /** Stops the renewals, so that all leases expire. */
+    public void stopRenewals() throws InterruptedException {
+        pacer.stop();
+        streams.forEach(KeepAliveStream::end);
+    }
+
+    /** Returns the expiries seen so far. */
+    public LeaseExpiryWatcher expiries() {
+        return expiries;
+    }
+
+    /** Returns the number of successful renewals. */
+    public long renewed() {
+        return renewals.answered.get();
+    }
+
+    /** Returns the number of renewals whose lease no longer existed. */
+    public long gone() {
+        return renewals.gone.get();
+    }
+
+    /** Returns the number of renewals that were skipped because the previous one was still in flight. */
+    public long late() {
+        return renewals.late.get();
+    }
+
+    /** Returns how often a stream failed and had to be reopened. */
+    public long broken() {
+        return renewals.broken.get();
+    }
+
+    @Override
+    public void close() {
+        pacer.close();
+        channels.forEach(ManagedChannel::shutdownNow);
+    }
+}

@@ -1,0 +1,49 @@
+package io.lockstep.bench.load;
+
+import java.util.Arrays;
+import java.util.stream.DoubleStream;
+import java.util.stream.Stream;
+import org.HdrHistogram.Histogram;
+
+/**
+ * A short run of a load. It keeps each latency, so that several turns can give a percentile together.
+ *
+ * @param millis the latencies, in ascending order
+ */
+public record RunLatencies(double seconds, double[] millis) {
+    static RunLatencies of(double seconds, Histogram nanos) {
+        DoubleStream.Builder millis = DoubleStream.builder();
+        nanos.recordedValues()
+                .forEach(bucket -> DoubleStream.generate(() -> bucket.getValueIteratedTo() / 1e6)
+                        .limit(bucket.getCountAtValueIteratedTo())
+                        .forEach(millis));
+        return new RunLatencies(seconds, millis.build().toArray());
+    }
+
+    public RunLatencies plus(RunLatencies other) {
+        return sum(Stream.of(this, other));
+    }
+
+    public static RunLatencies sum(Stream<RunLatencies> turns) {
+        var all = turns.toList();
+        return new RunLatencies(
+                all.stream().mapToDouble(RunLatencies::seconds).sum(),
+                all.stream()
+                        .flatMapToDouble(turn -> Arrays.stream(turn.millis))
+                        .sorted()
+                        .toArray());
+    }
+
+    public int calls() {
+        return millis.length;
+    }
+
+    public double perSecond() {
+        return millis.length / seconds;
+    }
+
+    /** A turn in which no call began was blocked from start to end, so that time counts as its latency. */
+    public double percentileMillis(int percent) {
+        return millis.length == 0 ? 1_000 * seconds : millis[millis.length * percent / 100];
+    }
+}

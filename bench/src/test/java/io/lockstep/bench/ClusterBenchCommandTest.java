@@ -1,0 +1,165 @@
+package io.lockstep.bench;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import picocli.CommandLine;
+
+/** Runs the commands that start a cluster with small sizes, on the null server where it suffices. */
+@Tag("cluster")
+@Tag("full")
+@Timeout(180)
+class ClusterBenchCommandTest {
+    @TempDir
+    Path folder;
+
+    private final StringWriter out = new StringWriter();
+    private final StringWriter err = new StringWriter();
+
+    @Test
+    @Tag("soak")
+    void list_ofAFewChunks_equalsTheSingleAnswer() {
+        assertThat(execute("list --megabytes 2")).as(err.toString()).isZero();
+        assertThat(out.toString())
+                .contains("200 keys of 10,000 bytes written", "merged, the chunks equal the single answer")
+                .containsPattern("RangeStream, keys only +\\d");
+    }
+
+    @Test
+    @Tag("soak")
+    void growth_ofFewKeys_printsAllItsTables() {
+        int exit = execute(
+                "growth --system null --keys 5000 --few 100 --pairs 1 --seconds 1 --first-warmup 0 --clients 4");
+
+        assertThat(exit).as(err.toString()).isZero();
+        assertThat(out.toString())
+                .contains("5,000 keys written in")
+                .containsPattern("put per second +[1-9][\\d,.]* +[1-9][\\d,.]* +\\d+\\.\\d\\d")
+                .containsPattern("get, µs of the members' CPU +[1-9]")
+                .containsPattern("memory of a member, MiB +[1-9]")
+                .containsPattern("first 100, and the count +\\d")
+                .containsPattern("up to 800 taken +\\d+\\.\\d+ +\\d+\\.\\d+")
+                .contains("all members answer linearizable reads after");
+    }
+
+    @Test
+    @Tag("soak")
+    void upkeep_ofAShortHistory_measuresPutsNextToIt() {
+        int exit = execute("upkeep --revisions 100 --seconds 1 --clients 4");
+
+        assertThat(exit).as(err.toString()).isZero();
+        assertThat(out.toString())
+                .containsPattern("(?m)^during a compaction .* 0$")
+                .containsPattern("(?m)^during snapshots .* 0$");
+    }
+
+    @Test
+    @Tag("soak")
+    void large_ofFewKeys_measuresLoadsAndTasks() {
+        int exit = execute("large --keys 600 --seconds 1");
+
+        // Members that have just started may refuse a call.
+        boolean callsFailed = out.toString().matches("(?s).*ms, [1-9][0-9,]* failed.*");
+        assertThat(exit).as(out + err.toString()).isEqualTo(callsFailed ? 1 : 0);
+        assertThat(out.toString()).contains("list-500: ", "backup: ", "compaction: ", "new member: ");
+    }
+
+    @Test
+    @Tag("soak")
+    void client_ofOneRound_comparesWithJetcd() {
+        execute("client --peer null --rounds 1 --seconds 1 --first-warmup 0");
+        assertThat(out.toString())
+                .as(err.toString())
+                .contains("put, jetcd on null")
+                .containsPattern("(?m)^put, numbered +1 +[1-9].* 0$");
+    }
+
+    @Test
+    @Tag("soak")
+    void outcomes_ofOneRound_countsTheAdditions() {
+        // The exit code depends on the client's default timeout, and so on the speed of the machine.
+        execute("outcomes --rounds 1");
+        assertThat(out.toString())
+                .as(err.toString())
+                .contains("was killed", "was frozen")
+                .containsPattern("stored sum\\s+[1-9]");
+    }
+
+    @Test
+    void failover_ofOneRound_losesNothing() {
+        int exit = execute("failover --rounds 1 --wanted 60000");
+
+        assertThat(exit).as(out + err.toString()).isZero();
+        assertThat(out.toString()).containsPattern(" 1: killed the leader n[123]; writes resumed after [1-9]");
+    }
+
+    /** A member that stops gives its calls 2 s, which other tests may take from it. So this one may try twice. */
+    @Test
+    @Timeout(420)
+    void restarts_ofAllMembers_failNoPut() {
+        String words = "restarts --rate 50 --first-warmup 0 --pause 0 --seconds 1";
+        int exit = execute(words);
+        if (out.toString().contains("the first put that failed")) {
+            exit = execute(words);
+        }
+
+        assertThat(exit).as(out + err.toString()).isZero();
+        assertThat(out.toString())
+                .contains("n1 was down for", "n2 was down for", "n3 was down for")
+                .containsPattern("(?m)^during the restarts .* 0$");
+    }
+
+    @Test
+    @Tag("soak")
+    void standby_underBothLoads_catchesUpAndIsMeasured() {
+        int exit = execute("standby --rate 50 --clients 4 --pairs 1 --seconds 1 --first-warmup 1");
+
+        assertThat(exit).as(out + err.toString()).isZero();
+        assertThat(out.toString())
+                .contains("4 clients", "50 calls a second", "failed puts: 0")
+                .containsPattern("standby's CPU, µs a put +[1-9]")
+                .containsPattern("p99 of lag, ms +[1-9]");
+    }
+
+    @Test
+    void profile_ofPuts_findsTheLogAndDrawsIt() throws IOException {
+        Path page = folder.resolve("puts.html");
+        int exit = execute("profile --clients 4 --seconds 2 --warmup 1 --keys 100 --html " + page);
+
+        assertThat(exit).as(out + err.toString()).isZero();
+        assertThat(out.toString())
+                .containsPattern("put, 4 clients: [1-9][\\d,]* a second, \\d+\\.\\d\\d ms of CPU time each")
+                .containsPattern("writing files and synchronising them +\\d+\\.\\d\\d +[1-9]\\d* %");
+        assertThat(Files.readString(page)).contains("put, 4 clients", "JRaft-FSMCaller");
+    }
+
+    @Test
+    void clusterCommand_withAWrongOption_isAUsageErrorAndStartsNothing() {
+        assertThat(execute("growth --keys 10")).isEqualTo(CommandLine.ExitCode.USAGE);
+        assertThat(err.toString()).startsWith("--keys is 10; allowed are 5000 to 10000000");
+        assertThat(execute("failover --rounds 0")).isEqualTo(CommandLine.ExitCode.USAGE);
+        assertThat(execute("standby --rate 0")).isEqualTo(CommandLine.ExitCode.USAGE);
+        assertThat(execute("upkeep --clients 0")).isEqualTo(CommandLine.ExitCode.USAGE);
+        assertThat(execute("profile --system null")).isEqualTo(CommandLine.ExitCode.USAGE);
+        assertThat(folder).isEmptyDirectory();
+    }
+
+    private int execute(String words) {
+        List<String> arguments = new ArrayList<>(List.of(words.split(" ", -1)));
+        arguments.addAll(List.of("--dir", folder.toString()));
+        return new CommandLine(new BenchCommand())
+                .setOut(new PrintWriter(out, true))
+                .setErr(new PrintWriter(err, true))
+                .execute(arguments.toArray(String[]::new));
+    }
+}

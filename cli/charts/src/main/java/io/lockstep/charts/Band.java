@@ -1,4 +1,0 @@
-package io.lockstep.charts;
-
-/** A shaded period on the time axis, such as the duration of a fault. */
-public record Band(String label, double from, double to) {}

@@ -1,0 +1,190 @@
+package io.lockstep.console.cluster;
+
+import io.lockstep.api.Member;
+import io.lockstep.api.StatusResponse;
+import io.lockstep.cli.input.TokenizedLine;
+import io.lockstep.client.Served;
+import io.lockstep.client.SharedPrefix;
+import io.lockstep.client.Site;
+import io.lockstep.client.SiteStatus;
+import io.lockstep.console.cluster.ClusterView.Figures;
+import io.lockstep.console.cluster.ClusterView.Link;
+import io.lockstep.console.cluster.ClusterView.MemberView;
+import io.lockstep.console.cluster.ClusterView.Problem;
+import io.lockstep.console.cluster.ClusterView.SiteView;
+import io.lockstep.console.cluster.ClusterView.State;
+import io.lockstep.console.cluster.SiteMembers.MemberEntry;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** Builds a {@link ClusterView} from the members' polled statuses. */
+final class ClusterViewBuilder {
+    private final List<SiteMembers> rosters;
+    private final Function<SiteMembers, Label> labels;
+
+    /**
+     * What only the command knows about a site.
+     *
+     * @param name the site's name in {@code kv up}, if it runs on this machine
+     * @param logIn the options with which {@code kv} logs in there
+     */
+    record Label(Optional<String> name, String logIn) {}
+
+    ClusterViewBuilder(List<SiteMembers> rosters, Function<SiteMembers, Label> labels) {
+        this.rosters = rosters;
+        this.labels = labels;
+    }
+
+    ClusterView build() {
+        List<SiteView> sites = rosters.stream().map(this::site).toList();
+        List<Link> links = new ArrayList<>();
+        List<Problem> problems = new ArrayList<>();
+        for (int i = 0; i < sites.size(); i++) {
+            List<Link> incoming = links(rosters.get(i).bestInformed(), sites.get(i));
+            links.addAll(incoming);
+            problems.addAll(ProblemDetector.of(sites.get(i), rosters.get(i), incoming));
+        }
+        problems.sort(Comparator.comparing(problem -> !problem.critical()));
+        return new ClusterView(sites, links, problems);
+    }
+
+    private SiteView site(SiteMembers roster) {
+        PolledStatus speaker = roster.bestInformed();
+        SiteStatus status = speaker.setup().site();
+        String endpoints =
+                roster.endpoints().stream().map(SiteDiscovery::address).collect(Collectors.joining(","));
+        return new SiteView(
+                roster.id(),
+                name(roster),
+                status != null ? status.role() : speaker.clusterId() == 0 ? null : SiteStatus.Role.LEADS,
+                speaker.answers() && speaker.status().getLeader() != 0,
+                speaker.status().getHeader().getRevision(),
+                speaker.setup().shares().stream()
+                        .mapToLong(SharedPrefix::conflicts)
+                        .sum(),
+                " --endpoints " + TokenizedLine.escape(endpoints)
+                        + labels.apply(roster).logIn(),
+                roster.entries().stream().map(entry -> member(entry, roster)).toList());
+    }
+
+    private String name(SiteMembers roster) {
+        Stream<String> own = roster.bestInformed().setup().shares().stream().map(SharedPrefix::site);
+        Stream<String> atPeers = rosters.stream()
+                .flatMap(other -> other.bestInformed().setup().shares().stream())
+                .flatMap(share -> share.peers().stream())
+                .filter(peer -> roster.matches(peer.site()))
+                .map(SharedPrefix.Peer::name);
+        return Stream.concat(own, atPeers)
+                .findFirst()
+                .or(() -> labels.apply(roster).name())
+                .orElse(roster.id());
+    }
+
+    private String name(Site site) {
+        return rosters.stream()
+                .filter(roster -> roster.matches(site))
+                .findFirst()
+                .map(this::name)
+                .orElse(site.toString());
+    }
+
+    private static MemberView member(MemberEntry entry, SiteMembers roster) {
+        Member member = entry.member();
+        String name = member.getName().isEmpty() ? Long.toHexString(member.getID()) : member.getName();
+        String id = roster.id() + "/" + (member.getID() == 0 ? name : Long.toHexString(member.getID()));
+        PolledStatus seen = entry.sighting();
+        if (seen == null) {
+            return new MemberView(id, name, "", State.SILENT, !member.getIsLearner(), "it has not started yet", null);
+        }
+        return new MemberView(
+                id,
+                name,
+                SiteDiscovery.address(seen.endpoint()),
+                state(seen, roster.bestInformed()),
+                !member.getIsLearner(),
+                seen.failure(),
+                seen.answers() ? figures(seen, roster.bestInformed()) : null);
+    }
+
+    private static State state(PolledStatus seen, PolledStatus speaker) {
+        long leader = seen.status().getLeader();
+        return switch (seen.contact()) {
+            case PENDING -> State.PENDING;
+            case SILENT -> State.SILENT;
+            case REFUSES -> State.REFUSES;
+            case LEADERLESS -> State.NO_LEADER;
+            case ANSWERS -> {
+                if (leader == 0 || leader != speaker.status().getLeader()) {
+                    yield State.NO_LEADER;
+                }
+                yield seen.leads() ? State.LEADER : seen.status().getIsLearner() ? State.LEARNER : State.FOLLOWER;
+            }
+        };
+    }
+
+    private static Figures figures(PolledStatus seen, PolledStatus speaker) {
+        StatusResponse status = seen.status();
+        return new Figures(
+                status.getLockstepVersion().isEmpty() ? "etcd " + status.getVersion() : status.getLockstepVersion(),
+                status.getRaftTerm(),
+                Math.max(0, speaker.status().getRaftAppliedIndex() - status.getRaftAppliedIndex()),
+                millis(Served.of(status.getHeader()).staleness()),
+                seen.load().callsPerSecond(),
+                seen.load().latencyMillis(),
+                status.getDbSize(),
+                status.getDbSizeQuota(),
+                status.getSpaceWarning(),
+                status.getClockWarning(),
+                seen.load().stalled());
+    }
+
+    /** Returns the links on which this site receives changes. Only its leader pulls them, so it needs one. */
+    private List<Link> links(PolledStatus speaker, SiteView site) {
+        List<Link> links = new ArrayList<>();
+        SiteStatus status = speaker.setup().site();
+        if (status != null
+                && status.role() == SiteStatus.Role.FOLLOWS
+                && status.source().isPresent()) {
+            Double behind = millis(Served.of(speaker.status().getHeader()).staleness());
+            links.add(new Link(name(status.source().get()), site.name(), null, trouble(status), behind));
+        }
+        for (SharedPrefix share : speaker.setup().shares()) {
+            for (SharedPrefix.Peer peer : share.peers()) {
+                links.add(new Link(
+                        name(peer.site()),
+                        site.name(),
+                        share.prefix().toStringUtf8(),
+                        trouble(peer),
+                        millis(peer.behind())));
+            }
+        }
+        if (!site.hasLeader()) {
+            links.replaceAll(
+                    link -> new Link(link.from(), link.to(), link.prefix(), "the site has no known leader", null));
+        }
+        return links;
+    }
+
+    private static String trouble(SiteStatus standby) {
+        boolean connected = standby.link().map(SiteStatus.Link::connected).orElse(false);
+        return standby.link().flatMap(SiteStatus.Link::problem).orElse(connected ? "" : "the source does not answer");
+    }
+
+    private static String trouble(SharedPrefix.Peer peer) {
+        if (peer.works()) {
+            return "";
+        }
+        return peer.cut() ? "the link is cut" : peer.problem().orElse("the peer does not answer");
+    }
+
+    private static @Nullable Double millis(Optional<Duration> time) {
+        return time.map(known -> (double) known.toMillis()).orElse(null);
+    }
+}

@@ -1,0 +1,144 @@
+package io.lockstep.console.cluster;
+
+import io.lockstep.api.Member;
+import io.lockstep.api.MemberListResponse;
+import io.lockstep.api.StatusResponse;
+import io.lockstep.cli.command.ErrorExplainer;
+import io.lockstep.cli.command.InterruptibleWait;
+import io.lockstep.cli.input.TokenizedLine;
+import io.lockstep.cli.usage.CommandFailed;
+import io.lockstep.client.ClientException;
+import io.lockstep.client.Consistency;
+import io.lockstep.client.Endpoint;
+import io.lockstep.client.KvClient;
+import io.lockstep.client.SharedPrefix;
+import io.lockstep.client.SiteStatus;
+import io.lockstep.console.cluster.PolledStatus.Contact;
+import io.lockstep.console.cluster.PolledStatus.Topology;
+import io.lockstep.node.base.loops.DaemonThreads;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/** Polls one endpoint for its status in every round. None of its requests needs a majority. */
+final class StatusPoller implements AutoCloseable {
+    private static final Duration TIMEOUT = Duration.ofSeconds(2);
+
+    /** The member list and the metrics cost a member much more than its status, so they are read only this often. */
+    private static final int ROUNDS_BETWEEN_DETAILS = 5;
+
+    /** A refused log-in costs the member a password hash, so it is rarely repeated. */
+    private static final Duration PAUSE_AFTER_REFUSAL = Duration.ofSeconds(15);
+
+    private static final String UNENCRYPTED =
+            "the console does not send your password to an address without TLS, unless --endpoints names one";
+
+    private final Endpoint endpoint;
+    private final MemberClientFactory clients;
+    private final KvClient client;
+    private final Thread thread;
+
+    /** Written by the probe's thread, read by the monitor's. */
+    private volatile PolledStatus polled;
+
+    private @Nullable MemberMetrics counters;
+
+    StatusPoller(Endpoint endpoint, MemberClientFactory clients, PollSchedule schedule) {
+        this.endpoint = endpoint;
+        this.clients = clients;
+        this.client = clients.open(endpoint);
+        this.polled = PolledStatus.pending(endpoint);
+        this.thread = DaemonThreads.newThread(() -> run(schedule), "console-probe-" + endpoint);
+        thread.start();
+    }
+
+    PolledStatus polled() {
+        return polled;
+    }
+
+    SingleMemberClient target(String name) {
+        if (clients.exposesPassword(endpoint)) {
+            throw new CommandFailed(UNENCRYPTED);
+        }
+        return new SingleMemberClient(
+                name,
+                client,
+                " --endpoints " + TokenizedLine.escape(SiteDiscovery.address(endpoint)) + clients.options());
+    }
+
+    private void run(PollSchedule schedule) {
+        try (client) {
+            for (long round = 0; ; round++) {
+                polled = look(round % ROUNDS_BETWEEN_DETAILS == 0 || !polled.answers());
+                if (polled.contact() == Contact.REFUSES) {
+                    Thread.sleep(PAUSE_AFTER_REFUSAL.toMillis());
+                }
+                schedule.awaitStart();
+            }
+        } catch (InterruptedException | CancellationException closed) {
+            // The monitor has closed this poller.
+        }
+    }
+
+    private PolledStatus look(boolean withDetails) {
+        if (clients.exposesPassword(endpoint)) {
+            return polled.failed(Contact.SILENT, UNENCRYPTED);
+        }
+        // A member that does not answer may need a connection and a log-in first, so it gets the user's whole timeout.
+        KvClient asking = polled.answers() ? client.withTimeout(TIMEOUT) : client;
+        try {
+            StatusResponse status = InterruptibleWait.await(asking.maintenance().status(endpoint));
+            boolean knowsLinks = status.getLeader() == status.getHeader().getMemberId()
+                    && !polled.setup().neighbours().isEmpty();
+            Topology topology = withDetails || knowsLinks ? setup(asking, withDetails) : polled.setup();
+            return new PolledStatus(
+                    endpoint, Contact.ANSWERS, "", status, topology, withDetails ? load() : polled.load());
+        } catch (ClientException failed) {
+            counters = null;
+            return polled.failed(
+                    contact(failed),
+                    failed.reason().contains("Connection refused")
+                            ? "connection refused"
+                            : ErrorExplainer.failure(failed, true));
+        }
+    }
+
+    private static Contact contact(ClientException failed) {
+        if (ErrorExplainer.isAuthFailure(failed)) {
+            return Contact.REFUSES;
+        }
+        return failed.reason().contains("etcdserver: no leader") ? Contact.LEADERLESS : Contact.SILENT;
+    }
+
+    /** Keeps what is known for each request that fails: an etcd has no sites, and its learners list no members. */
+    private Topology setup(KvClient asking, boolean withMembers) {
+        Topology known = polled.setup();
+        CompletableFuture<List<Member>> members = withMembers
+                ? asking.cluster().members(Consistency.stale()).thenApply(MemberListResponse::getMembersList)
+                : CompletableFuture.completedFuture(known.members());
+        CompletableFuture<SiteStatus> site = asking.sites().status(endpoint);
+        CompletableFuture<List<SharedPrefix>> shares = asking.shares().staleStatus();
+        return new Topology(
+                answer(members).orElse(known.members()),
+                answer(site).orElse(known.site()),
+                answer(shares).orElse(known.shares()));
+    }
+
+    private static <T> Optional<T> answer(CompletableFuture<T> call) {
+        return InterruptibleWait.await(call.handle((answer, failure) -> Optional.ofNullable(answer)));
+    }
+
+    private MemberMetrics.Load load() {
+        MemberMetrics earlier = counters;
+        counters = clients.metrics().read(endpoint).orElse(null);
+        return counters == null ? MemberMetrics.Load.UNKNOWN : counters.since(earlier);
+    }
+
+    @Override
+    public void close() {
+        thread.interrupt();
+    }
+}

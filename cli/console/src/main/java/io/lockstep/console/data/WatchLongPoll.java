@@ -1,0 +1,100 @@
+package io.lockstep.console.data;
+
+import com.google.protobuf.ByteString;
+import io.lockstep.api.WatchCreateRequest;
+import io.lockstep.api.WatchResponse;
+import io.lockstep.api.mvcc.Event;
+import io.lockstep.api.mvcc.KeyValue;
+import io.lockstep.cli.scan.HistoryWatch;
+import io.lockstep.client.Consistency;
+import io.lockstep.client.GetOptions;
+import io.lockstep.client.KeyRange;
+import io.lockstep.client.KvClient;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A watch by long polling. Each call watches from the revision at which the previous one ended, so no change is missed,
+ * and nothing is left open when a page is closed.
+ */
+public final class WatchLongPoll {
+    private static final Duration PIECE = Duration.ofMillis(500);
+    private static final int MAX_EVENTS = 200;
+
+    private WatchLongPoll() {}
+
+    /** @param value null for a deletion */
+    public record Row(
+            long revision, DisplayBytes key, @Nullable DisplayBytes value) {}
+
+    /**
+     * @param events the newest changes, oldest first
+     * @param count all changes, including those that did not fit into {@code events}
+     * @param gap whether changes were missed, because they were compacted or the cluster was restored
+     */
+    public record EventBatch(List<Row> events, double count, long next, boolean gap) {}
+
+    /** @param from the first revision to report; 0 to start now */
+    public static EventBatch read(KvClient client, ByteString prefix, long from) {
+        KeyRange range = KeyRange.prefix(prefix);
+        // A watch would wait silently for a member that is down; this read fails instead.
+        long next = nextRevision(client, range, Consistency.stale());
+        if (from == 0 || (from > next && from > nextRevision(client, range, Consistency.linearizable()))) {
+            return new EventBatch(List.of(), 0, next, from != 0);
+        }
+        WatchCreateRequest request = WatchCreateRequest.newBuilder()
+                .setKey(range.key())
+                .setRangeEnd(range.end())
+                .setStartRevision(from)
+                .build();
+        try (HistoryWatch watch = new HistoryWatch(client, request)) {
+            return collect(watch, from);
+        }
+    }
+
+    private static long nextRevision(KvClient client, KeyRange range, Consistency consistency) {
+        return client.keys()
+                        .read(range.key(), GetOptions.DEFAULT.keysOnly().consistency(consistency))
+                        .served()
+                        .revision()
+                + 1;
+    }
+
+    private static EventBatch collect(HistoryWatch watch, long from) {
+        Deque<Row> events = new ArrayDeque<>();
+        long count = 0;
+        long next = from;
+        long end = System.nanoTime() + PIECE.toNanos();
+        while (System.nanoTime() - end < 0) {
+            WatchResponse answer = watch.poll(PIECE.dividedBy(2)).orElse(null);
+            if (answer == null) {
+                watch.askProgress();
+            } else if (answer.getCompactRevision() > 0) {
+                return new EventBatch(List.copyOf(events), count, answer.getCompactRevision(), true);
+            } else if (answer.getEventsCount() == 0) {
+                next = Math.max(next, answer.getHeader().getRevision() + 1);
+            } else {
+                count += answer.getEventsCount();
+                keepNewest(answer.getEventsList(), events);
+                next = events.getLast().revision() + 1;
+            }
+        }
+        return new EventBatch(List.copyOf(events), count, next, false);
+    }
+
+    private static void keepNewest(List<Event> events, Deque<Row> kept) {
+        for (Event event : events.subList(Math.max(0, events.size() - MAX_EVENTS), events.size())) {
+            KeyValue pair = event.getKv();
+            kept.add(new Row(
+                    pair.getModRevision(),
+                    DisplayBytes.key(pair.getKey()),
+                    event.getType() == Event.EventType.PUT ? DisplayBytes.preview(pair.getValue()) : null));
+            if (kept.size() > MAX_EVENTS) {
+                kept.removeFirst();
+            }
+        }
+    }
+}

@@ -1,8 +1,0 @@
-/**
- * Reads and writes at one member at a chosen consistency level, and reports each call's latency and staleness bound. A
- * refused call is an ordinary result here. Any thread may call; the calls block.
- */
-@NullMarked
-package io.lockstep.console.dial;
-
-import org.jspecify.annotations.NullMarked;

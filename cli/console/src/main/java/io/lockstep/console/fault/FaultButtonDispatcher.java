@@ -1,0 +1,47 @@
+package io.lockstep.console.fault;
+
+import io.lockstep.cli.usage.CommandFailed;
+import io.lockstep.console.cluster.ClusterView;
+import io.lockstep.console.cluster.ClusterView.MemberView;
+import io.lockstep.console.cluster.ClusterView.SiteView;
+import io.lockstep.console.fault.FaultInjector.Action;
+import io.lockstep.console.fault.FaultInjector.Buttons;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * Lists the fault buttons of each site and member in a {@link ClusterView}, and passes a click on to the {@link FaultInjector}.
+ */
+public record FaultButtonDispatcher(ClusterView picture, FaultInjector faults) {
+
+    /** Returns the buttons by the id of their site or member. */
+    public Map<String, Buttons> buttons() {
+        Map<String, Buttons> buttons = new HashMap<>();
+        for (SiteView site : picture.sites()) {
+            buttons.put(site.id(), faults.ofSite(addresses(site)));
+            site.members().forEach(member -> buttons.put(member.id(), faults.ofMember(member.address())));
+        }
+        return buttons;
+    }
+
+    /** Applies the action to the site or member with this id, and returns the buttons as they are then. */
+    public Map<String, Buttons> press(Action action, String id) {
+        if (!buttons().getOrDefault(id, Buttons.NONE).offered().contains(action)) {
+            throw new CommandFailed("this fault is not available here: \"kv tour\" starts clusters that have it");
+        }
+        for (SiteView site : picture.sites()) {
+            if (site.id().equals(id)) {
+                faults.applyToSite(action, addresses(site));
+            }
+            site.members().stream()
+                    .filter(member -> member.id().equals(id))
+                    .forEach(member -> faults.applyToMember(action, member.address()));
+        }
+        return buttons();
+    }
+
+    private static List<String> addresses(SiteView site) {
+        return site.members().stream().map(MemberView::address).toList();
+    }
+}

@@ -1,0 +1,133 @@
+package io.lockstep.console.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.lockstep.api.Member;
+import io.lockstep.api.ResponseHeader;
+import io.lockstep.api.StatusResponse;
+import io.lockstep.client.Endpoint;
+import io.lockstep.console.cluster.ClusterView.MemberView;
+import io.lockstep.console.cluster.ClusterView.Problem;
+import io.lockstep.console.cluster.ClusterView.State;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+final class ClusterViewBuilderTest {
+    private final Map<Endpoint, PolledStatus> sightings = new LinkedHashMap<>();
+
+    private static StatusResponse.Builder status(long member, long leader, long term) {
+        return StatusResponse.newBuilder()
+                .setHeader(ResponseHeader.newBuilder().setClusterId(7).setMemberId(member))
+                .setLeader(leader)
+                .setRaftTerm(term);
+    }
+
+    private void answers(String host, StatusResponse.Builder status) {
+        List<Member> members = IntStream.rangeClosed(1, 3)
+                .mapToObj(n -> Member.newBuilder()
+                        .setID(n)
+                        .setName("n" + n)
+                        .addClientURLs("http://n" + n + ":2379")
+                        .build())
+                .toList();
+        Endpoint endpoint = Endpoint.parse(host + ":2379");
+        sightings.put(
+                endpoint,
+                new PolledStatus(
+                        endpoint,
+                        PolledStatus.Contact.ANSWERS,
+                        "",
+                        status.build(),
+                        new PolledStatus.Topology(members, null, List.of()),
+                        MemberMetrics.Load.UNKNOWN));
+    }
+
+    private ClusterView from(String seed) {
+        return new ClusterViewBuilder(
+                        SiteDiscovery.of(List.of(Endpoint.parse(seed + ":2379")), sightings),
+                        roster -> new ClusterViewBuilder.Label(Optional.empty(), ""))
+                .build();
+    }
+
+    @Test
+    void leader_ofAnOlderTerm_isShownAsCutOff() {
+        answers("n1", status(1, 1, 4));
+        answers("n2", status(2, 2, 5));
+        answers("n3", status(3, 2, 5));
+
+        assertThat(from("n1").sites().get(0).members())
+                .extracting(MemberView::state)
+                .containsExactly(State.NO_LEADER, State.LEADER, State.FOLLOWER);
+        assertThat(from("n1").problems()).extracting(Problem::advice).containsExactly("partition");
+    }
+
+    @Test
+    void archive_isAProblem_onlyIfNoMemberKeepsItNew() {
+        answers("n1", status(1, 1, 4).setArchiveLagMillis(1_000));
+        answers("n2", status(2, 1, 4).setArchiveLagMillis(900_000));
+        answers("n3", status(3, 1, 4));
+        assertThat(from("n1").problems()).isEmpty();
+
+        answers("n1", status(1, 1, 4));
+        assertThat(from("n1").problems()).extracting(Problem::advice).containsExactly("archive");
+    }
+
+    @Test
+    void member_behindATunnel_keepsTheAddressThatTheUserGave() {
+        answers("tunnel", status(2, 2, 1));
+
+        assertThat(from("tunnel").sites().get(0).members())
+                .extracting(MemberView::address)
+                .containsExactly("n1:2379", "tunnel:2379", "n3:2379");
+    }
+
+    @Test
+    void address_thatLeadsToAnotherMember_doesNotCountAsAnAnswer() {
+        answers("n1", status(1, 1, 1));
+        answers("n2", status(1, 1, 1));
+
+        assertThat(from("n1").problems())
+                .singleElement()
+                .extracting(Problem::text)
+                .asString()
+                .contains("n2", "leads to another member");
+    }
+
+    @Test
+    void spaceWarning_ofAMember_isShownUnderItsName() {
+        answers("n1", status(1, 1, 1).setSpaceWarning("has much history"));
+
+        assertThat(from("n1").problems()).extracting(Problem::text).containsExactly("n1 has much history");
+    }
+
+    @Test
+    void clockWarning_ofAMember_isShownUnderItsName() {
+        answers("n1", status(1, 1, 1).setClockWarning("has a wrong clock"));
+
+        assertThat(from("n1").problems()).extracting(Problem::text).containsExactly("n1 has a wrong clock");
+    }
+
+    @Test
+    void alarm_comesBeforeTheWarningAboutTheQuota() {
+        answers("n1", status(1, 1, 1).setDbSize(90).setDbSizeQuota(100).addErrors("memberID:1 alarm:NOSPACE "));
+
+        assertThat(from("n1").problems())
+                .extracting(Problem::text)
+                .containsExactly("The alarm NOSPACE blocks writes", "n1 has used 90 % of its quota");
+    }
+
+    @Test
+    void leader_thatStopsAnswering_isNotRememberedAsLeading() {
+        Stream.of(1, 2, 3).forEach(n -> answers("n" + n, status(n, 1, 1)));
+        sightings.replaceAll((endpoint, seen) -> seen.failed(PolledStatus.Contact.SILENT, "connection refused"));
+
+        assertThat(from("n1").sites().get(0).hasLeader()).isFalse();
+        assertThat(from("n1").problems())
+                .containsExactly(new Problem("7", true, "No member answers: connection refused", "site"));
+    }
+}

@@ -1,0 +1,45 @@
+package io.lockstep.cli.admin;
+
+import io.lockstep.api.StatusResponse;
+import io.lockstep.cli.output.ControlCharEscaper;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.function.IntFunction;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/** The warnings below a status table: problems that need an operator even though the members serve. */
+public final class StatusWarnings {
+    private StatusWarnings() {}
+
+    /** @param nameAt returns the name of the member at an index of the list */
+    public static List<String> of(List<Optional<StatusResponse>> statuses, IntFunction<String> nameAt) {
+        List<StatusResponse> all = statuses.stream()
+                .map(status -> status.orElse(StatusResponse.getDefaultInstance()))
+                .toList();
+        Stream<String> others = Stream.of(
+                space(all, nameAt), ArchiveLagWarning.of(statuses, nameAt), UnfinishedUpgradeWarning.of(statuses));
+        Stream<String> ofMembers = Stream.concat(
+                ofEach(all, nameAt, StatusResponse::getClockWarning), ofEach(all, nameAt, StatusResponse::getLogNote));
+        return Stream.concat(ofMembers, others.filter(line -> !line.isEmpty())).toList();
+    }
+
+    private static Stream<String> ofEach(
+            List<StatusResponse> all, IntFunction<String> nameAt, Function<StatusResponse, String> note) {
+        return IntStream.range(0, all.size())
+                .filter(at -> !note.apply(all.get(at)).isEmpty())
+                .mapToObj(at -> nameAt.apply(at) + " " + ControlCharEscaper.line(note.apply(all.get(at))));
+    }
+
+    /** Returns the warning of the largest member that has one. Members hold the same data, so one line is enough. */
+    private static String space(List<StatusResponse> all, IntFunction<String> nameAt) {
+        return all.stream()
+                .filter(status -> !status.getSpaceWarning().isEmpty())
+                .max(Comparator.comparingLong(StatusResponse::getDbSize))
+                .map(status ->
+                        nameAt.apply(all.indexOf(status)) + " " + ControlCharEscaper.line(status.getSpaceWarning()))
+                .orElse("");
+    }
+}

@@ -1,0 +1,260 @@
+package io.lockstep.cli.command;
+
+import io.lockstep.cli.input.TokenizedLine;
+import io.lockstep.cli.usage.CommandFailed;
+import io.lockstep.cli.usage.DurationConverter;
+import io.lockstep.cli.usage.RawArgumentBytes;
+import io.lockstep.client.ClientTls;
+import io.lockstep.client.Endpoint;
+import io.lockstep.client.KvClient;
+import io.lockstep.client.KvClientBuilder;
+import io.lockstep.client.RetryPolicy;
+import io.lockstep.proto.failure.ExceptionMessages;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** The options with which a command connects to the servers. */
+public final class ConnectionOptions {
+    private static final String DEFAULT_ENDPOINT = "127.0.0.1:2379";
+    private static final Duration DEFAULT_TIMEOUT = Duration.ofSeconds(5);
+    private static final Duration KEEP_ALIVE = Duration.ofSeconds(10);
+
+    @Option(
+            names = "--endpoints",
+            paramLabel = "HOST:PORT[,...]",
+            description =
+                    "The client addresses of the servers. Default: LOCKSTEP_ENDPOINTS, ETCDCTL_ENDPOINTS, the local"
+                            + " cluster in ./.lockstep, or 127.0.0.1:2379.")
+    public @Nullable String endpoints;
+
+    @Option(
+            names = "--site",
+            paramLabel = "NAME",
+            description = "Connect to the local cluster that \"kv up --site NAME\" started, instead of --endpoints.")
+    public @Nullable String site;
+
+    @Option(
+            names = "--command-timeout",
+            paramLabel = "TIME",
+            converter = DurationConverter.class,
+            description = "The timeout of each call, including its retries. Default: 5s.")
+    public @Nullable Duration timeout;
+
+    @Option(
+            names = "--cacert",
+            paramLabel = "FILE",
+            description = "The CA certificate that the servers' certificates are verified with (PEM).")
+    public @Nullable String ca;
+
+    @Option(names = "--cert", paramLabel = "FILE", description = "This client's certificate (PEM).")
+    public @Nullable String certificate;
+
+    @Option(names = "--key", paramLabel = "FILE", description = "The private key of --cert (PEM).")
+    public @Nullable String key;
+
+    @Option(
+            names = "--user",
+            paramLabel = "NAME[:PASSWORD]",
+            description =
+                    "The user to log in as. Default: LOCKSTEP_USER, ETCDCTL_USER. kv prompts for a missing password.")
+    public @Nullable String user;
+
+    @Option(
+            names = "--password",
+            paramLabel = "PASSWORD",
+            description = "The password of --user. Default: LOCKSTEP_PASSWORD, ETCDCTL_PASSWORD.")
+    public @Nullable String password;
+
+    @Mixin
+    public EtcdctlOptions etcdctl = new EtcdctlOptions();
+
+    /** Returns the endpoints in the given order, keyed by the text that the user wrote. */
+    public Map<String, Endpoint> endpoints(Console console) {
+        if (site != null && endpoints != null) {
+            throw CommandFailed.usage("--site and --endpoints both select a cluster: give one of them");
+        }
+        if (site == null && endpoints == null && !EnvironmentVariables.has(console, "ENDPOINTS")) {
+            etcdctl.requireNoDomain(console);
+        }
+        List<String> texts = site != null
+                ? endpointsOf(site, console)
+                : endpoints != null
+                        ? List.of(RawArgumentBytes.text(endpoints).split(","))
+                        : console.environment("LOCKSTEP_ENDPOINTS", "ETCDCTL_ENDPOINTS")
+                                .map(text -> List.of(text.split(",")))
+                                .or(() -> LocalClusterFile.endpointsIn(console.folder()))
+                                .orElse(List.of(DEFAULT_ENDPOINT));
+        Map<String, Endpoint> parsed = new LinkedHashMap<>();
+        for (String text : texts) {
+            try {
+                parsed.put(text.strip(), parse(console, text));
+            } catch (IllegalArgumentException bad) {
+                throw CommandFailed.usage(String.valueOf(bad.getMessage()));
+            }
+        }
+        return parsed;
+    }
+
+    private static List<String> endpointsOf(String site, Console console) {
+        try {
+            return LocalSite.named(console.resolve(LocalClusterFile.FOLDER), RawArgumentBytes.text(site))
+                    .cluster()
+                    .endpoints();
+        } catch (IOException unreadable) {
+            throw new CommandFailed(ExceptionMessages.of(unreadable));
+        }
+    }
+
+    /** With TLS files given, a plain {@code host:port} means https, as for etcdctl. */
+    private Endpoint parse(Console console, String text) {
+        Endpoint endpoint = Endpoint.parse(text);
+        boolean secure = !text.contains("://") && tls(console).isPresent();
+        return secure ? new Endpoint(endpoint.host(), endpoint.port(), true) : endpoint;
+    }
+
+    /** Fills in missing options from the shell. A command that names its own user does not inherit the password. */
+    void inherit(ConnectionOptions shell) {
+        if (endpoints == null && site == null) {
+            endpoints = shell.endpoints;
+            site = shell.site;
+        }
+        etcdctl.inherit(shell.etcdctl);
+        timeout = timeout == null ? shell.timeout : timeout;
+        if (ca == null && certificate == null && key == null) {
+            ca = shell.ca;
+            certificate = shell.certificate;
+            key = shell.key;
+        }
+        if (user == null && password == null) {
+            user = shell.user;
+            password = shell.password;
+        }
+    }
+
+    public Duration timeout(Console console) {
+        Duration given = timeout;
+        if (given == null && EnvironmentVariables.has(console, "COMMAND_TIMEOUT")) {
+            given = EnvironmentVariables.read(console, "COMMAND_TIMEOUT", new DurationConverter());
+        }
+        return (given == null ? DEFAULT_TIMEOUT : given).plus(etcdctl.dialTimeout(console));
+    }
+
+    /** Returns the options that make another command reach the same cluster, each after a space. Omits the password. */
+    public String typed() {
+        return typed("--endpoints", endpoints) + typed("--site", site) + typedLogIn();
+    }
+
+    /** As {@link #typed}, but only the certificates and the user. */
+    public String typedLogIn() {
+        return typed("--cacert", ca)
+                + typed("--cert", certificate)
+                + typed("--key", key)
+                + typed("--user", user == null ? null : user.split(":", 2)[0]);
+    }
+
+    private static String typed(String option, @Nullable String value) {
+        return value == null ? "" : " " + option + " " + TokenizedLine.escape(RawArgumentBytes.text(value));
+    }
+
+    /** Returns the settings that decide whether a client can be reused. The timeout is not one of them. */
+    List<String> settings(Console console) {
+        return Stream.of(
+                        String.join(",", endpoints(console).keySet()),
+                        ca,
+                        certificate,
+                        key,
+                        user,
+                        password,
+                        etcdctl.plainText)
+                .map(String::valueOf)
+                .toList();
+    }
+
+    /** @param inputIsTaken whether the command reads standard input, which then can't supply a password */
+    public KvClient open(Console console, boolean inputIsTaken) {
+        return open(console, inputIsTaken, false);
+    }
+
+    /** @param lasts whether the command waits indefinitely, and so needs keep-alives to detect a dead server */
+    KvClient open(Console console, boolean inputIsTaken, boolean lasts) {
+        try {
+            return builder(console, inputIsTaken, lasts).build();
+        } catch (IllegalArgumentException bad) {
+            throw CommandFailed.usage(String.valueOf(bad.getMessage()));
+        }
+    }
+
+    /** As {@link #open}, for a command that needs several clients. It asks for a missing password only once. */
+    public KvClientBuilder builder(Console console, boolean inputIsTaken, boolean lasts) {
+        List<Endpoint> members = new ArrayList<>(endpoints(console).values());
+        etcdctl.warn(console);
+        KvClientBuilder builder = KvClient.builder()
+                .endpoints(members)
+                .timeout(timeout(console))
+                .retries(RetryPolicy.DEFAULT.withMaxUnreached(2 * members.size()))
+                // Most commands are too short-lived to benefit from keep-alives or from loading native code.
+                .keepAlive(lasts ? etcdctl.keepAlive(KEEP_ALIVE) : Duration.ZERO)
+                .nativeTransport(false)
+                .callbackExecutor(Runnable::run);
+        tls(console).ifPresent(builder::tls);
+        logInUser(console).ifPresent(who -> builder.credentials(who.name(), who.password(console, inputIsTaken)));
+        return builder;
+    }
+
+    /** The user to log in as. If no password is given, {@link #password} prompts for it. */
+    public record LogInUser(String name, Optional<String> given) {
+        public String password(Console console, boolean inputIsTaken) {
+            return given.orElseGet(() -> PasswordReader.readForLogIn(console, inputIsTaken));
+        }
+    }
+
+    /** Returns the user from the options or the environment, if there is one. */
+    public Optional<LogInUser> logInUser(Console console) {
+        Optional<String> named = user != null
+                ? Optional.of(RawArgumentBytes.text(user))
+                : console.environment("LOCKSTEP_USER", "ETCDCTL_USER");
+        Optional<String> secret = password != null
+                ? Optional.of(RawArgumentBytes.text(password))
+                : console.environment("LOCKSTEP_PASSWORD", "ETCDCTL_PASSWORD");
+        if (named.isEmpty()) {
+            if (password != null) {
+                throw CommandFailed.usage("--password needs --user");
+            }
+            return Optional.empty();
+        }
+        String text = named.get();
+        int colon = secret.isPresent() ? -1 : text.indexOf(':');
+        return Optional.of(
+                colon < 0
+                        ? new LogInUser(text, secret)
+                        : new LogInUser(text.substring(0, colon), Optional.of(text.substring(colon + 1))));
+    }
+
+    /** Returns the TLS files from the options or the environment; empty if the connection is plain. */
+    public Optional<ClientTls> tls(Console console) {
+        Optional<String> caFile = file(ca, console, "LOCKSTEP_CACERT", "ETCDCTL_CACERT");
+        Optional<String> certificateFile = file(certificate, console, "LOCKSTEP_CERT", "ETCDCTL_CERT");
+        Optional<String> keyFile = file(key, console, "LOCKSTEP_KEY", "ETCDCTL_KEY");
+        if (caFile.isEmpty() && certificateFile.isEmpty() && keyFile.isEmpty()) {
+            return etcdctl.wantsTls(console) ? Optional.of(ClientTls.systemTrust()) : Optional.empty();
+        }
+        if (certificateFile.isPresent() != keyFile.isPresent()) {
+            throw CommandFailed.usage("--cert and --key belong together: give both, or neither");
+        }
+        return Optional.of(new ClientTls(
+                caFile.map(console::resolve), certificateFile.map(console::resolve), keyFile.map(console::resolve)));
+    }
+
+    private static Optional<String> file(@Nullable String option, Console console, String... variables) {
+        return option != null ? Optional.of(RawArgumentBytes.text(option)) : console.environment(variables);
+    }
+}

@@ -1,0 +1,125 @@
+package io.lockstep.cli.command;
+
+import io.grpc.Status;
+import io.lockstep.cli.usage.CommandFailed;
+import io.lockstep.cli.usage.TimeOrRevision;
+import io.lockstep.client.ClientException;
+import io.lockstep.client.KvClient;
+import io.lockstep.proto.history.RevisionAtRequest;
+import io.lockstep.proto.history.RevisionAtResponse;
+import io.lockstep.proto.time.TimestampFormat;
+import java.util.Objects;
+
+/**
+ * Turns a time into a revision, and tells the user which one it is. The look-up is linearizable, whatever {@code
+ * --consistency} says: a member that lags would name a revision that is too old.
+ */
+public record TimeToRevisionLookup(KvClient client, Console console) {
+    /** Clocks that differ by less count as equal. */
+    private static final long CLOCK_ERROR_MILLIS = 5_000;
+
+    /** @param otherwise what to do if the history does not have the time */
+    public long revisionAt(TimeOrRevision past, String otherwise) {
+        if (past.time() == null) {
+            return past.revision();
+        }
+        long millis = past.time().toEpochMilli();
+        try {
+            long revision = lookUp(millis, new AmbiguousTimeError(client, past, false));
+            console.note("at " + TimestampFormat.of(millis) + " the store had revision " + revision);
+            return revision;
+        } catch (ClientException failed) {
+            if (failed.code() == Status.Code.OUT_OF_RANGE) {
+                throw new CommandFailed(failed.reason() + "; " + otherwise);
+            }
+            throw failed;
+        }
+    }
+
+    /** Returns the first revision from this point on, or 0 if the history does not reach back so far. */
+    public long firstSince(TimeOrRevision past) {
+        if (past.time() == null) {
+            return past.revision();
+        }
+        try {
+            return lookUp(past.time().toEpochMilli() - 1, new AmbiguousTimeError(client, past, true)) + 1;
+        } catch (ClientException failed) {
+            if (failed.code() != Status.Code.OUT_OF_RANGE) {
+                throw failed;
+            }
+            console.note(failed.reason());
+            return 0;
+        }
+    }
+
+    private long lookUp(long millis, AmbiguousTimeError ambiguity) {
+        long sentMillis = System.currentTimeMillis();
+        RevisionAtResponse answer = ask(millis);
+        compareClocks(sentMillis, answer, ambiguity.past());
+        if (answer.getPassedOverMillis() != 0) {
+            console.note("a leader's clock was ahead, so times in the future, such as "
+                    + TimestampFormat.of(answer.getPassedOverMillis()) + ", were ignored");
+        }
+        if (answer.getCandidatesCount() > 0) {
+            throw ambiguity.refusal(answer.getCandidatesList(), console);
+        }
+        if (answer.getEarliest()) {
+            console.note(
+                    "two leaders' clocks differed a little at that time, so kv uses the earliest revision that matches");
+        }
+        return answer.getRevision();
+    }
+
+    /**
+     * Warns if this machine's clock and the cluster's differ; either may be the wrong one. Fails if the time is in the
+     * past here but in the future for the cluster, since it then selects no revision.
+     */
+    private void compareClocks(long sentMillis, RevisionAtResponse answer, TimeOrRevision past) {
+        long theirs = answer.getClusterMillis();
+        long ours = System.currentTimeMillis();
+        if (theirs == 0 || (theirs >= sentMillis - CLOCK_ERROR_MILLIS && theirs <= ours + CLOCK_ERROR_MILLIS)) {
+            return;
+        }
+        String clocks = "this machine's clock says " + TimestampFormat.of(ours) + ", but the cluster's "
+                + TimestampFormat.of(theirs);
+        long millis = Objects.requireNonNull(past.time()).toEpochMilli();
+        boolean isNewest = answer.getRevision() != 0 && answer.getNextMillis() == 0;
+        if (isNewest && millis > theirs && millis < sentMillis - CLOCK_ERROR_MILLIS) {
+            throw new CommandFailed(clocks + ", where " + past.inWords()
+                    + " is in the future: correct the clock that is wrong, or give " + past.option()
+                    + " a revision; the newest is " + answer.getRevision());
+        }
+        console.note(clocks + ": changes are stamped with the cluster's time");
+    }
+
+    /** A member answers ABORTED while it reads the times of a long history. Each retry continues that work. */
+    private RevisionAtResponse ask(long millis) {
+        RevisionAtRequest request = RevisionAtRequest.newBuilder()
+                .setTimeMillis(millis)
+                .setNowMillis(System.currentTimeMillis())
+                .setListCandidates(true)
+                .build();
+        while (true) {
+            try {
+                return InterruptibleWait.await(client.raw().revisionAt(request));
+            } catch (ClientException failed) {
+                if (failed.code() != Status.Code.ABORTED) {
+                    throw explained(failed);
+                }
+            }
+        }
+    }
+
+    private static RuntimeException explained(ClientException failed) {
+        if (ErrorExplainer.isWithoutLeader(failed)) {
+            return ErrorExplainer.withAdvice(
+                    failed,
+                    "finding a time needs a majority, which " + failed.endpoint()
+                            + " does not reach: ask another member, or try again later");
+        }
+        return failed.code() == Status.Code.UNIMPLEMENTED
+                ? new CommandFailed(
+                        "this server does not record the times of changes (that needs Lockstep 0.4.0 or newer): give a revision")
+                : failed;
+    }
+}

@@ -1,0 +1,123 @@
+package io.lockstep.cli.local;
+
+import io.lockstep.cli.command.ConnectionOptions;
+import io.lockstep.cli.command.Console;
+import io.lockstep.cli.command.ErrorExplainer;
+import io.lockstep.cli.command.InterruptibleWait;
+import io.lockstep.cli.command.LocalSite;
+import io.lockstep.cli.output.SitePrinter;
+import io.lockstep.cli.output.SiteView;
+import io.lockstep.cli.site.SiteStatusReader;
+import io.lockstep.cli.usage.CommandFailed;
+import io.lockstep.client.ClientException;
+import io.lockstep.client.Endpoint;
+import io.lockstep.client.KvClient;
+import io.lockstep.client.Site;
+import io.lockstep.client.SiteStatus;
+import io.lockstep.client.SiteStatus.Role;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import java.util.stream.Collectors;
+
+/** Makes a new local cluster follow the leading local site, and waits until it has caught up and registered there. */
+final class StandbySiteSetup {
+    private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+
+    private final LocalSite site;
+    private final Console console;
+
+    StandbySiteSetup(LocalSite site, Console console) {
+        this.site = site;
+        this.console = console;
+    }
+
+    private static LocalSite first(LocalSite site) {
+        return site.withName(LocalSite.FIRST);
+    }
+
+    /** Fails unless the first site is running, since a further site follows it or shares a prefix with it. */
+    static void requireSource(LocalSite site, String need, Console console) throws IOException {
+        LocalSite first = first(site);
+        try (LocalCluster source = LocalCluster.openReadOnly(first, console)) {
+            if (source.nodes().stream().allMatch(node -> node.pid().isEmpty())) {
+                throw new CommandFailed("site " + site.name() + " needs to " + need + " site " + first.name()
+                        + ", which does not run: start that with " + first.command("up"));
+            }
+        }
+    }
+
+    void follow(Duration timeout) throws IOException {
+        SiteStatusReader look = new SiteStatusReader(console);
+        try (KvClient standby = client(site, console)) {
+            SiteStatus status = look.of(standby).status();
+            if (status.role() == Role.LEADS && status.epoch() == 0 && !status.detached()) {
+                InterruptibleWait.await(standby.sites().follow(source(look), false));
+            }
+            SiteView now = awaitCaughtUp(standby, look, timeout);
+            console.printLine(SitePrinter.line(now));
+            if (now.status().role() == Role.FOLLOWS) {
+                console.printLine("Next: " + first(site).typedCall("put greeting hello", console) + "; "
+                        + site.typedCall("get greeting", console) + " --consistency stale --show-staleness; "
+                        + site.typedCall("lag", console) + "; " + site.typedCall("site switch", console));
+            }
+        } catch (ClientException failed) {
+            throw new CommandFailed("site " + site.name() + " runs, but has not become a standby: "
+                    + ErrorExplainer.failure(
+                            failed, new ConnectionOptions().logInUser(console).isPresent()));
+        }
+    }
+
+    static KvClient client(LocalSite of, Console console) throws IOException {
+        return client(of.cluster().endpoints().stream().map(Endpoint::parse).toList(), console);
+    }
+
+    private static KvClient client(List<Endpoint> endpoints, Console console) {
+        ConnectionOptions connection = new ConnectionOptions();
+        connection.endpoints = endpoints.stream().map(Endpoint::toString).collect(Collectors.joining(","));
+        return connection.open(console, false);
+    }
+
+    /** Returns the endpoints to follow. After a switch, the first site is itself a standby of another site. */
+    private List<Endpoint> source(SiteStatusReader look) throws IOException {
+        try (KvClient first = client(first(site), console)) {
+            return look.of(first).status().source().map(Site::endpoints).orElse(first.endpoints());
+        }
+    }
+
+    private SiteView awaitCaughtUp(KvClient standby, SiteStatusReader look, Duration timeout) throws IOException {
+        long deadline = System.nanoTime() + timeout.toNanos();
+        while (true) {
+            SiteView now = look.of(standby);
+            boolean hasAll = now.status()
+                    .link()
+                    .filter(link -> link.newestRevision() > 0 && link.connected())
+                    .filter(link ->
+                            now.status().copiedRevision() == 0 && now.status().behind() == 0)
+                    .isPresent();
+            if (now.status().role() != Role.FOLLOWS || (hasAll && isRegistered(now.status(), look))) {
+                return now;
+            }
+            if (System.nanoTime() - deadline > 0) {
+                throw new CommandFailed("site " + site.name() + " has not caught up within " + timeout.toSeconds()
+                        + " s: " + SitePrinter.line(now)
+                        + (now.problem().isEmpty() ? "" : " (" + now.problem() + ")") + "; see "
+                        + '"' + site.typedCall("site status", console) + '"');
+            }
+            LockSupport.parkNanos(PAUSE_NANOS);
+        }
+    }
+
+    /** The standby registers at its source in the background. A refusal is final, and its status reports it. */
+    private boolean isRegistered(SiteStatus standby, SiteStatusReader look) {
+        if (standby.link().flatMap(SiteStatus.Link::unregistered).isPresent()) {
+            return true;
+        }
+        try (KvClient source = client(standby.source().orElseThrow().endpoints(), console)) {
+            return look.of(source).status().standbys().stream()
+                    .anyMatch(known -> known.clusterId() == standby.clusterId());
+        }
+    }
+}

@@ -1,0 +1,68 @@
+package io.lockstep.cli.output;
+
+import com.google.protobuf.ByteString;
+import io.lockstep.client.KeyRange;
+import io.lockstep.node.archive.RestorableRange;
+import io.lockstep.node.archive.read.AuditRecord;
+import io.lockstep.proto.text.ShellQuoting;
+import io.lockstep.proto.time.TimestampFormat;
+
+/** The lines of {@code kv archive}: plain, or one JSON object each. Only commands that have the server's classes use it. */
+public record ArchivePrinter(boolean json) {
+    public void restorableRange(OutputBuffer out, RestorableRange range, long bytes) {
+        String from = TimestampFormat.of(range.first().millis());
+        String until = TimestampFormat.of(range.endMillis());
+        String cluster = Long.toHexString(range.first().run().clusterId());
+        if (json) {
+            out.line(new JsonObjectBuilder()
+                    .text("from", from)
+                    .text("until", until)
+                    .number("from_revision", range.first().revision())
+                    .number("until_revision", range.last().revision())
+                    .text("cluster", cluster)
+                    .text("folder", range.first().run().chain())
+                    .number("bases", range.bases().size())
+                    .number("bytes", bytes)
+                    .toString());
+            return;
+        }
+        out.line("restorable from " + from + " (revision " + range.first().revision() + ") to " + until + " (revision "
+                + range.last().revision() + ")");
+        out.line("  cluster " + cluster + ", " + range.bases().size()
+                + (range.bases().size() == 1 ? " base, " : " bases, ") + GoStyleFormat.size(bytes) + " in "
+                + range.first().run().chain() + "/");
+    }
+
+    public void request(OutputBuffer out, AuditRecord request) {
+        String time = TimestampFormat.of(request.millis());
+        if (json) {
+            JsonObjectBuilder line = new JsonObjectBuilder()
+                    .text("time", time)
+                    .text("author", request.author())
+                    .text("action", request.action());
+            if (!request.key().isEmpty()) {
+                line.textOrBytes("key", request.key());
+            }
+            out.line((request.end().isEmpty() ? line : line.textOrBytes("end", request.end()))
+                    .text("subject", request.subject())
+                    .toString());
+        } else {
+            out.line(time + "\t" + LsAndHistoryPrinter.author(request.author()) + "\t" + request.action() + "\t"
+                    + (request.key().isEmpty() ? request.subject() : keys(new KeyRange(request.key(), request.end()))));
+        }
+    }
+
+    /** Writes a range as {@code kv del} takes it. */
+    private static String keys(KeyRange range) {
+        String key = ShellQuoting.of(range.key());
+        if (range.equals(KeyRange.prefix(ByteString.EMPTY))) {
+            return "'' --prefix";
+        }
+        if (range.equals(KeyRange.prefix(range.key()))) {
+            return key + " --prefix";
+        }
+        return range.equals(KeyRange.from(range.key()))
+                ? key + " --from-key"
+                : range.end().isEmpty() ? key : key + " " + ShellQuoting.of(range.end());
+    }
+}

@@ -1,0 +1,160 @@
+package io.lockstep.cli.recover;
+
+import io.grpc.Status;
+import io.lockstep.api.Member;
+import io.lockstep.api.MemberListResponse;
+import io.lockstep.api.ResponseHeader;
+import io.lockstep.cli.command.Console;
+import io.lockstep.cli.command.ErrorExplainer;
+import io.lockstep.cli.command.InterruptibleWait;
+import io.lockstep.cli.command.LocalSite;
+import io.lockstep.cli.local.LocalCluster;
+import io.lockstep.cli.output.ControlCharEscaper;
+import io.lockstep.cli.output.SiteView;
+import io.lockstep.cli.share.SharedPrefixStatusReader;
+import io.lockstep.cli.site.SiteStatusReader;
+import io.lockstep.cli.site.SupersededSiteRejoin;
+import io.lockstep.cli.usage.CommandFailed;
+import io.lockstep.client.ClientException;
+import io.lockstep.client.Consistency;
+import io.lockstep.client.Endpoint;
+import io.lockstep.client.KvClient;
+import io.lockstep.client.SiteStatus;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.List;
+import java.util.Optional;
+
+/** Asks the running members whether the cluster needs a recovery, and which one. */
+record RunningClusterDiagnosis(RecoverCommand command, KvClient client) {
+    int recover() {
+        return examine(members().getMembersList());
+    }
+
+    /** @throws CommandFailed if no majority confirms the list */
+    MemberListResponse members() {
+        try {
+            return InterruptibleWait.await(client.cluster().members(Consistency.linearizable()));
+        } catch (ClientException failed) {
+            if (ErrorExplainer.isAuthFailure(failed)) {
+                throw failed;
+            }
+            if (failed.reason().contains("not supported for learner")) {
+                throw new CommandFailed("this member is a learner, and can't tell whether the cluster has a majority:"
+                        + " give the addresses of the voters with --endpoints");
+            }
+            command.localSite().ifPresent(this::refuseIfCut);
+            throw new CommandFailed((client.endpoints().stream()
+                                    .anyMatch(each -> header(each).isPresent())
+                            ? "no majority of the members answers (" + failed.reason() + "). If"
+                            : "no member answers at these endpoints (" + failed.reason()
+                                    + "): try those of the other members, or a longer --command-timeout."
+                                    + " If a majority is down, and")
+                    + " you can start the missing ones with their data, do that: it loses nothing. Otherwise "
+                    + command.localSite()
+                            .map(site -> "run " + site.command("down") + ", and then " + site.command("recover"))
+                            .orElse("stop the others too, and run \"kv recover --config-file FILE\" or \"kv recover"
+                                    + " --data-dir DIR\" on one of their machines (docs/operate/recovery.md)"));
+        }
+    }
+
+    private int examine(List<Member> members) {
+        Console console = command.console();
+        if (hasSites()) {
+            SiteView site = new SiteStatusReader(console).of(client);
+            SupersededSiteRejoin returned =
+                    new SupersededSiteRejoin(client, command.connection, command.other, console);
+            Optional<List<Endpoint>> successor = returned.successor(site.status());
+            if (successor.isPresent()) {
+                return returned.rejoin(successor.get(), command.folder(), command::agrees);
+            }
+            if (site.status().role() == SiteStatus.Role.LEADS) {
+                site = site.withShares(InterruptibleWait.await(SharedPrefixStatusReader.forDisplay(client)));
+            }
+            if (!site.problem().isEmpty()) {
+                throw new CommandFailed("this cluster has a majority, but: " + site.problem());
+            }
+        }
+        InterruptibleWait.await(client.maintenance().alarms()).getAlarmsList().stream()
+                .findAny()
+                .ifPresent(alarm -> {
+                    throw new CommandFailed("this cluster has a majority, but the alarm " + alarm.getAlarm()
+                            + " blocks writes: see \"kv alarm list\", and docs/operate/recovery.md");
+                });
+        List<Member> silent =
+                members.stream().filter(member -> !answers(member)).toList();
+        console.printLine("The cluster has a majority, so there is nothing to recover.");
+        for (Member member : silent) {
+            console.printLine(named(member) + " does not answer: start it, or if its disk is lost, run "
+                    + command.localSite()
+                            .map(site -> site.command("recover --lost " + ControlCharEscaper.line(member.getName())))
+                            .orElse("\"kv recover --config-file FILE --endpoints HOST:PORT\" on its machine"));
+        }
+        return CommandFailed.DONE;
+    }
+
+    private void refuseIfCut(LocalSite site) {
+        try (LocalCluster cluster = LocalCluster.openReadOnly(site, command.console())) {
+            if (!cluster.faults().read().isEmpty()) {
+                throw new CommandFailed(
+                        "links between the nodes are cut or slow: run " + site.command("heal") + " first");
+            }
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    private boolean hasSites() {
+        try {
+            InterruptibleWait.await(client.sites().status());
+            return true;
+        } catch (ClientException failed) {
+            if (failed.code() != Status.Code.UNIMPLEMENTED) {
+                throw failed;
+            }
+            return false;
+        }
+    }
+
+    private static String named(Member member) {
+        return ControlCharEscaper.line(member.getName() + " at " + member.getPeerURLs(0));
+    }
+
+    /** @throws CommandFailed if a member of another cluster answers at the member's address */
+    private boolean answers(Member member) {
+        Optional<ResponseHeader> answer = header(member);
+        if (answer.isPresent() && answer.get().getMemberId() != member.getID()) {
+            throw new CommandFailed(
+                    named(member) + " answers as a member of another cluster, as after a recovery that"
+                            + " this one has missed: both may accept writes, so stop one of the two (docs/operate/recovery.md)");
+        }
+        return answer.isPresent();
+    }
+
+    /** Whether this member, and not another at its address, answers clients. */
+    boolean serves(Member member) {
+        return header(member)
+                .filter(answer -> answer.getMemberId() == member.getID())
+                .isPresent();
+    }
+
+    private Optional<ResponseHeader> header(Member member) {
+        try {
+            return member.getClientURLsList().stream()
+                    .findFirst()
+                    .map(Endpoint::parse)
+                    .flatMap(this::header);
+        } catch (IllegalArgumentException badUrl) {
+            return Optional.empty();
+        }
+    }
+
+    private Optional<ResponseHeader> header(Endpoint member) {
+        try {
+            return Optional.of(
+                    InterruptibleWait.await(client.maintenance().status(member)).getHeader());
+        } catch (ClientException silent) {
+            return Optional.empty();
+        }
+    }
+}

@@ -1,0 +1,101 @@
+package io.lockstep.cli.scan;
+
+import com.google.protobuf.ByteString;
+import io.grpc.Status;
+import io.lockstep.api.RangeRequest;
+import io.lockstep.api.RangeResponse;
+import io.lockstep.api.mvcc.KeyValue;
+import io.lockstep.cli.command.InterruptibleWait;
+import io.lockstep.client.ClientException;
+import io.lockstep.client.KeyRange;
+import io.lockstep.client.KvClient;
+import io.lockstep.proto.range.KeyspacePaginator;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+
+/** Reads the keys of a range at one revision, page by page. It fetches the next page while the caller uses one. */
+public final class PagedKeyReader {
+    /** In etcd's API this is the smallest key, and as a range end it means that the range has no end. */
+    public static final ByteString ZERO = ByteString.copyFrom(new byte[1]);
+
+    /** The target size of a page. The number of keys in a page adapts to the size of the values. */
+    private static final long PAGE_BYTES = 4L << 20;
+
+    private static final int FIRST_PAGE = 100;
+    private static final int LARGEST_PAGE = 10_000;
+
+    private final KvClient client;
+    private final long revision;
+    private final KeyspacePaginator ranges;
+    private final ByteString end;
+    private long limit = FIRST_PAGE;
+    private boolean isComplete;
+    private CompletableFuture<RangeResponse> next;
+
+    /** Reads all keys. */
+    public PagedKeyReader(KvClient client, long revision) {
+        this(client, revision, KeyRange.from(ZERO));
+    }
+
+    public PagedKeyReader(KvClient client, long revision, KeyRange range) {
+        this.client = client;
+        this.revision = revision;
+        this.ranges = new KeyspacePaginator(range.key());
+        this.end = range.end();
+        this.next = ask();
+    }
+
+    /** Builds a read at a revision that is known to be committed. */
+    public static RangeRequest.Builder at(long revision, KeyRange range) {
+        return RangeRequest.newBuilder()
+                .setKey(range.key())
+                .setRangeEnd(range.end())
+                .setRevision(revision)
+                .setMinRevision(revision); // any member with this revision may answer; etcd ignores the field
+    }
+
+    private CompletableFuture<RangeResponse> ask() {
+        KeyRange part = KeyRange.between(ranges.from(), isLastPart() ? end : ranges.end());
+        return client.raw().range(at(revision, part).setLimit(limit).build());
+    }
+
+    private boolean isLastPart() {
+        return ranges.end().equals(ZERO)
+                || (!end.equals(ZERO)
+                        && ByteString.unsignedLexicographicalComparator().compare(ranges.end(), end) >= 0);
+    }
+
+    /** Waits for the next page. If the page is too large for the server to send, retries with fewer keys. */
+    private RangeResponse await() {
+        while (true) {
+            try {
+                return InterruptibleWait.await(next);
+            } catch (ClientException failed) {
+                if (failed.code() != Status.Code.RESOURCE_EXHAUSTED || limit == 1) {
+                    throw failed;
+                }
+                limit = Math.max(1, limit / 16);
+                next = ask();
+            }
+        }
+    }
+
+    /** Returns the next page, or an empty list at the end. */
+    public List<KeyValue> next() {
+        List<KeyValue> pairs = List.of();
+        while (pairs.isEmpty() && !isComplete) {
+            RangeResponse page = await();
+            pairs = page.getKvsList();
+            isComplete = !page.getMore() && isLastPart();
+            ranges.onPage(page, limit);
+            if (!pairs.isEmpty()) {
+                long bytesEach = Math.max(1, page.getSerializedSize() / pairs.size());
+                limit = Math.max(1, Math.min(Math.min(limit * 4, LARGEST_PAGE), PAGE_BYTES / bytesEach));
+            }
+            if (!isComplete) {
+                next = ask();
+            }
+        }
+        return pairs;
+    }
+}

@@ -1,0 +1,85 @@
+package io.lockstep.cli.scan;
+
+import com.google.protobuf.ByteString;
+import io.lockstep.api.RangeResponse;
+import io.lockstep.api.mvcc.KeyValue;
+import io.lockstep.client.KeyRange;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * Finds the children of a prefix without reading the keys below them. The caller does the reads; this class only
+ * chooses their ranges.
+ *
+ * <p>A page that ends at {@code a/b/1} continues at {@code a/b0}, the first key after the prefix {@code a/b/}. Each
+ * page has twice as many keys as the previous page had children. So a flat list is read in long pages, a large subtree
+ * costs one short page, and about two keys are read for each child.
+ */
+public final class PrefixChildrenScan {
+    private static final int FIRST_PAGE = 16;
+    private static final int LARGEST_PAGE = 4096;
+
+    /** @param isPrefix whether the name ends with the separator, and so stands for all keys below it */
+    public record Child(ByteString name, boolean isPrefix) {}
+
+    private final int prefixBytes;
+    private final String separator;
+    private final ByteString end;
+    private ByteString from;
+    private int limit = FIRST_PAGE;
+    private boolean isComplete;
+
+    /** @param separator one char per byte; not empty */
+    public PrefixChildrenScan(ByteString prefix, String separator) {
+        KeyRange all = KeyRange.prefix(prefix);
+        this.prefixBytes = prefix.size();
+        this.separator = separator;
+        this.from = all.key();
+        this.end = all.end();
+    }
+
+    /** Continues an earlier listing, whose next {@link #range} began at this key. */
+    public void skipTo(ByteString key) {
+        from = key;
+    }
+
+    public boolean isComplete() {
+        return isComplete;
+    }
+
+    /** Returns the range to read next. */
+    public KeyRange range() {
+        return KeyRange.between(from, end);
+    }
+
+    public int limit() {
+        return limit;
+    }
+
+    /** Returns the children in a page that was read from {@link #range}, and advances the range. */
+    public List<Child> onPage(RangeResponse page) {
+        List<Child> found = new ArrayList<>();
+        for (KeyValue key : page.getKvsList()) {
+            Child child = childOf(key.getKey());
+            if (found.isEmpty() || !found.get(found.size() - 1).equals(child)) {
+                found.add(child);
+            }
+        }
+        isComplete = !page.getMore() || found.isEmpty();
+        if (!isComplete) {
+            Child last = found.get(found.size() - 1);
+            from = last.isPrefix()
+                    ? KeyRange.prefix(last.name()).end()
+                    : last.name().concat(PagedKeyReader.ZERO);
+            isComplete = from.equals(end);
+            limit = Math.min(2 * found.size(), LARGEST_PAGE);
+        }
+        return found;
+    }
+
+    private Child childOf(ByteString key) {
+        int at = key.toString(StandardCharsets.ISO_8859_1).indexOf(separator, prefixBytes);
+        return at < 0 ? new Child(key, false) : new Child(key.substring(0, at + separator.length()), true);
+    }
+}

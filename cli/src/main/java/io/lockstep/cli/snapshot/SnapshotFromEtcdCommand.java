@@ -1,0 +1,60 @@
+package io.lockstep.cli.snapshot;
+
+import io.lockstep.cli.command.ClientCommand;
+import io.lockstep.cli.command.Console;
+import io.lockstep.cli.command.OutputFile;
+import io.lockstep.cli.output.Format;
+import io.lockstep.cli.output.OutputBuffer;
+import io.lockstep.cli.usage.CommandFailed;
+import io.lockstep.cli.usage.RawArgumentBytes;
+import io.lockstep.client.KvClient;
+import io.lockstep.proto.failure.ExceptionMessages;
+import java.io.IOException;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Parameters;
+
+@Command(
+        name = "import",
+        description =
+                "Copies all keys of a running etcd into a backup, from which a cluster can be restored. Revisions,"
+                        + " versions and leases are preserved; users and roles are not copied.",
+        footer = {
+            "",
+            "Examples:",
+            "  kv snapshot import backup.db --endpoints etcd-1:2379,etcd-2:2379",
+            "  kv snapshot import backup.db --endpoints https://etcd:2379 --cacert ca.crt --user root"
+        })
+final class SnapshotFromEtcdCommand extends ClientCommand {
+    @Parameters(
+            index = "0",
+            paramLabel = "FILE",
+            description = "The file to write the backup to, or \"-\" for standard output.")
+    String file = "";
+
+    SnapshotFromEtcdCommand(Console console) {
+        super(console);
+    }
+
+    @Override
+    public void check() {
+        if (output.given != null && output.given != Format.simple) {
+            throw CommandFailed.usage("--write-out has no effect: \"kv snapshot status\" describes a backup");
+        }
+    }
+
+    @Override
+    public int run(KvClient client, OutputBuffer out) {
+        OutputFile target = OutputFile.named(RawArgumentBytes.text(file), console());
+        try {
+            String done = EtcdToBackupCopier.save(client, target, target.workFolder(), console());
+            if (target.isStandardOutput()) {
+                console().note(done);
+            } else {
+                out.line(done + " to " + RawArgumentBytes.text(file));
+            }
+            return CommandFailed.DONE;
+        } catch (IOException | IllegalArgumentException failed) {
+            throw new CommandFailed("nothing was imported: " + ExceptionMessages.of(failed));
+        }
+    }
+}

@@ -1,0 +1,94 @@
+package io.lockstep.dist;
+
+import io.lockstep.node.boot.process.NodeProcess;
+import io.lockstep.node.embedded.EmbeddedCluster;
+import java.io.File;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.io.PrintStream;
+import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * The training run for a node's class archive (CDS or AOT cache). It runs a typical workload on a cluster, so that the
+ * JVM can archive the classes that a node loads and, from JDK 25 on, the profiles of its hot methods.
+ *
+ * <p>Three members run in this JVM, and the leader is killed and restarted once. The clients run in another process, to
+ * keep their code out of the archive.
+ */
+public final class NodeAotTraining {
+    /** Enough puts to profile the hot methods. The first argument lowers the number if only classes are archived. */
+    private static final int PUTS_BEFORE_THE_CRASH = 40_000;
+
+    private static final int PUTS_AFTER_THE_CRASH = 1_000;
+
+    /** The timeout is generous, since the build machine may be busy. */
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
+
+    private NodeAotTraining() {}
+
+    public static void main(String[] arguments) throws IOException, InterruptedException {
+        readSettings();
+        int puts = arguments.length == 0 ? PUTS_BEFORE_THE_CRASH : Integer.parseInt(arguments[0]);
+        boolean done;
+        try (EmbeddedCluster cluster = EmbeddedCluster.builder(3)
+                .timing(Duration.ofMillis(100), Duration.ofSeconds(1))
+                .start()) {
+            done = use(cluster, puts);
+            int leader = cluster.awaitLeader();
+            cluster.kill(leader);
+            cluster.restart(leader);
+            cluster.awaitReady(TIMEOUT);
+            done &= use(cluster, PUTS_AFTER_THE_CRASH);
+        }
+        System.exit(done ? 0 : 1);
+    }
+
+    /**
+     * Parses settings as {@code kv node} does. It passes a file as the data directory, so that the node fails right
+     * after the parsing instead of starting.
+     */
+    private static void readSettings() throws IOException {
+        Path file = Files.createTempFile("kv-rehearsal", "");
+        PrintStream errors = System.err;
+        try (PrintStream nowhere = new PrintStream(OutputStream.nullOutputStream())) {
+            System.setErr(nowhere);
+            NodeProcess.run("--name", "n1", "--data-dir", file.toString());
+        } finally {
+            System.setErr(errors);
+            Files.delete(file);
+        }
+    }
+
+    /** Runs the clients, and returns whether all their calls succeeded. */
+    private static boolean use(EmbeddedCluster cluster, int puts) throws IOException, InterruptedException {
+        Process clients = new ProcessBuilder(
+                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                        "-XX:TieredStopAtLevel=1",
+                        "-XX:+UseSerialGC",
+                        "-cp",
+                        System.getProperty("java.class.path") + File.pathSeparator + ownFolder(),
+                        AotTrainingClients.class.getName(),
+                        Integer.toString(puts),
+                        String.join(",", cluster.endpoints()))
+                .inheritIO()
+                .start();
+        try {
+            return clients.waitFor(TIMEOUT.toSeconds(), TimeUnit.SECONDS) && clients.exitValue() == 0;
+        } finally {
+            clients.destroyForcibly();
+        }
+    }
+
+    /** The folder of the build's classes, which is not on this JVM's class path. */
+    private static Path ownFolder() {
+        return Path.of(URI.create(NodeAotTraining.class
+                .getProtectionDomain()
+                .getCodeSource()
+                .getLocation()
+                .toString()));
+    }
+}

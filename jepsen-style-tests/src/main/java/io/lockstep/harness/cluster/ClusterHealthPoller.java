@@ -1,0 +1,173 @@
+package io.lockstep.harness.cluster;
+
+import io.lockstep.harness.process.Wait;
+import io.lockstep.harness.server.ServerKind;
+import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalDouble;
+import java.util.Set;
+import java.util.function.IntPredicate;
+import java.util.stream.IntStream;
+
+/** Asks the members for their status, and waits until they serve requests. Thread safe. */
+public final class ClusterHealthPoller implements AutoCloseable {
+    private static final long POLL_MILLIS = 50;
+
+    /** This timeout is long because the machine may be busy with other clusters. */
+    private static final Duration METRICS_TIMEOUT = Duration.ofSeconds(30);
+
+    private final List<ServerKind.Address> addresses;
+    private final List<NodeProbe> probes;
+    private final IntPredicate isAlive;
+
+    /** @param isAlive whether a node's process runs */
+    ClusterHealthPoller(List<ServerKind.Address> addresses, IntPredicate isAlive) {
+        this.addresses = List.copyOf(addresses);
+        this.probes = addresses.stream()
+                .map(address -> new NodeProbe(address.host(), address.clientPort()))
+                .toList();
+        this.isAlive = isAlive;
+    }
+
+    private IntStream nodes() {
+        return IntStream.rangeClosed(1, probes.size());
+    }
+
+    /** Returns a node's status, or empty if the node does not answer within a second. */
+    public Optional<NodeStatus> status(int node) {
+        return probes.get(node - 1).status();
+    }
+
+    /** Returns the node that claims to lead. If several do, returns the one with the highest term. */
+    public Optional<Integer> leader() {
+        Optional<Integer> leader = Optional.empty();
+        long highestTerm = -1;
+        for (int node = 1; node <= probes.size(); node++) {
+            Optional<NodeStatus> status = status(node).filter(NodeStatus::leads);
+            if (status.isPresent() && status.get().term() > highestTerm) {
+                highestTerm = status.get().term();
+                leader = Optional.of(node);
+            }
+        }
+        return leader;
+    }
+
+    /** The sum of a metric of one node over its labels, or empty if the node has no metric of this name. */
+    public OptionalDouble metric(int node, String name) throws IOException, InterruptedException {
+        HttpRequest request = HttpRequest.newBuilder(
+                        URI.create(addresses.get(node - 1).clientUrl() + "/metrics"))
+                .timeout(METRICS_TIMEOUT)
+                .build();
+        return HttpClient.newHttpClient()
+                .send(request, HttpResponse.BodyHandlers.ofString())
+                .body()
+                .lines()
+                .filter(line -> line.startsWith(name + " ") || line.startsWith(name + "{"))
+                .mapToDouble(line -> Double.parseDouble(line.substring(line.lastIndexOf(' ') + 1)))
+                .reduce(Double::sum);
+    }
+
+    /** Adds entries that change no key to the log, through this node. Stops at the first one that fails. */
+    public void padLog(int node, int entries) {
+        int added = 0;
+        while (added < entries && probes.get(node - 1).acknowledgesWrite()) {
+            added++;
+        }
+    }
+
+    /** Waits until every node knows a leader. Returns an empty string, or the nodes that don't. */
+    public String awaitReady(Duration timeout) {
+        return await(timeout, this::isReady, node -> false, "no leader or no answer");
+    }
+
+    /** Waits until every node acknowledges a write. Gives up early if a member reports the alarm CORRUPT. */
+    public String awaitWrites(Duration timeout) {
+        return await(timeout, this::acknowledgesWrite, this::isCorrupt, "no write acknowledged");
+    }
+
+    /** Waits until every node answers a linearizable read. A standby does so once it has caught up with its source. */
+    public String awaitReads(Duration timeout) {
+        return await(timeout, node -> probes.get(node - 1).answersRead(), this::isCorrupt, "no read answered");
+    }
+
+    /** Waits until some node acknowledges a write. Returns false if none does. */
+    public boolean awaitAnyWrite(Duration timeout) {
+        return !awaitWriters(1, timeout).isEmpty();
+    }
+
+    /** Waits until each node of some majority has acknowledged a write. Returns an empty string, or the problem. */
+    public String awaitWritesOfMajority(Duration timeout) {
+        int majority = probes.size() / 2 + 1;
+        Set<Integer> writers = awaitWriters(majority, timeout);
+        return writers.size() >= majority
+                ? ""
+                : "only nodes " + writers + " acknowledged a write within " + timeout.toSeconds() + " s";
+    }
+
+    /** Returns the nodes that acknowledged a write. Gives up early if no majority runs, or a member is corrupt. */
+    private Set<Integer> awaitWriters(int wanted, Duration timeout) {
+        long deadline = System.nanoTime() + timeout.toNanos();
+        Set<Integer> writers = new HashSet<>();
+        while (true) {
+            for (int node = 1; node <= probes.size() && writers.size() < wanted; node++) {
+                if (!writers.contains(node) && acknowledgesWrite(node)) {
+                    writers.add(node);
+                }
+            }
+            if (writers.size() >= wanted
+                    || System.nanoTime() - deadline > 0
+                    || nodes().filter(isAlive).count() <= probes.size() / 2
+                    || nodes().anyMatch(this::isCorrupt)) {
+                return writers;
+            }
+            Wait.millis(POLL_MILLIS);
+        }
+    }
+
+    private boolean isReady(int node) {
+        return status(node).filter(NodeStatus::knowsLeader).isPresent();
+    }
+
+    private boolean acknowledgesWrite(int node) {
+        return isReady(node) && probes.get(node - 1).acknowledgesWrite();
+    }
+
+    private boolean isCorrupt(int node) {
+        return status(node).filter(NodeStatus::corrupt).isPresent();
+    }
+
+    private String await(Duration timeout, IntPredicate ready, IntPredicate corrupt, String without) {
+        long deadline = System.nanoTime() + timeout.toNanos();
+        Set<Integer> missing = new HashSet<>(nodes().boxed().toList());
+        while (true) {
+            missing.removeIf(ready::test);
+            if (missing.isEmpty()) {
+                return "";
+            }
+            List<Integer> ended =
+                    missing.stream().filter(node -> !isAlive.test(node)).toList();
+            if (!ended.isEmpty()) {
+                return "exited unexpectedly: nodes " + ended;
+            }
+            if (missing.stream().anyMatch(corrupt::test)) {
+                return without + ", as members were found to differ: nodes " + missing;
+            }
+            if (System.nanoTime() - deadline > 0) {
+                return without + " after " + timeout.toSeconds() + " s: nodes " + missing;
+            }
+            Wait.millis(POLL_MILLIS);
+        }
+    }
+
+    @Override
+    public void close() {
+        probes.forEach(NodeProbe::close);
+    }
+}

@@ -1,0 +1,109 @@
+package io.lockstep.harness.cluster;
+
+import io.lockstep.harness.agent.ClassPathAgent;
+import io.lockstep.harness.agent.ReadPauseInjector;
+import io.lockstep.harness.disk.FsyncFaultInjector;
+import io.lockstep.harness.disk.LoopDeviceDisk;
+import io.lockstep.harness.disk.NodeDisk;
+import io.lockstep.harness.network.PacketFaultInjector;
+import io.lockstep.harness.process.ClusterFeature;
+import io.lockstep.harness.process.PreloadLibrary;
+import io.lockstep.harness.process.RequiredProgram;
+import io.lockstep.harness.process.RunResources;
+import io.lockstep.harness.process.UserNamespace;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/** The fault injectors of a cluster: one for each {@link ClusterFeature} that needs one. */
+public final class FaultInjectorSet {
+    private final Set<ClusterFeature> features;
+    private final RunResources run;
+    private @Nullable PacketFaultInjector links;
+    private @Nullable ClockFaultInjector clocks;
+    private @Nullable FsyncFaultInjector syncs;
+
+    FaultInjectorSet(Set<ClusterFeature> features, RunResources run) {
+        this.features = features;
+        this.run = run;
+    }
+
+    /** Installs the injectors. Call it after the hosts are up and before the first member starts. */
+    void install(int nodes) throws IOException {
+        if (features.contains(ClusterFeature.LINKS)) {
+            links = new PacketFaultInjector(run);
+            for (int node = 1; node <= nodes; node++) {
+                links.insert(node);
+            }
+        }
+        clocks = features.contains(ClusterFeature.CLOCKS) ? new ClockFaultInjector(run.path()) : null;
+        syncs = features.contains(ClusterFeature.SYNCS) ? new FsyncFaultInjector(run.path()) : null;
+    }
+
+    /** @throws IOException if these features need privileges that this process lacks */
+    static void require(Set<ClusterFeature> features) throws IOException {
+        if (features.contains(ClusterFeature.DISKS) && !UserNamespace.suffix().isEmpty()) {
+            throw new IOException("disk faults need root, to mount file systems");
+        }
+        if (features.contains(ClusterFeature.STANDBY) || features.contains(ClusterFeature.LINKS)) {
+            RequiredProgram.require(RequiredProgram.of(List.of())); // their absence may be the reason for relays
+        }
+        if (features.containsAll(Set.of(ClusterFeature.STANDBY, ClusterFeature.RELAYS))) {
+            throw new IOException("two sites need network namespaces, not relays: run as root, without --relays");
+        }
+        if (features.containsAll(Set.of(ClusterFeature.LINKS, ClusterFeature.RELAYS))) {
+            throw new IOException("packet faults need network namespaces, not relays: run as root, without --relays");
+        }
+    }
+
+    NodeDisk disk(String member) throws IOException {
+        NodeDisk disk = features.contains(ClusterFeature.DISKS)
+                ? new LoopDeviceDisk(run.path(), member)
+                : new NodeDisk.Folder(run.path().resolve(member));
+        disk.create();
+        return disk;
+    }
+
+    /** Returns the environment variables that a member needs for the cluster's features. */
+    Map<String, String> environment(String member) throws IOException {
+        Map<String, String> environment = new HashMap<>();
+        if (features.contains(ClusterFeature.STEP_STOPS)) {
+            environment.put(
+                    "JDK_JAVA_OPTIONS",
+                    ClassPathAgent.option(run.path()) + " -D" + ReadPauseInjector.PROPERTY + "="
+                            + ReadPauseController.fileOf(run.path(), member));
+        }
+        List<PreloadLibrary> libraries = new ArrayList<>();
+        if (clocks != null) {
+            libraries.add(clocks.library());
+        }
+        if (syncs != null) {
+            libraries.add(syncs.library());
+        }
+        environment.putAll(PreloadLibrary.environment(libraries, member));
+        return environment;
+    }
+
+    public PacketFaultInjector links() {
+        return installed(links, ClusterFeature.LINKS);
+    }
+
+    public ClockFaultInjector clocks() {
+        return installed(clocks, ClusterFeature.CLOCKS);
+    }
+
+    public FsyncFaultInjector syncs() {
+        return installed(syncs, ClusterFeature.SYNCS);
+    }
+
+    static <T> T installed(@Nullable T part, ClusterFeature needed) {
+        if (part == null) {
+            throw new IllegalStateException("this cluster was started without " + needed);
+        }
+        return part;
+    }
+}

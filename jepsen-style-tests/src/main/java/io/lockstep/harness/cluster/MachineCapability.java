@@ -1,0 +1,124 @@
+package io.lockstep.harness.cluster;
+
+import io.lockstep.harness.disk.LoopDeviceDisk;
+import io.lockstep.harness.network.NamespaceNetwork;
+import io.lockstep.harness.network.PacketFaultInjector;
+import io.lockstep.harness.network.PartitionableNetwork;
+import io.lockstep.harness.process.ClusterFeature;
+import io.lockstep.harness.process.PreloadLibrary;
+import io.lockstep.harness.process.RequiredProgram;
+import io.lockstep.harness.process.RunResources;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.EnumSet;
+import java.util.List;
+
+/**
+ * One thing that the fault tests need, and whether a trial on this machine showed that it works.
+ *
+ * @param detail what is missing, or what was seen
+ */
+public record MachineCapability(String name, boolean present, String detail) {
+    public static final String HOSTS = "hosts";
+    public static final String DISKS = "disks";
+    public static final String CLOCKS = "clocks";
+    public static final String LINKS = "bad links";
+
+    /** Tries out partitions, packet faults, disk faults and clock faults, which takes a few seconds. */
+    public static List<MachineCapability> probe() {
+        List<MachineCapability> found = new ArrayList<>();
+        for (RequiredProgram tool : RequiredProgram.of(EnumSet.complementOf(EnumSet.of(ClusterFeature.RELAYS)))) {
+            found.add(new MachineCapability(
+                    tool.program(), !tool.isMissing(), tool.isMissing() ? tool.advice() : "installed"));
+        }
+        RunResources run;
+        try {
+            run = RunResources.claim();
+        } catch (IOException | RuntimeException e) {
+            found.add(new MachineCapability(HOSTS, false, String.valueOf(e.getMessage())));
+            return found;
+        }
+        try {
+            found.add(attempt(HOSTS, () -> probeHosts(run)));
+            found.add(attempt(LINKS, () -> probeLinks(run)));
+            found.add(attempt(DISKS, () -> probeDisks(run)));
+            found.add(attempt(CLOCKS, () -> probeClocks(run)));
+        } finally {
+            try {
+                run.remove();
+            } catch (IOException | RuntimeException e) {
+                found.add(new MachineCapability("cleanup", false, String.valueOf(e.getMessage())));
+            }
+        }
+        return found;
+    }
+
+    private interface Probe {
+        /** Returns the problem, or an empty string if the trial worked. */
+        String run() throws IOException;
+    }
+
+    private static MachineCapability attempt(String name, Probe probe) {
+        try {
+            String problem = probe.run();
+            return new MachineCapability(name, problem.isEmpty(), problem.isEmpty() ? "tried, works" : problem);
+        } catch (IOException | RuntimeException e) {
+            return new MachineCapability(name, false, String.valueOf(e.getMessage()));
+        }
+    }
+
+    private static String probeHosts(RunResources run) throws IOException {
+        RequiredProgram.require(RequiredProgram.of(List.of()));
+        NamespaceNetwork network = new NamespaceNetwork(run, 2);
+        network.up();
+        List<PartitionableNetwork.Link> links =
+                List.of(new PartitionableNetwork.Link(1, 2), new PartitionableNetwork.Link(2, 1));
+        network.cut(links);
+        List<PartitionableNetwork.Link> open = network.notCut(links);
+        network.cut(List.of());
+        return open.isEmpty() ? "" : "packets pass a cut: " + open;
+    }
+
+    /** Tries a packet delay. It uses the hosts that {@link #probeHosts} has created. */
+    private static String probeLinks(RunResources run) throws IOException {
+        RequiredProgram.require(RequiredProgram.of(List.of(ClusterFeature.LINKS)));
+        PacketFaultInjector links = new PacketFaultInjector(run);
+        links.insert(1);
+        return links.inject(1, PacketFaultInjector.PacketFault.DELAY);
+    }
+
+    /** Tries to shift the wall clock of a process that keeps reading it. */
+    private static String probeClocks(RunResources run) throws IOException {
+        RequiredProgram.require(RequiredProgram.of(List.of(ClusterFeature.RELAYS, ClusterFeature.CLOCKS)));
+        ClockFaultInjector clocks = new ClockFaultInjector(run.path());
+        ProcessBuilder looks = new ProcessBuilder("sh", "-c", "while date; do sleep 0.05; done")
+                .redirectOutput(ProcessBuilder.Redirect.DISCARD);
+        looks.environment().putAll(PreloadLibrary.environment(List.of(clocks.library()), HOSTS));
+        Process process = looks.start();
+        try {
+            return clocks.setWall(HOSTS, Duration.ofHours(1));
+        } finally {
+            process.destroyForcibly();
+        }
+    }
+
+    private static String probeDisks(RunResources run) throws IOException {
+        RequiredProgram.require(RequiredProgram.of(List.of(ClusterFeature.RELAYS, ClusterFeature.DISKS)));
+        LoopDeviceDisk disk = new LoopDeviceDisk(run.path(), "probe");
+        disk.create();
+        Path data = Files.createDirectories(disk.dataFolder());
+        disk.beforeCut();
+        disk.cutPower();
+        String problems = disk.restorePower() + disk.fill();
+        disk.freeSpace();
+        problems += disk.freeze();
+        disk.thaw();
+        problems += disk.makeReadOnly();
+        disk.repair();
+        Files.deleteIfExists(data);
+        return problems;
+    }
+}

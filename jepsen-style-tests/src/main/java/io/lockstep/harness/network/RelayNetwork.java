@@ -1,0 +1,153 @@
+package io.lockstep.harness.network;
+
+import io.lockstep.harness.process.RunResources;
+import io.lockstep.harness.process.Wait;
+import io.lockstep.harness.server.ServerKind;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.IntFunction;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/**
+ * A substitute for network namespaces. Each member has its own address on the loopback, and reaches its peers through
+ * relays, which hold back the bytes of a direction that is cut. To members this looks like a link that loses all
+ * packets, except that connections stay open and the held bytes arrive later.
+ */
+public final class RelayNetwork implements PartitionableNetwork {
+    /** How long to watch a cut link for traffic. Members send heartbeats more often than this. */
+    private static final long LISTEN_MILLIS = 300;
+
+    private final RunResources run;
+    private final int nodes;
+    private final IntFunction<List<Long>> processes;
+    private final List<TcpRelay> relays = new ArrayList<>();
+    // The lock of this object guards the fields below: the thread that injects faults writes them, and the relays'
+    // threads read them.
+    private Set<Link> cut = Set.of();
+    private final Map<Link, Long> passed = new HashMap<>();
+
+    /** @param processes returns a node's process ids, by which the relay finds out which node opened a connection */
+    public RelayNetwork(RunResources run, int nodes, IntFunction<List<Long>> processes) {
+        this.run = run;
+        this.nodes = nodes;
+        this.processes = processes;
+    }
+
+    @Override
+    public void up() throws IOException {
+        for (int node = 1; node <= nodes; node++) {
+            int to = node;
+            relays.add(new TcpRelay(
+                    new InetSocketAddress(peerHost(node), ServerKind.Address.PEER_PORT),
+                    new InetSocketAddress(run.loopback(node), ServerKind.Address.PEER_PORT),
+                    accepted -> openedBy(accepted).map(from -> gates(from, to))));
+        }
+    }
+
+    private String peerHost(int node) {
+        return run.loopback(100 + node);
+    }
+
+    private TcpRelay.Gates gates(int from, int to) {
+        return new TcpRelay.Gates(bytes -> awaitPassage(new Link(from, to)), bytes -> awaitPassage(new Link(to, from)));
+    }
+
+    private synchronized void awaitPassage(Link link) throws InterruptedException {
+        while (cut.contains(link)) {
+            wait();
+        }
+        passed.merge(link, 1L, Long::sum);
+    }
+
+    /** Returns the node whose process holds the other end of this connection. */
+    private Optional<Integer> openedBy(Socket accepted) throws IOException {
+        String port = String.format(Locale.ROOT, ":%04X", accepted.getPort());
+        byte[] address = accepted.getLocalAddress().getAddress();
+        String relay = String.format(
+                Locale.ROOT,
+                "%02X%02X%02X%02X:%04X",
+                address[3],
+                address[2],
+                address[1],
+                address[0],
+                accepted.getLocalPort());
+        List<String> sockets = new ArrayList<>();
+        for (String table : List.of("/proc/net/tcp", "/proc/net/tcp6")) {
+            Files.readAllLines(Path.of(table)).stream()
+                    .map(line -> line.strip().split("\\s+"))
+                    .filter(fields -> fields[1].endsWith(port) && fields[2].endsWith(relay))
+                    .forEach(fields -> sockets.add("socket:[" + fields[9] + "]"));
+        }
+        return IntStream.rangeClosed(1, nodes)
+                .filter(node -> processes.apply(node).stream().anyMatch(process -> holds(process, sockets)))
+                .boxed()
+                .findFirst();
+    }
+
+    private static boolean holds(long process, List<String> sockets) {
+        try (Stream<Path> open = Files.list(Path.of("/proc/" + process + "/fd"))) {
+            return open.anyMatch(file -> {
+                try {
+                    return sockets.contains(Files.readSymbolicLink(file).toString());
+                } catch (IOException e) {
+                    return false; // the descriptor was closed meanwhile
+                }
+            });
+        } catch (IOException e) {
+            return false; // the process has ended meanwhile
+        }
+    }
+
+    @Override
+    public ServerKind.Address address(int node) {
+        return new ServerKind.Address("n" + node, run.loopback(node), peerHost(node));
+    }
+
+    @Override
+    public List<String> commandPrefix(int node) {
+        return List.of();
+    }
+
+    @Override
+    public synchronized void cut(Collection<Link> links) {
+        cut = Set.copyOf(links);
+        notifyAll();
+    }
+
+    private synchronized long passedOn(Link link) {
+        return passed.getOrDefault(link, 0L);
+    }
+
+    @Override
+    public List<Link> notCut(Collection<Link> links) {
+        Map<Link, Long> before = new HashMap<>();
+        links.forEach(link -> before.put(link, passedOn(link)));
+        Wait.millis(LISTEN_MILLIS);
+        return links.stream()
+                .filter(link -> passedOn(link) > before.getOrDefault(link, 0L))
+                .toList();
+    }
+
+    @Override
+    public synchronized boolean isFullyConnected() {
+        return cut.isEmpty();
+    }
+
+    @Override
+    public void close() {
+        cut(List.of());
+        relays.forEach(TcpRelay::close);
+    }
+}

@@ -1,0 +1,138 @@
+package io.lockstep.jepsen.client;
+
+import com.google.protobuf.ByteString;
+import io.grpc.Status;
+import io.lockstep.api.CompactionRequest;
+import io.lockstep.api.CompactionResponse;
+import io.lockstep.api.DeleteRangeRequest;
+import io.lockstep.api.DeleteRangeResponse;
+import io.lockstep.api.PutRequest;
+import io.lockstep.api.PutResponse;
+import io.lockstep.api.RangeRequest;
+import io.lockstep.api.RangeResponse;
+import io.lockstep.api.TxnRequest;
+import io.lockstep.api.TxnResponse;
+import io.lockstep.client.ClientException;
+import io.lockstep.client.KvClient;
+import io.lockstep.client.Session;
+import io.lockstep.client.UnknownOutcome;
+import io.lockstep.jepsen.history.Action;
+import io.lockstep.jepsen.history.Answer;
+import io.lockstep.jepsen.history.Outcome;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+
+/** Lockstep's Java client, connected to one node. In a session, the callers of all nodes share one token. */
+public final class KvClientAdapter implements ClientAdapter {
+    private final KvClient client;
+    private final Performer performer;
+
+    private interface Performer {
+        Answer perform(Action action);
+    }
+
+    /** Creates a caller without a session. */
+    KvClientAdapter(String host, int port) {
+        this.client = connect(host, port);
+        ActionTranslator.Api api = new Requests(client);
+        this.performer = action -> ActionTranslator.perform(api, action);
+    }
+
+    /** @param keepsToken false to test the checkers: the caller then sends stale reads without the token */
+    public KvClientAdapter(String host, int port, SessionToken token, boolean keepsToken) {
+        this.client = connect(host, port);
+        InSession session = new InSession(client, client.session(), token, keepsToken);
+        this.performer = action -> action instanceof Action.Write write ? session.write(write) : session.read(action);
+    }
+
+    private static KvClient connect(String host, int port) {
+        return KvClient.builder()
+                .endpoints(host + ":" + port)
+                .timeout(Duration.ofMillis(NodeClient.DEFAULT_DEADLINE_MILLIS))
+                .nativeTransport(false)
+                .build();
+    }
+
+    @Override
+    public Answer perform(Action action, long deadlineMillis) throws CallException {
+        try {
+            return performer.perform(action);
+        } catch (CompletionException e) {
+            if (e.getCause() instanceof ClientException failure) {
+                Status status = Status.fromCode(failure.code())
+                        .withDescription(failure.getMessage())
+                        .withCause(failure.getCause());
+                throw new CallException(failure instanceof UnknownOutcome ? Outcome.UNKNOWN : Outcome.FAIL, status);
+            }
+            throw e;
+        }
+    }
+
+    private record Requests(KvClient client) implements ActionTranslator.Api {
+        @Override
+        public RangeResponse range(RangeRequest request) {
+            return client.raw().range(request).join();
+        }
+
+        @Override
+        public PutResponse put(PutRequest request) {
+            return client.raw().put(request).join();
+        }
+
+        @Override
+        public DeleteRangeResponse delete(DeleteRangeRequest request) {
+            return client.raw().delete(request).join();
+        }
+
+        @Override
+        public TxnResponse txn(TxnRequest request) {
+            return client.raw().txn(request).join();
+        }
+
+        @Override
+        public CompactionResponse compact(CompactionRequest request) {
+            return client.maintenance()
+                    .compact(request.getRevision(), request.getPhysical())
+                    .join();
+        }
+    }
+
+    private record InSession(KvClient client, Session session, SessionToken token, boolean keepsToken) {
+        Answer write(Action.Write write) {
+            ByteString key = ByteString.copyFromUtf8(write.key());
+            ByteString value = ByteString.copyFromUtf8(write.value());
+            PutResponse done = session.put(key, value).join();
+            token.note(done.getHeader().getClusterId(), done.getHeader().getRevision());
+            return new Answer(done.getHeader().getRevision(), true, List.of());
+        }
+
+        Answer read(Action read) {
+            ByteString key = ByteString.copyFromUtf8(read.key());
+            RangeResponse found = ask(key).join();
+            token.note(found.getHeader().getClusterId(), found.getHeader().getRevision());
+            return ActionTranslator.answer(found);
+        }
+
+        private CompletableFuture<RangeResponse> ask(ByteString key) {
+            if (!keepsToken) {
+                return client.raw()
+                        .range(RangeRequest.newBuilder()
+                                .setKey(key)
+                                .setSerializable(true)
+                                .build());
+            }
+            Session.Token seen = token.toKvClient();
+            if (seen.revision() > 0) {
+                session.follow(seen);
+            }
+            return session.get(key);
+        }
+    }
+
+    @Override
+    public void close() {
+        client.close();
+    }
+}

@@ -1,0 +1,51 @@
+package io.lockstep.jepsen.nemesis;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.SplittableRandom;
+
+/**
+ * A schedule of faults, derived only from a seed. The plan controls neither who leads at each step nor how threads
+ * interleave, so the same plan gives similar runs, not equal ones.
+ */
+public record FaultSchedule(List<Step> steps) {
+    private static final int QUIET_BEFORE_MILLIS = 1_500;
+    private static final int MIN_LASTING_MILLIS = 3_000;
+    private static final int MAX_LASTING_MILLIS = 5_000;
+    private static final int MIN_QUIET_MILLIS = 1_500;
+    private static final int MAX_QUIET_MILLIS = 3_500;
+
+    public FaultSchedule {
+        steps = List.copyOf(steps);
+    }
+
+    /**
+     * One planned fault.
+     *
+     * @param atMillis the time since the start of the run; the fault comes later if the cluster is slow to recover
+     * @param pick a random number for the fault's choices, such as which node to hit
+     */
+    public record Step(FaultKind kind, long atMillis, long lastingMillis, int pick) {}
+
+    /** Plans each kind once, in random order, before any kind repeats. The last fault ends within {@code time}. */
+    public static FaultSchedule of(long seed, List<FaultKind> kinds, Duration time) {
+        SplittableRandom random = new SplittableRandom(seed);
+        List<Step> steps = new ArrayList<>();
+        List<FaultKind> left = new ArrayList<>();
+        long at = QUIET_BEFORE_MILLIS;
+        while (!kinds.isEmpty()) {
+            if (left.isEmpty()) {
+                left.addAll(kinds);
+            }
+            FaultKind kind = left.remove(random.nextInt(left.size()));
+            long lasting = random.nextInt(MIN_LASTING_MILLIS, MAX_LASTING_MILLIS);
+            if (at + lasting + MIN_QUIET_MILLIS > time.toMillis()) {
+                break;
+            }
+            steps.add(new Step(kind, at, lasting, random.nextInt(Integer.MAX_VALUE)));
+            at += lasting + kind.repairMillis() + random.nextInt(MIN_QUIET_MILLIS, MAX_QUIET_MILLIS);
+        }
+        return new FaultSchedule(steps);
+    }
+}

@@ -1,0 +1,103 @@
+package io.lockstep.jepsen.run;
+
+import io.lockstep.harness.cluster.Cluster;
+import io.lockstep.jepsen.client.Parallel;
+import io.lockstep.jepsen.nemesis.FaultKind;
+import io.lockstep.jepsen.nemesis.Nemesis;
+import io.lockstep.jepsen.participant.LeaseParticipant;
+import io.lockstep.jepsen.participant.LockParticipant;
+import io.lockstep.jepsen.participant.Participant;
+import io.lockstep.jepsen.participant.ParticipantHistory;
+import io.lockstep.jepsen.participant.RecipeParticipant;
+import io.lockstep.jepsen.participant.WatchParticipant;
+import io.lockstep.jepsen.recipe.numbered.NumberedWriteRunner;
+import io.lockstep.jepsen.workload.BackgroundWorkload;
+import io.lockstep.jepsen.workload.MixWorkload;
+import io.lockstep.jepsen.workload.StandbyWorkload;
+import io.lockstep.jepsen.workload.WatchWorkload;
+import io.lockstep.jepsen.workload.WorkloadCatalog;
+import java.net.InetSocketAddress;
+import java.util.List;
+
+/** The participants that a workload runs alongside its client threads: watches, leases, locks or recipes. */
+record ParticipantGroup(List<Participant> all) implements AutoCloseable {
+    static ParticipantGroup of(TestOptions options, Cluster cluster) {
+        List<String> hosts =
+                cluster.nodesOfAllSites().stream().map(cluster::host).toList();
+        long seed = options.seed();
+        boolean losesWrites = options.faults().stream().anyMatch(FaultKind::losesWrites);
+        return new ParticipantGroup(
+                switch (options.workload()) {
+                    case StandbyWorkload.NAME ->
+                        losesWrites
+                                ? List.of()
+                                : List.of(
+                                        watchers(hosts, StandbyWorkload.SOME_KEY, cluster, seed),
+                                        leases(hosts, seed),
+                                        numbered(hosts, options));
+                    case WatchWorkload.NAME -> List.of(watchers(hosts, WatchWorkload.SOME_KEY, cluster, seed));
+                    case BackgroundWorkload.LEASE -> List.of(leases(hosts, seed));
+                    case BackgroundWorkload.LOCK -> List.of(locks(hosts, seed));
+                    case BackgroundWorkload.RECIPES -> List.of(recipes(hosts, seed));
+                    case BackgroundWorkload.MANAGED -> List.of(managed(hosts, seed));
+                    case BackgroundWorkload.ONCE -> List.of(numbered(hosts, options));
+                    case MixWorkload.NAME ->
+                        List.of(
+                                watchers(hosts, MixWorkload.SOME_KEY, cluster, seed),
+                                leases(hosts, seed),
+                                locks(hosts, seed));
+                    default -> List.of();
+                });
+    }
+
+    private static Participant watchers(List<String> hosts, String someKey, Cluster cluster, long seed) {
+        String prefix = someKey.substring(0, someKey.indexOf('/') + 1);
+        return new WatchParticipant(hosts, Cluster.CLIENT_PORT, prefix, someKey, cluster::compactedTo, seed);
+    }
+
+    private static Participant leases(List<String> hosts, long seed) {
+        return new LeaseParticipant(hosts, Cluster.CLIENT_PORT, BackgroundWorkload.OTHERS_PREFIX + "lease/", seed);
+    }
+
+    private static Participant locks(List<String> hosts, long seed) {
+        return new LockParticipant(hosts, Cluster.CLIENT_PORT, BackgroundWorkload.OTHERS_PREFIX, seed);
+    }
+
+    private static Participant recipes(List<String> hosts, long seed) {
+        return RecipeParticipant.withOwnLeases(hosts, Cluster.CLIENT_PORT, BackgroundWorkload.OTHERS_PREFIX, seed);
+    }
+
+    private static Participant numbered(List<String> hosts, TestOptions options) {
+        var members = hosts.stream()
+                .map(host -> new InetSocketAddress(host, Cluster.CLIENT_PORT))
+                .toList();
+        boolean newTimelines = WorkloadCatalog.hasSites(options.workload())
+                || options.faults().stream().anyMatch(fault -> fault.group() == FaultKind.Group.OPERATOR);
+        return RecipeParticipant.numbered(
+                new NumberedWriteRunner(members, BackgroundWorkload.OTHERS_PREFIX, options.seed()), newTimelines);
+    }
+
+    private static Participant managed(List<String> hosts, long seed) {
+        return RecipeParticipant.managed(hosts, Cluster.CLIENT_PORT, BackgroundWorkload.OTHERS_PREFIX, seed);
+    }
+
+    /** Makes the participants stop changing the store. Call it after all faults are undone. */
+    void settle() {
+        Parallel.each(all, participant -> participant.settle(Nemesis.RECOVERY));
+    }
+
+    /** Waits until the participants have finished, and returns their records. */
+    List<ParticipantHistory> histories(long lastRevision) {
+        return all.stream()
+                .map(participant -> {
+                    participant.awaitEnd(lastRevision, Nemesis.RECOVERY);
+                    return participant.history();
+                })
+                .toList();
+    }
+
+    @Override
+    public void close() {
+        all.forEach(Participant::close);
+    }
+}

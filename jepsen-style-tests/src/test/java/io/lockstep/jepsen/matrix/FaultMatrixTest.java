@@ -1,0 +1,143 @@
+package io.lockstep.jepsen.matrix;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.lockstep.jepsen.check.CheckResult;
+import io.lockstep.jepsen.check.Verdict;
+import io.lockstep.jepsen.nemesis.FaultKind;
+import io.lockstep.jepsen.nemesis.FaultKind.Group;
+import io.lockstep.jepsen.nemesis.FaultSchedule;
+import io.lockstep.jepsen.workload.WorkloadCatalog;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+
+final class FaultMatrixTest {
+    private static final Set<Group> ALL = EnumSet.allOf(Group.class);
+
+    @Test
+    void soak_firstHalfHour_hasEveryWorkloadAndEveryGroup() {
+        // Starting the nodes, recovering and checking take about 15 s a test. Allow for a machine that needs 30.
+        List<CellResult> results = new ArrayList<>();
+        long secondsLeft = Duration.ofMinutes(30).toSeconds();
+        for (MatrixCell cell = FaultMatrix.nextAfter(results, ALL);
+                cell.seconds() + 30 <= secondsLeft;
+                cell = FaultMatrix.nextAfter(results, ALL)) {
+            secondsLeft -= cell.seconds() + 30;
+            results.add(valid(cell));
+        }
+
+        List<CellResult> first = results.subList(0, ALL.size());
+        assertThat(first).extracting(CellResult::workload).containsAll(WorkloadCatalog.NAMES);
+        assertThat(first)
+                .extracting(CellResult::nemesis)
+                .containsAll(ALL.stream().map(Group::label).toList());
+    }
+
+    @Test
+    void groups_someChosen_haveTheSameTestsAsInTheWholeMatrix() {
+        List<MatrixCell> expected = FaultMatrix.everything(0).stream()
+                .filter(cell -> Set.of("disk", "promotion").contains(cell.faults()))
+                .toList();
+
+        assertThat(FaultMatrix.of(Set.of(Group.DISK, Group.PROMOTION), 0))
+                .containsExactlyInAnyOrderElementsOf(expected);
+    }
+
+    @Test
+    void after_chosenGroupIsComplete_isItsNextRound() {
+        Set<Group> promotion = Set.of(Group.PROMOTION);
+        MatrixCell only = FaultMatrix.nextAfter(List.of(), promotion);
+
+        assertThat(only.faults()).isEqualTo("promotion");
+        assertThat(FaultMatrix.nextAfter(List.of(valid(only)), promotion))
+                .isEqualTo(FaultMatrix.of(promotion, 1).get(0));
+    }
+
+    @Test
+    void after_resultsInAnotherOrder_runsEachOtherPairOnce() {
+        List<CellResult> results = new ArrayList<>(List.of(
+                valid(MatrixCell.of("sites", "operator-sites", 160, 11_323)),
+                valid(MatrixCell.of("set", "ring", 20, 10_101)),
+                valid(MatrixCell.of("register", "partition", 20, 10_000))));
+        List<MatrixCell> round = FaultMatrix.everything(0);
+        while (results.size() < round.size()) {
+            results.add(valid(FaultMatrix.nextAfter(results, ALL)));
+        }
+
+        assertThat(results)
+                .containsExactlyInAnyOrderElementsOf(
+                        round.stream().map(FaultMatrixTest::valid).toList());
+    }
+
+    @Test
+    void smoke_timeAndSeedOfEachCell_haveRoomForEveryFaultThatItNames() {
+        FaultMatrix.SMOKE.forEach(FaultMatrixTest::assertPlansEveryFault);
+    }
+
+    @Test
+    void soak_cellsOfOperatorsActions_haveTimeForEachOfThem() {
+        assertThat(FaultMatrix.everything(0))
+                .filteredOn(cell -> cell.faults().startsWith("operator"))
+                .isNotEmpty()
+                .allSatisfy(FaultMatrixTest::assertPlansEveryFault);
+    }
+
+    private static void assertPlansEveryFault(MatrixCell cell) {
+        List<FaultKind> named = FaultKind.parse(cell.faults());
+        assertThat(FaultSchedule.of(cell.seed(), named, Duration.ofSeconds(cell.seconds()))
+                        .steps())
+                .as(cell.toString())
+                .extracting(FaultSchedule.Step::kind)
+                .containsAll(named);
+    }
+
+    @Test
+    void totals_ofAllButOnePair_nameIt() {
+        List<CellResult> results =
+                FaultMatrix.everything(2).stream().map(FaultMatrixTest::valid).toList();
+        assertThat(ResultSummary.of(results))
+                .contains("Every workload was run under every group of faults.")
+                .contains("| register | 21 | 30000 to 30022 | 210 | 21 | 21 | 0 | 0 |");
+        assertThat(ResultSummary.of(results.subList(1, results.size())))
+                .endsWith("Workloads that have not run yet, by group of faults:\n- partition: register\n");
+    }
+
+    private static CellResult valid(MatrixCell cell) {
+        return new CellResult(cell.workload(), cell.faults(), cell.seed(), Verdict.VALID, 10, 1, "", "", null, null);
+    }
+
+    @Test
+    void after_allButOneOfARound_isThatOneAndThenTheNextRound() {
+        List<MatrixCell> round = FaultMatrix.everything(0);
+        List<CellResult> results =
+                new ArrayList<>(round.stream().map(FaultMatrixTest::valid).toList());
+        results.remove(7);
+        assertThat(FaultMatrix.nextAfter(results, ALL)).isEqualTo(round.get(7));
+        results.add(valid(round.get(7)));
+        assertThat(FaultMatrix.nextAfter(results, ALL))
+                .isEqualTo(FaultMatrix.everything(1).get(0));
+    }
+
+    @Test
+    void cell_thatIsAControl_isMetOnlyByThoseWhoAreToObject() {
+        MatrixCell plain = MatrixCell.of("register", "kill-one", 9, 1);
+        MatrixCell control = plain.withStaleAsLinearizable();
+
+        assertThat(plain.isMetBy(List.of(says("certificate", Verdict.VALID)))).isTrue();
+        assertThat(plain.isMetBy(List.of(says("certificate", Verdict.UNKNOWN)))).isFalse();
+        assertThat(control.isMetBy(List.of(says("certificate", Verdict.VALID)))).isFalse();
+        assertThat(control.isMetBy(List.of(says("certificate", Verdict.INVALID))))
+                .isTrue();
+        assertThat(control.isMetBy(List.of(says("liveness", Verdict.INVALID)))).isFalse();
+        assertThat(control.isMetBy(List.of(says("certificate", Verdict.INVALID), says("convergence", Verdict.INVALID))))
+                .isFalse();
+    }
+
+    private static CheckResult says(String checker, Verdict verdict) {
+        return new CheckResult(checker, verdict, "", List.of());
+    }
+}

@@ -1,0 +1,51 @@
+package io.lockstep.jepsen.nemesis;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.HashSet;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+final class FaultScheduleTest {
+    private static final List<FaultKind> ALL = Arrays.asList(FaultKind.values());
+
+    @Test
+    void plan_sameSeed_isTheSame() {
+        assertThat(FaultSchedule.of(7, ALL, Duration.ofMinutes(5)))
+                .isEqualTo(FaultSchedule.of(7, ALL, Duration.ofMinutes(5)));
+        assertThat(FaultSchedule.of(7, ALL, Duration.ofMinutes(5)))
+                .isNotEqualTo(FaultSchedule.of(8, ALL, Duration.ofMinutes(5)));
+    }
+
+    @Test
+    void plan_longEnough_hasEveryKindAndEndsInTime() {
+        for (long seed = 0; seed < 100; seed++) {
+            Duration time = Duration.ofMinutes(15);
+            List<FaultSchedule.Step> steps = FaultSchedule.of(seed, ALL, time).steps();
+            assertThat(new HashSet<>(
+                            steps.stream().map(FaultSchedule.Step::kind).toList()))
+                    .hasSize(ALL.size());
+            FaultSchedule.Step last = steps.get(steps.size() - 1);
+            assertThat(last.atMillis() + last.lastingMillis()).isLessThan(time.toMillis());
+            for (int i = 1; i < steps.size(); i++) {
+                FaultSchedule.Step before = steps.get(i - 1);
+                assertThat(steps.get(i).atMillis()).isGreaterThan(before.atMillis() + before.lastingMillis());
+            }
+        }
+    }
+
+    @Test
+    void faults_byGroupAndName_areParsed() {
+        assertThat(FaultKind.parse("none")).isEmpty();
+        assertThat(FaultKind.parse("cluster-forced")).containsExactly(FaultKind.CLUSTER_RESTORED);
+        assertThat(FaultKind.parse("power, kill-leader,power-one"))
+                .containsExactly(
+                        FaultKind.POWER_ONE, FaultKind.POWER_MINORITY, FaultKind.POWER_ALL, FaultKind.KILL_LEADER);
+        assertThatThrownBy(() -> FaultKind.parse("flood"))
+                .isInstanceOf(IllegalArgumentException.class)
+                .hasMessageContaining("no fault flood: choose from none, all, or these groups");
+    }
+}

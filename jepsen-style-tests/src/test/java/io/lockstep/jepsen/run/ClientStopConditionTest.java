@@ -1,0 +1,81 @@
+package io.lockstep.jepsen.run;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.lockstep.jepsen.history.Action;
+import io.lockstep.jepsen.history.Answer;
+import io.lockstep.jepsen.history.HistoryRecorder;
+import io.lockstep.jepsen.history.Operation;
+import io.lockstep.jepsen.history.Outcome;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+final class ClientStopConditionTest {
+    private static final long PLANNED_END = 1_000;
+    private static final long OVERTIME = ClientStopCondition.MAX_OVERTIME.toNanos();
+    private static final Action WRITE = new Action.Write("k", "v");
+    private static final Action DELETE = new Action.Delete("k");
+
+    private final HistoryRecorder recorder = new HistoryRecorder();
+    private final ClientStopCondition time = new ClientStopCondition(recorder, () -> false, PLANNED_END);
+
+    @Test
+    void clients_whoseActionsAllSucceeded_stopAtThePlannedTime() {
+        fail(WRITE);
+        succeed(WRITE);
+        time.faultsEnded(500);
+
+        assertThat(time.continuesAt(PLANNED_END - 1)).isTrue();
+        assertThat(time.continuesAt(PLANNED_END)).isFalse();
+    }
+
+    @Test
+    void clients_underALateFault_workUntilItEnds() {
+        succeed(WRITE);
+        long late = PLANNED_END + 2 * OVERTIME;
+
+        assertThat(time.continuesAt(late)).isTrue();
+        time.faultsEnded(late);
+        assertThat(time.continuesAt(late)).isFalse();
+    }
+
+    @Test
+    void clients_withAnActionThatOnlyFailed_workUntilItSucceeds() {
+        succeed(WRITE);
+        fail(DELETE);
+        time.faultsEnded(500);
+
+        assertThat(time.continuesAt(PLANNED_END + OVERTIME - 1)).isTrue();
+        succeed(DELETE);
+        assertThat(time.continuesAt(PLANNED_END + OVERTIME - 1)).isFalse();
+    }
+
+    @Test
+    void overtime_afterALateFault_beginsAtItsEndAndIsBounded() {
+        fail(DELETE);
+        long late = PLANNED_END + 2 * OVERTIME;
+        time.faultsEnded(late);
+
+        assertThat(time.continuesAt(late + OVERTIME - 1)).isTrue();
+        assertThat(time.continuesAt(late + OVERTIME)).isFalse();
+    }
+
+    private void succeed(Action action) {
+        Answer answer = new Answer(2, true, List.of());
+        recorder.add(new Operation(recorder.nextIndex(), 0, 1, action, 10, 20, Outcome.OK, answer, null));
+    }
+
+    private void fail(Action action) {
+        recorder.add(new Operation(recorder.nextIndex(), 0, 1, action, 10, 20, Outcome.FAIL, null, "refused"));
+    }
+
+    @Test
+    void clients_whileTheWorkloadNeedsMore_workOvertime() {
+        ClientStopCondition wanting = new ClientStopCondition(new HistoryRecorder(), () -> true, 0);
+        wanting.faultsEnded(0);
+
+        assertThat(wanting.continuesAt(1)).isTrue();
+        assertThat(wanting.continuesAt(ClientStopCondition.MAX_OVERTIME.toNanos()))
+                .isFalse();
+    }
+}

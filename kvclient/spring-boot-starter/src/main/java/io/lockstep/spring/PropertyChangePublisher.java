@@ -1,0 +1,76 @@
+package io.lockstep.spring;
+
+import io.lockstep.client.KeyValue;
+import io.lockstep.client.Replica;
+import io.lockstep.client.WatchEvent;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import org.springframework.context.ApplicationContext;
+import org.springframework.context.ApplicationListener;
+import org.springframework.context.event.ApplicationContextEvent;
+import org.springframework.context.event.ContextClosedEvent;
+import org.springframework.context.event.ContextRefreshedEvent;
+
+/**
+ * Publishes a {@link PropertiesChangedEvent} whenever the replica differs from the last published state. It starts once
+ * the application's listeners exist, and first reports the changes made while the beans were being created.
+ */
+final class PropertyChangePublisher implements ApplicationListener<ApplicationContextEvent> {
+    private final Replica replica;
+    private final ApplicationContext application;
+
+    /** Guarded by this: the thread that starts the application and the replica's thread both publish. */
+    private Map<String, String> known;
+
+    PropertyChangePublisher(Replica replica, ApplicationContext application) {
+        this.replica = replica;
+        this.application = application;
+        this.known = values(replica);
+    }
+
+    @Override
+    public void onApplicationEvent(ApplicationContextEvent event) {
+        if (!event.getApplicationContext().equals(application)) {
+            return; // the event is from a child context, such as that of the management port
+        }
+        if (event instanceof ContextRefreshedEvent) {
+            var unused = replica.onChange(this::changed);
+            publish();
+        } else if (event instanceof ContextClosedEvent) {
+            replica.close();
+        }
+    }
+
+    /**
+     * Publishes an event, unless this change has been published already. The event for the first change of a
+     * transaction covers the whole transaction, so its other changes need no comparison of all keys.
+     */
+    private synchronized void changed(WatchEvent change) {
+        if (!Objects.equals(known.get(change.key()), change.deleted() ? null : change.value())) {
+            publish();
+        }
+    }
+
+    private synchronized void publish() {
+        Map<String, String> before = known;
+        Map<String, String> now = values(replica);
+        known = now;
+        Set<String> names = new HashSet<>(before.keySet());
+        names.addAll(now.keySet());
+        names.removeIf(name -> Objects.equals(before.get(name), now.get(name)));
+        if (!names.isEmpty()) {
+            application.publishEvent(new PropertiesChangedEvent(names));
+        }
+    }
+
+    private static Map<String, String> values(Replica replica) {
+        Map<String, String> values = new HashMap<>();
+        for (KeyValue each : replica.list()) {
+            values.put(each.key(), each.value());
+        }
+        return values;
+    }
+}

@@ -1,0 +1,179 @@
+package io.lockstep.client.internal.call;
+
+import io.grpc.CallOptions;
+import io.grpc.ClientCall;
+import io.grpc.Metadata;
+import io.grpc.Status;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ScheduledFuture;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One attempt of a call at one endpoint: logs in if there is no token yet, sends the request, and notifies the call of
+ * how it ended. It ends on the event loop, or on the thread that starts it if a channel or an interceptor throws.
+ */
+public final class CallAttempt<Q, A> extends ClientCall.Listener<A> {
+    /**
+     * The header that makes a member without a leader refuse a request at once, or end a stream when it loses its
+     * leader, as in etcd.
+     */
+    public static final Metadata.Key<String> HAS_LEADER =
+            Metadata.Key.of("hasleader", Metadata.ASCII_STRING_MARSHALLER);
+
+    /**
+     * Lifts any limit on the size of a response that a user's channel may have. Otherwise an oversized response would
+     * make a successful write look failed.
+     */
+    private static final CallOptions OPTIONS = CallOptions.DEFAULT.withMaxInboundMessageSize(Integer.MAX_VALUE);
+
+    /** The call or batch that makes an attempt. It is notified exactly once of the attempt's end. */
+    interface Owner<Q, A> {
+        RetryingCall.Spec<Q, A> spec();
+
+        EndpointBalancer balancer();
+
+        /** Returns the listener's headers, which each attempt sends. */
+        Metadata headers();
+
+        /** Returns how long the attempt may take from now. */
+        long attemptNanos();
+
+        /** See {@link RetryPlan#requiresLeader}. */
+        boolean requiresLeader();
+
+        boolean isDone();
+
+        /** Cancels the attempt if the call was cancelled, or the client closed, while it was being sent. */
+        void cancelIfUnwanted();
+
+        void answered(EndpointChannel slot, A answer);
+
+        void failed(EndpointChannel slot, RetryPlan.Failed attempt);
+    }
+
+    private final Owner<Q, A> call;
+    private final EndpointChannel slot;
+    private final RequestSentTracer mark = new RequestSentTracer();
+    private @Nullable String token;
+    private @Nullable A answer;
+
+    /** The gRPC call, once it is sent. Written by the sending thread, read by the cancelling thread. */
+    private volatile @Nullable ClientCall<Q, A> sent;
+
+    CallAttempt(Owner<Q, A> call, EndpointChannel slot) {
+        this.call = call;
+        this.slot = slot;
+    }
+
+    EndpointChannel slot() {
+        return slot;
+    }
+
+    void start() {
+        try {
+            TokenAuthenticator user = call.balancer().authenticator();
+            String known = user == null ? null : user.token();
+            if (user == null || known != null) {
+                token = known;
+                send();
+            } else {
+                logIn(user);
+            }
+        } catch (RuntimeException mistake) {
+            // An interceptor or a channel has thrown. Fail the attempt, or the call would never end.
+            failed(Status.UNAVAILABLE.withDescription(AttemptFailure.NOT_SENT).withCause(mistake), mark.isSet());
+        }
+    }
+
+    /**
+     * Logs in, and then restarts this attempt. The attempt limits its wait with its own timer, because the shared
+     * log-in may have been started by another call with a later deadline.
+     */
+    private void logIn(TokenAuthenticator user) {
+        CompletableFuture<Status> ended = new CompletableFuture<>();
+        ScheduledFuture<?> timer = call.balancer()
+                .schedule(
+                        call.attemptNanos(), () -> ended.complete(Status.DEADLINE_EXCEEDED.withDescription("log-in")));
+        ended.whenComplete((status, never) -> {
+            if (timer != null) {
+                timer.cancel(false);
+            }
+            if (!status.isOk()) {
+                // Only the log-in failed. The request itself was not sent, so the failure is definite even for a write.
+                failed(AttemptFailure.of(status, false, true), true);
+            } else if (call.isDone()) {
+                failed(Status.CANCELLED, false);
+            } else {
+                start();
+            }
+        });
+        user.obtain(slot.channel(), headers(null)).whenComplete((status, never) -> ended.complete(status));
+    }
+
+    private Metadata headers(@Nullable String token) {
+        Metadata headers = TokenAuthenticator.metadata(token);
+        headers.merge(call.headers());
+        if (call.requiresLeader()) {
+            headers.put(HAS_LEADER, "true");
+        }
+        return headers;
+    }
+
+    private void send() {
+        CallOptions options = OPTIONS.withDeadlineAfter(call.attemptNanos(), TimeUnit.NANOSECONDS)
+                .withStreamTracerFactory(mark);
+        ClientCall<Q, A> own = slot.channel().newCall(call.spec().method(), options);
+        own.start(this, headers(token));
+        own.request(2);
+        own.sendMessage(call.spec().request());
+        own.halfClose();
+        // Make the gRPC call visible to other threads only now: gRPC throws if one thread sends on a call that another
+        // has cancelled.
+        sent = own;
+        call.cancelIfUnwanted();
+    }
+
+    /**
+     * Cancels the gRPC call. Before the request is sent this does nothing, and {@link Owner#cancelIfUnwanted} cancels it
+     * afterwards.
+     */
+    void cancel(String why) {
+        ClientCall<Q, A> own = sent;
+        if (own != null) {
+            own.cancel(why, null);
+        }
+    }
+
+    @Override
+    public void onMessage(A message) {
+        answer = message;
+    }
+
+    @Override
+    public void onClose(Status status, Metadata trailers) {
+        A message = answer;
+        if (!status.isOk()) {
+            failed(status, mark.isSet());
+        } else if (message == null) {
+            failed(Status.INTERNAL.withDescription("the server answered without a message"), true);
+        } else {
+            if (call.spec().kind() == RetryingCall.Kind.NEAR_READ) {
+                long now = System.nanoTime();
+                slot.latency().answered(mark.nanosUntil(now), now);
+            }
+            call.answered(slot, message);
+        }
+    }
+
+    private void failed(Status status, boolean handedOver) {
+        failed(AttemptFailure.of(status, call.spec().kind() == RetryingCall.Kind.WRITE, handedOver), handedOver);
+    }
+
+    private void failed(AttemptFailure failure, boolean handedOver) {
+        TokenAuthenticator user = call.balancer().authenticator();
+        String used = token;
+        boolean tokenRefused = user != null && used != null && user.dropIfRefused(used, failure.text());
+        call.failed(slot, new RetryPlan.Failed(slot.endpoint(), failure, handedOver, tokenRefused));
+    }
+}

@@ -1,0 +1,99 @@
+package io.lockstep.client.internal.call;
+
+import io.grpc.ManagedChannel;
+import io.grpc.netty.GrpcSslContexts;
+import io.grpc.netty.NettyChannelBuilder;
+import io.lockstep.client.ClientTls;
+import io.lockstep.client.Endpoint;
+import io.lockstep.proto.pem.Certificates;
+import io.lockstep.proto.pem.KeyAndCertificateChain;
+import io.netty.channel.ChannelOption;
+import io.netty.handler.ssl.SslContext;
+import io.netty.handler.ssl.SslContextBuilder;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
+
+/** Opens channels over the network, all on the client's own event loop. Any thread. */
+public final class GrpcChannelFactory {
+    /** Short enough to try the next endpoint before the call's deadline, even if a host silently drops packets. */
+    private static final int CONNECT_TIMEOUT_MILLIS = 1500;
+
+    private final EventLoop eventLoop;
+    private final Executor lookups;
+    private final Duration keepAlive;
+    private final @Nullable SslContext tls;
+
+    /**
+     * @param lookups runs host name lookups, which block; it must not be the event loop
+     */
+    public GrpcChannelFactory(EventLoop eventLoop, Executor lookups, Duration keepAlive, @Nullable ClientTls tls) {
+        this.eventLoop = eventLoop;
+        this.lookups = lookups;
+        this.keepAlive = keepAlive;
+        this.tls = tls == null ? null : sslContext(tls);
+    }
+
+    /** Whether the user has left the keep-alive checks of connections on. */
+    boolean keepsAlive() {
+        return !keepAlive.isZero();
+    }
+
+    /** @param wasUsed see {@link ReconnectTimer} */
+    ManagedChannel open(Endpoint endpoint, BooleanSupplier wasUsed) {
+        NettyChannelBuilder builder = eventLoop
+                .channelTo(endpoint)
+                // A direct executor is safe because gRPC's listeners in this client never block; see Call.
+                .directExecutor()
+                // The executor for name lookups. gRPC's default executor has a thread that would outlive the client.
+                .offloadExecutor(lookups)
+                .disableServiceConfigLookUp()
+                .withOption(ChannelOption.CONNECT_TIMEOUT_MILLIS, CONNECT_TIMEOUT_MILLIS)
+                // No limit: an oversized response would make a successful write look failed.
+                .maxInboundMessageSize(Integer.MAX_VALUE);
+        if (keepsAlive()) {
+            builder.keepAliveTime(keepAlive.toNanos(), TimeUnit.NANOSECONDS)
+                    .keepAliveTimeout(keepAlive.toNanos(), TimeUnit.NANOSECONDS);
+        }
+        SslContext context = tls;
+        if (!endpoint.tls()) {
+            builder.usePlaintext();
+        } else if (context != null) {
+            builder.sslContext(context);
+        }
+        ManagedChannel channel = builder.build();
+        new ReconnectTimer(channel, eventLoop.group(), wasUsed).start();
+        return channel;
+    }
+
+    private static SslContext sslContext(ClientTls tls) {
+        for (Path file : List.of(tls.ca(), tls.certificate(), tls.key()).stream()
+                .flatMap(Optional::stream)
+                .toList()) {
+            if (!Files.isReadable(file)) {
+                throw new IllegalArgumentException("cannot read " + file + ": give a PEM file that exists");
+            }
+        }
+        try {
+            SslContextBuilder builder = GrpcSslContexts.forClient();
+            if (tls.ca().isPresent()) {
+                builder.trustManager(Certificates.read(tls.ca().get()));
+            }
+            if (tls.certificate().isPresent() && tls.key().isPresent()) {
+                KeyAndCertificateChain own = KeyAndCertificateChain.read(
+                        tls.certificate().get(), tls.key().get());
+                builder.keyManager(own.key(), own.chain());
+            }
+            return builder.build();
+        } catch (IOException bad) {
+            throw new IllegalArgumentException("cannot use the TLS files: " + bad.getMessage(), bad);
+        }
+    }
+}

@@ -1,0 +1,70 @@
+package io.lockstep.client.internal.call;
+
+import com.google.protobuf.ByteString;
+import io.grpc.CallOptions;
+import io.grpc.ClientCall;
+import io.grpc.Metadata;
+import io.grpc.Status;
+import io.lockstep.api.KVGrpc;
+import io.lockstep.api.RangeRequest;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+
+/**
+ * Measures an endpoint's round-trip time in the background, with a stale count of one key. At most one probe per
+ * endpoint is in flight.
+ */
+final class LatencyProbe {
+    static final RangeRequest REQUEST = RangeRequest.newBuilder()
+            .setKey(ByteString.copyFrom(new byte[1]))
+            .setCountOnly(true)
+            .setSerializable(true)
+            .build();
+    private static final long TIMEOUT_SECONDS = 1;
+
+    private LatencyProbe() {}
+
+    static void send(EndpointChannel slot) {
+        RequestSentTracer mark = new RequestSentTracer();
+        CallOptions options = CallOptions.DEFAULT
+                .withDeadlineAfter(TIMEOUT_SECONDS, TimeUnit.SECONDS)
+                .withStreamTracerFactory(mark);
+        var unused = status(() -> slot.channel().newCall(KVGrpc.getRangeMethod(), options), new Metadata(), REQUEST)
+                .thenAccept(status -> measured(slot, mark, status));
+    }
+
+    private static void measured(EndpointChannel slot, RequestSentTracer mark, Status status) {
+        long now = System.nanoTime();
+        boolean reached = AttemptFailure.of(status, false, mark.isSet()).evidence() == AttemptFailure.Evidence.SERVER;
+        if (status.isOk() || reached) {
+            // An error response measures the round trip just as well as a successful one.
+            slot.latency().answered(mark.nanosUntil(now), now);
+        } else {
+            slot.latency().failed(now);
+        }
+    }
+
+    /** Sends one request, and returns only its status. The future never fails. */
+    static <Q, A> CompletableFuture<Status> status(Supplier<ClientCall<Q, A>> newCall, Metadata headers, Q request) {
+        CompletableFuture<Status> ended = new CompletableFuture<>();
+        try {
+            ClientCall<Q, A> call = newCall.get();
+            call.start(
+                    new ClientCall.Listener<>() {
+                        @Override
+                        public void onClose(Status status, Metadata trailers) {
+                            ended.complete(status);
+                        }
+                    },
+                    headers);
+            call.request(2);
+            call.sendMessage(request);
+            call.halfClose();
+        } catch (RuntimeException ofAnInterceptor) {
+            ended.complete(
+                    Status.UNAVAILABLE.withDescription(AttemptFailure.NOT_SENT).withCause(ofAnInterceptor));
+        }
+        return ended;
+    }
+}

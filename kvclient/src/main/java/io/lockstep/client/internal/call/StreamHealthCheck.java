@@ -1,0 +1,102 @@
+package io.lockstep.client.internal.call;
+
+import com.google.protobuf.Empty;
+import io.grpc.CallOptions;
+import io.grpc.Metadata;
+import io.grpc.MethodDescriptor;
+import io.grpc.Status;
+import io.grpc.protobuf.ProtoUtils;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Detects a frozen member for the streams at one endpoint. A stream alone can't tell a frozen member from a member with
+ * nothing to report. HTTP/2 pings would need 20 s: gRPC sends at most one every 10 s, and servers drop connections that
+ * ping much faster.
+ *
+ * <p>So after each second in which no stream has received anything, this class sends a health check, which needs
+ * neither a user nor a leader. Any answer counts. Nothing is sent while the endpoint has no streams.
+ *
+ * <p>The lock is shared by the event loop and the threads that open and close streams.
+ */
+public final class StreamHealthCheck {
+    private static final long PERIOD_NANOS = TimeUnit.SECONDS.toNanos(1);
+    private static final long TIMEOUT_SECONDS = 3;
+
+    /** Declared by hand, because the generated classes of the health service would be another dependency. */
+    private static final MethodDescriptor<Empty, Empty> HEALTH_CHECK = MethodDescriptor.<Empty, Empty>newBuilder()
+            .setType(MethodDescriptor.MethodType.UNARY)
+            .setFullMethodName("grpc.health.v1.Health/Check")
+            .setRequestMarshaller(ProtoUtils.marshaller(Empty.getDefaultInstance()))
+            .setResponseMarshaller(ProtoUtils.marshaller(Empty.getDefaultInstance()))
+            .build();
+
+    private final EndpointBalancer balancer;
+    private final EndpointChannel slot;
+    private final Set<Runnable> streams = new HashSet<>();
+    private boolean running;
+    private boolean activitySeen;
+
+    StreamHealthCheck(EndpointBalancer balancer, EndpointChannel slot) {
+        this.balancer = balancer;
+        this.slot = slot;
+    }
+
+    /**
+     * Registers a stream.
+     *
+     * @param onSilence runs on the event loop if the member does not answer
+     */
+    public synchronized void add(Runnable onSilence) {
+        if (!balancer.leavesSilentMembers()) {
+            return;
+        }
+        streams.add(onSilence);
+        if (!running) {
+            running = true;
+            beatLater();
+        }
+    }
+
+    public synchronized void remove(Runnable onSilence) {
+        streams.remove(onSilence);
+    }
+
+    /** Records that a stream has received a message, so that the next health check can be skipped. */
+    public synchronized void activitySeen() {
+        activitySeen = true;
+    }
+
+    private void beatLater() {
+        var unused = balancer.schedule(PERIOD_NANOS, this::beat);
+    }
+
+    private void beat() {
+        if (!needsCheck()) {
+            return;
+        }
+        CallOptions options = CallOptions.DEFAULT.withDeadlineAfter(TIMEOUT_SECONDS, TimeUnit.SECONDS);
+        var unused = LatencyProbe.status(
+                        () -> slot.channel().newCall(HEALTH_CHECK, options), new Metadata(), Empty.getDefaultInstance())
+                .thenAccept(status -> {
+                    beatLater();
+                    abandoned(status).forEach(Runnable::run);
+                });
+    }
+
+    private synchronized boolean needsCheck() {
+        running = !streams.isEmpty();
+        if (running && activitySeen) {
+            activitySeen = false;
+            beatLater();
+            return false;
+        }
+        return running;
+    }
+
+    private synchronized List<Runnable> abandoned(Status status) {
+        return status.getCode() == Status.Code.DEADLINE_EXCEEDED && !activitySeen ? List.copyOf(streams) : List.of();
+    }
+}

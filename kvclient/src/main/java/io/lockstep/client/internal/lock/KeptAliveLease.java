@@ -1,0 +1,184 @@
+package io.lockstep.client.internal.lock;
+
+import io.grpc.Status;
+import io.lockstep.api.ResponseHeader;
+import io.lockstep.client.UnknownOutcome;
+import io.lockstep.client.internal.call.DurationClamp;
+import io.lockstep.client.internal.call.EndpointBalancer;
+import io.lockstep.client.internal.call.IdempotentTxnRetrier;
+import io.lockstep.client.internal.call.PendingOperation;
+import io.lockstep.client.internal.call.RpcCaller;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+
+/** A lease that the {@link LeaseKeepAliveLoop} renews, with its places in the queues of locks and elections. Thread safe. */
+public final class KeptAliveLease {
+    private final long id;
+    private final Duration ttl;
+    private final RpcCaller caller;
+    private final LeaseKeepAliveLoop keepAliveLoop;
+    private final LossSignal loss;
+    private final HolderKeyPoller checks;
+    private final LeaseWaiterRegistry places = new LeaseWaiterRegistry();
+
+    /** When the next renewal is due. Guarded by the {@link LeaseKeepAliveLoop}'s lock, as is {@code askedNanos}. */
+    long dueNanos;
+
+    /** When the unanswered renewal was sent, or 0 if all renewals are answered. */
+    long askedNanos;
+
+    /** Written by the {@link LeaseKeepAliveLoop}, read by any thread. */
+    private volatile long aliveUntilNanos;
+
+    private volatile boolean closed;
+
+    /** Written when the lease is granted and then by the {@link LeaseKeepAliveLoop}; read on the event loop. */
+    private volatile LastSeenClusterRevision history = new LastSeenClusterRevision(0, 0);
+
+    /**
+     * Whether a restore or a promotion of the cluster ends the lease. Set by {@link ManagedLease} before the lease is
+     * used, and read on the event loop.
+     */
+    private volatile boolean endsWithHistory;
+
+    private KeptAliveLease(long id, Duration ttl, long askedNanos, RpcCaller caller, LeaseKeepAliveLoop keepAliveLoop) {
+        this.id = id;
+        this.ttl = ttl;
+        this.caller = caller;
+        this.keepAliveLoop = keepAliveLoop;
+        this.loss = new LossSignal(caller.listenerExecutor());
+        this.checks = new HolderKeyPoller(caller, this);
+        this.aliveUntilNanos = askedNanos + ttl.toNanos();
+        this.dueNanos = askedNanos + renewalNanos();
+    }
+
+    /**
+     * Grants a lease and keeps it alive. Every failure is definite: a lease whose grant was not answered has no keys,
+     * and expires by itself. So the grant is retried within the caller's timeout.
+     */
+    public static CompletableFuture<KeptAliveLease> open(
+            RpcCaller caller, LeaseKeepAliveLoop keepAliveLoop, Duration ttl) {
+        PendingOperation<KeptAliveLease> wait = PendingOperation.start(caller);
+        if (keepAliveLoop.isClosed()) {
+            wait.fail(Status.Code.CANCELLED, PendingOperation.CLOSED);
+        } else {
+            grant(wait, keepAliveLoop, DurationClamp.bounded(ttl), caller.timeout());
+        }
+        return wait.result();
+    }
+
+    private static void grant(
+            PendingOperation<KeptAliveLease> wait, LeaseKeepAliveLoop keepAliveLoop, Duration ttl, Duration left) {
+        long askedNanos = System.nanoTime();
+        RpcCaller caller = wait.caller();
+        new LeaseCalls(caller.withTimeout(left)).grant(ttl.toSeconds(), 0).whenComplete((granted, failure) -> {
+            Duration afterPause = left.minusNanos(System.nanoTime() - askedNanos + EndpointBalancer.PAUSE_NANOS);
+            if (granted != null) {
+                Duration got = Duration.ofSeconds(granted.getTTL());
+                KeptAliveLease lease = new KeptAliveLease(granted.getID(), got, askedNanos, caller, keepAliveLoop);
+                lease.history = LastSeenClusterRevision.of(granted.getHeader());
+                keepAliveLoop.keep(lease);
+                if (!wait.result().complete(lease)) {
+                    var unused = lease.revoke();
+                }
+            } else if (!(failure instanceof UnknownOutcome unknown)) {
+                wait.result().completeExceptionally(failure);
+            } else if (afterPause.toNanos() > 0 && new IdempotentTxnRetrier(caller).isTransient(unknown)) {
+                wait.after(EndpointBalancer.PAUSE_NANOS, () -> grant(wait, keepAliveLoop, ttl, afterPause));
+            } else {
+                wait.fail(unknown.code(), String.valueOf(unknown.getMessage()));
+            }
+        });
+    }
+
+    public long id() {
+        return id;
+    }
+
+    public Duration ttl() {
+        return ttl;
+    }
+
+    public boolean isAlive() {
+        return !closed && !loss.hasFired() && System.nanoTime() - aliveUntilNanos < 0;
+    }
+
+    /** Completes on the event loop when the lease is lost. */
+    public CompletableFuture<Void> lost() {
+        return loss.inner();
+    }
+
+    /** Like {@link #lost}, but completes on a thread that the user may block. */
+    public CompletableFuture<Void> lostForUser() {
+        return loss.outer();
+    }
+
+    public void leave() {
+        closed = true;
+        keepAliveLoop.leave(this);
+    }
+
+    /** Revokes the lease. The future completes when the revocation has succeeded or failed. */
+    public CompletableFuture<?> revoke() {
+        boolean ended = closed || loss.hasFired();
+        leave();
+        if (ended) {
+            return CompletableFuture.completedFuture(null);
+        }
+        places.end("its lease was closed");
+        return new LeaseCalls(caller).revoke(id);
+    }
+
+    long renewalNanos() {
+        return ttl.toNanos() / 3;
+    }
+
+    boolean isClosed() {
+        return closed;
+    }
+
+    boolean isOverdue(long nowNanos) {
+        return nowNanos - aliveUntilNanos >= 0;
+    }
+
+    void endWithHistory() {
+        endsWithHistory = true;
+    }
+
+    /**
+     * Whether the lease may continue after this answer. It may not if the answer shows a restore or a promotion; see
+     * {@link LastSeenClusterRevision}.
+     */
+    boolean continuesAt(ResponseHeader header) {
+        return !endsWithHistory
+                || history.continuesIn(
+                        LastSeenClusterRevision.of(header), caller.balancer().knowsStandbys());
+    }
+
+    void renewed(long sinceNanos, ResponseHeader header) {
+        history = LastSeenClusterRevision.of(header);
+        aliveUntilNanos = sinceNanos + ttl.toNanos();
+    }
+
+    /** Returns this lease's places in the queues of locks and elections. */
+    LeaseWaiterRegistry places() {
+        return places;
+    }
+
+    HolderKeyPoller checks() {
+        return checks;
+    }
+
+    /** Marks the lease as dead, because the cluster does not know it. The caller must call {@link #lose} next. */
+    void expire() {
+        keepAliveLoop.leave(this);
+        aliveUntilNanos = System.nanoTime();
+    }
+
+    void lose() {
+        if (!closed) {
+            loss.fire();
+        }
+        places.end("its lease was lost");
+    }
+}

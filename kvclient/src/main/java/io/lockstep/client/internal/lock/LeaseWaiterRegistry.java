@@ -1,0 +1,109 @@
+package io.lockstep.client.internal.lock;
+
+import com.google.protobuf.ByteString;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The places of one lease in the queues of locks and elections. Places with the same name and owner share one key,
+ * which makes a lock re-entrant. The key is deleted only when the last of these places is released, since any of them
+ * may hold the lock. A place that is added during the deletion waits until the deletion has ended.
+ *
+ * <p>The first owner gets the key that etcd's libraries would use. While that key is in use, other owners get the same
+ * key with a number appended, and so queue as if they had another lease.
+ *
+ * <p>Thread safe. No call is started under the lock.
+ */
+final class LeaseWaiterRegistry {
+    private final Map<ByteString, SameKey> byKey = new HashMap<>();
+    private final Map<Owned, ByteString> byOwner = new HashMap<>();
+    private long numbers;
+
+    private record Owned(ByteString plainKey, Object owner) {}
+
+    private static final class SameKey {
+        private @Nullable Owned owned;
+        private final Set<LockQueueEntry> places = new HashSet<>();
+        private CompletableFuture<Void> deleted = CompletableFuture.completedFuture(null);
+    }
+
+    /** Returns a number that makes a key unique among the places of this lease. */
+    synchronized long nextNumber() {
+        return ++numbers;
+    }
+
+    /**
+     * Assigns a key to the place. The future completes when the place may put that key, and never fails.
+     *
+     * @param wanted the preferred key, which is changed only if another owner has it
+     */
+    synchronized CompletableFuture<Void> admit(LockQueueEntry place, WaiterKey wanted) {
+        Object owner = wanted.owner();
+        if (owner == null) {
+            return enter(place);
+        }
+        Owned owned = new Owned(wanted.key(), owner);
+        place.assign(wanted.withKey(byOwner.computeIfAbsent(owned, first -> unused(wanted.key()))));
+        byKey.computeIfAbsent(place.key(), key -> new SameKey()).owned = owned;
+        return enter(place);
+    }
+
+    private ByteString unused(ByteString plainKey) {
+        SameKey same = byKey.get(plainKey);
+        boolean isFree = same == null || same.places.isEmpty();
+        return isFree ? plainKey : plainKey.concat(ByteString.copyFromUtf8("-" + nextNumber()));
+    }
+
+    /** Like {@link #admit}, but keeps the key that the place already has. */
+    synchronized CompletableFuture<Void> enter(LockQueueEntry place) {
+        SameKey same = byKey.computeIfAbsent(place.key(), key -> new SameKey());
+        same.places.add(place);
+        return same.deleted;
+    }
+
+    /**
+     * Releases the place. The future completes when the key is deleted, or at once if other places still need the key
+     * or this place was already released.
+     */
+    CompletableFuture<Void> leave(LockQueueEntry place, Supplier<CompletableFuture<Void>> delete) {
+        CompletableFuture<Void> deleted = new CompletableFuture<>();
+        CompletableFuture<Void> before;
+        synchronized (this) {
+            SameKey same = byKey.get(place.key());
+            if (same == null || !same.places.remove(place) || !same.places.isEmpty()) {
+                return CompletableFuture.completedFuture(null);
+            }
+            byOwner.remove(same.owned);
+            same.owned = null;
+            before = same.deleted;
+            same.deleted = deleted;
+        }
+        before.thenCompose(free -> delete.get()).whenComplete((done, failure) -> {
+            forget(place.key(), deleted);
+            deleted.complete(null);
+        });
+        return deleted;
+    }
+
+    private synchronized void forget(ByteString key, CompletableFuture<Void> deleted) {
+        SameKey same = byKey.get(key);
+        if (same != null && same.places.isEmpty() && same.deleted == deleted) {
+            byKey.remove(key);
+        }
+    }
+
+    /** Ends all places, whether waiting or holding, because the lease has ended. */
+    void end(String why) {
+        List<LockQueueEntry> all;
+        synchronized (this) {
+            all = byKey.values().stream().flatMap(same -> same.places.stream()).toList();
+        }
+        all.forEach(place -> place.end(why));
+    }
+}

@@ -1,0 +1,143 @@
+package io.lockstep.client.internal.once;
+
+import com.google.protobuf.ByteString;
+import io.grpc.Status;
+import io.lockstep.client.ClientException;
+import io.lockstep.client.DefiniteFailure;
+import io.lockstep.client.internal.call.AttemptFailure;
+import io.lockstep.client.internal.call.Futures;
+import io.lockstep.client.internal.call.NumberedWriteRouter;
+import io.lockstep.client.internal.call.RpcCaller;
+import io.lockstep.proto.batch.CounterArithmetic;
+import io.lockstep.proto.write.AddRequest;
+import io.lockstep.proto.write.AddResponse;
+import io.lockstep.proto.write.WritesGrpc;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Adds to counters exactly once. Where the cluster has no call for that, it uses transactions with idempotency keys.
+ *
+ * <p>One such transaction at a time is in flight for each counter. Additions that arrive meanwhile wait, and share the
+ * next transaction. Thread safe.
+ */
+public final class CounterAddBatcher {
+    private static final String CANNOT_ADD = "lockstep: cannot add to the key: its value ";
+
+    /** For each counter with a transaction in flight, the additions that wait for the next transaction. */
+    private final Map<BatchKey, List<Addition>> waiting = new HashMap<>();
+
+    /**
+     * Where a counter is stored.
+     *
+     * @param name the counter's name in messages
+     * @param idempotencyPrefix the prefix of the counter's {@link IdempotencyKey}s; null to choose it as for an update
+     */
+    public record CounterLocation(
+            ByteString key, String name, @Nullable ByteString idempotencyPrefix) {
+        /**
+         * @throws DefiniteFailure if the stored value is not a number
+         */
+        public long number(RpcCaller caller, ByteString value) {
+            try {
+                return CounterArithmetic.number(value);
+            } catch (ArithmeticException other) {
+                throw refusal(caller, String.valueOf(other.getMessage()));
+            }
+        }
+
+        ClientException refusal(RpcCaller caller, String why) {
+            return caller.refusal(Status.Code.FAILED_PRECONDITION, sentence(why));
+        }
+
+        private String sentence(String why) {
+            return "the counter " + name + " " + why;
+        }
+    }
+
+    /** Additions share a transaction only if they have the same timeout. */
+    record BatchKey(CounterLocation location, Duration timeout) {}
+
+    /** One pending addition. Its future completes on the event loop. */
+    record Addition(AddRequest request, CompletableFuture<AddResponse> sum) {}
+
+    public CompletableFuture<AddResponse> add(
+            ExactlyOnceCaller once,
+            CounterLocation location,
+            AddRequest.Builder addition,
+            NumberedWriteRouter.Need need) {
+        AddRequest request = addition.setKey(location.key()).build();
+        CompletableFuture<Optional<AddResponse>> call =
+                once.caller().numbered(WritesGrpc.getAddMethod(), request, need);
+        return Futures.orElse(
+                Futures.cancelling(
+                        call,
+                        call.exceptionallyCompose(failure -> lacksTtl(failure)
+                                ? CompletableFuture.completedFuture(Optional.empty())
+                                : CompletableFuture.failedFuture(named(failure, location)))),
+                () -> addWithIdempotencyKeys(once, location, request));
+    }
+
+    /** Whether a member of 0.3.0, or a cluster whose upgrade is not finished, has rejected an addition with a TTL. */
+    private static boolean lacksTtl(Throwable failure) {
+        return Futures.cause(failure) instanceof DefiniteFailure refused
+                && (refused.reason().contains("the write has none of put")
+                        || refused.reason().startsWith("lockstep: add with a ttl needs"));
+    }
+
+    /** Rewords the server's error about a value, so that it matches the error of the fallback with idempotency keys. */
+    private static Throwable named(Throwable failure, CounterLocation location) {
+        return Futures.cause(failure) instanceof DefiniteFailure refused
+                        && refused.reason().startsWith(CANNOT_ADD)
+                ? AttemptFailure.ofClient(
+                                refused.code(),
+                                location.sentence(refused.reason().substring(CANNOT_ADD.length())))
+                        .toException(refused.made())
+                : failure;
+    }
+
+    private CompletableFuture<AddResponse> addWithIdempotencyKeys(
+            ExactlyOnceCaller once, CounterLocation location, AddRequest request) {
+        if (once.caller().balancer().isClosed()) {
+            return CompletableFuture.failedFuture(once.caller().closed());
+        }
+        Addition addition = new Addition(request, new CompletableFuture<>());
+        ExactlyOnceTxn.endWithClient(once.caller(), addition.sum());
+        BatchKey batchKey = new BatchKey(location, once.caller().timeout());
+        synchronized (this) {
+            List<Addition> others = waiting.get(batchKey);
+            if (others != null) {
+                others.add(addition);
+                return addition.sum();
+            }
+            waiting.put(batchKey, new ArrayList<>());
+        }
+        new CounterCasLoop(once, batchKey, this).start(List.of(addition));
+        return addition.sum();
+    }
+
+    /** Removes and returns the additions that are waiting for this counter. */
+    synchronized List<Addition> take(BatchKey batchKey) {
+        List<Addition> taken = waiting.getOrDefault(batchKey, List.of());
+        waiting.put(batchKey, new ArrayList<>());
+        return taken;
+    }
+
+    /**
+     * Like {@link #take}. If no addition is waiting, the counter becomes idle, and the next addition starts a new
+     * batch.
+     */
+    synchronized List<Addition> takeOrEnd(BatchKey batchKey) {
+        List<Addition> taken = take(batchKey);
+        if (taken.isEmpty()) {
+            waiting.remove(batchKey);
+        }
+        return taken;
+    }
+}

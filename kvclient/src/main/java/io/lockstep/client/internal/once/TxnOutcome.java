@@ -1,0 +1,22 @@
+package io.lockstep.client.internal.once;
+
+import com.google.protobuf.ByteString;
+import io.lockstep.api.TxnResponse;
+
+/**
+ * The outcome of a {@link ExactlyOnceTxn}.
+ *
+ * @param note what the transaction wrote into its idempotency key
+ * @param revision the revision of its changes, or 0 if a condition did not hold, so that nothing has happened or will
+ * @param answer the transaction's response. If the original response was lost, this is the response to a retry, and
+ *     reports failed conditions although the transaction happened
+ */
+public record TxnOutcome(ByteString note, long revision, TxnResponse answer) {
+    static TxnOutcome nothing(TxnResponse answer) {
+        return new TxnOutcome(ByteString.EMPTY, 0, answer);
+    }
+
+    public boolean happened() {
+        return revision != 0;
+    }
+}

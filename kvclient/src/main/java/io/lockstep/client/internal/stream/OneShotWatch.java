@@ -1,0 +1,70 @@
+package io.lockstep.client.internal.stream;
+
+import io.lockstep.api.WatchCreateRequest;
+import io.lockstep.api.WatchResponse;
+import io.lockstep.api.mvcc.Event;
+import io.lockstep.client.WatchListener;
+import io.lockstep.client.internal.call.RpcCaller;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+
+/** Waits for one relevant change of the watched keys, and calls back once. */
+public final class OneShotWatch implements WatchListener {
+    private final Predicate<Event> matters;
+    private final Consumer<String> refused;
+    private final CompletableFuture<Void> changed = new CompletableFuture<>();
+
+    private OneShotWatch(Predicate<Event> matters, Consumer<String> refused) {
+        this.matters = matters;
+        this.refused = refused;
+    }
+
+    /**
+     * Watches until an event is relevant, or until the wait is over.
+     *
+     * @param over ends the watch when it completes
+     * @param look is called after a relevant change, or when a change may have been missed, unless the wait is over
+     * @param refused gets the server's reason if the server refuses the watch
+     */
+    public static void await(
+            RpcCaller caller,
+            WatchCreateRequest request,
+            Predicate<Event> matters,
+            CompletableFuture<?> over,
+            Runnable look,
+            Consumer<String> refused) {
+        OneShotWatch next = new OneShotWatch(matters, refused);
+        ResumableWatch watch;
+        try {
+            watch = ResumableWatch.start(caller, request, next);
+        } catch (RuntimeException mistake) {
+            caller.balancer().restart(look); // a user's interceptor has thrown
+            return;
+        }
+        over.whenComplete((done, failure) -> next.changed.complete(null));
+        next.changed.thenRun(() -> {
+            watch.close();
+            if (!over.isDone()) {
+                look.run();
+            }
+        });
+    }
+
+    @Override
+    public void onAnswer(WatchResponse answer) {
+        if (answer.getEventsList().stream().anyMatch(matters)) {
+            changed.complete(null);
+        }
+    }
+
+    @Override
+    public void onCompacted(WatchResponse answer) {
+        changed.complete(null); // a change may have been missed, so the caller must read again
+    }
+
+    @Override
+    public void onRefused(String reason) {
+        refused.accept(reason);
+    }
+}

@@ -1,0 +1,91 @@
+package io.lockstep.node.base.loops;
+
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelFuture;
+import io.netty.channel.ChannelPromise;
+import io.netty.channel.DefaultChannelPromise;
+import io.netty.channel.EventLoop;
+import io.netty.channel.EventLoopGroup;
+import io.netty.util.concurrent.AbstractEventExecutorGroup;
+import io.netty.util.concurrent.EventExecutor;
+import io.netty.util.concurrent.Future;
+import io.netty.util.concurrent.GlobalEventExecutor;
+import java.util.Iterator;
+import java.util.concurrent.TimeUnit;
+
+/** The worker group of a listening port. It closes connections beyond the {@link FileDescriptorLimit} before any handler runs. */
+final class ConnectionLimitingLoopGroup extends AbstractEventExecutorGroup implements EventLoopGroup {
+    private final EventLoopGroup loops;
+    private final FileDescriptorLimit files;
+
+    ConnectionLimitingLoopGroup(EventLoopGroup loops, FileDescriptorLimit files) {
+        this.loops = loops;
+        this.files = files;
+    }
+
+    @Override
+    public ChannelFuture register(Channel accepted) {
+        if (files.admit(System.nanoTime())) {
+            return loops.register(accepted);
+        }
+        accepted.unsafe().closeForcibly();
+        return new DefaultChannelPromise(accepted, GlobalEventExecutor.INSTANCE).setSuccess();
+    }
+
+    @Override
+    public ChannelFuture register(ChannelPromise promise) {
+        return loops.register(promise);
+    }
+
+    @Override
+    @Deprecated
+    public ChannelFuture register(Channel channel, ChannelPromise promise) {
+        return loops.register(channel, promise);
+    }
+
+    @Override
+    public EventLoop next() {
+        return loops.next();
+    }
+
+    @Override
+    public Iterator<EventExecutor> iterator() {
+        return loops.iterator();
+    }
+
+    @Override
+    public Future<?> shutdownGracefully(long quietPeriod, long timeout, TimeUnit unit) {
+        return loops.shutdownGracefully(quietPeriod, timeout, unit);
+    }
+
+    @Override
+    @Deprecated
+    public void shutdown() {
+        loops.shutdown();
+    }
+
+    @Override
+    public Future<?> terminationFuture() {
+        return loops.terminationFuture();
+    }
+
+    @Override
+    public boolean isShuttingDown() {
+        return loops.isShuttingDown();
+    }
+
+    @Override
+    public boolean isShutdown() {
+        return loops.isShutdown();
+    }
+
+    @Override
+    public boolean isTerminated() {
+        return loops.isTerminated();
+    }
+
+    @Override
+    public boolean awaitTermination(long timeout, TimeUnit unit) throws InterruptedException {
+        return loops.awaitTermination(timeout, unit);
+    }
+}

@@ -1,0 +1,126 @@
+package io.lockstep.node.boot.ports;
+
+import io.lockstep.node.boot.ports.ListenAddresses.Listener;
+import io.lockstep.node.config.NodeConfig;
+import io.lockstep.proto.file.PosixFiles;
+import java.io.Closeable;
+import java.io.IOException;
+import java.net.ConnectException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.NetworkInterface;
+import java.net.ServerSocket;
+import java.net.StandardProtocolFamily;
+import java.net.UnixDomainSocketAddress;
+import java.nio.channels.ServerSocketChannel;
+import java.nio.channels.SocketChannel;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * Checks that the node can listen on its addresses before it opens its state. Otherwise the failure would come halfway
+ * through startup, with an obscure message from a library.
+ */
+public final class PortAvailabilityCheck {
+    private static final int LOWEST_FOR_EVERYBODY = 1024;
+
+    private PortAvailabilityCheck() {}
+
+    /**
+     * Checks that the addresses can all be bound.
+     *
+     * @throws IOException with a one-line message that names the address, the reason, and what to do
+     */
+    public static void require(NodeConfig config) throws IOException {
+        List<Closeable> held = new ArrayList<>(); // keep all bound, to detect two settings that name one port
+        List<Listener> listeners = new ListenAddresses(config).all();
+        try {
+            for (Listener listener : listeners) {
+                try {
+                    requireOwnAddress(listener, listeners.subList(0, held.size()));
+                    held.add(
+                            listener.address() instanceof UnixDomainSocketAddress unix
+                                    ? bind(unix)
+                                    : bind(listener.resolved()));
+                } catch (IOException e) {
+                    throw new IOException(
+                            "can't listen for " + listener.whom() + " on "
+                                    + listener.url().authority() + ": " + e.getMessage(),
+                            e);
+                }
+            }
+        } finally {
+            for (Closeable socket : held) {
+                socket.close();
+            }
+        }
+    }
+
+    private static void requireOwnAddress(Listener listener, List<Listener> earlier) throws IOException {
+        for (Listener other : earlier) {
+            if (listener.url().port() != 0 && other.address().equals(listener.address())) {
+                throw new IOException("--" + other.setting() + " already uses this address, as " + other.url()
+                        + "; give each URL an address of its own");
+            }
+        }
+    }
+
+    private static Closeable bind(InetSocketAddress address) throws IOException {
+        ServerSocket socket = new ServerSocket();
+        try {
+            socket.bind(address);
+            return socket;
+        } catch (IOException e) {
+            socket.close();
+            throw new IOException(why(address, e), e);
+        }
+    }
+
+    /** Binds a Unix socket. An existing file is deleted first only if it is a socket on which nobody listens. */
+    private static Closeable bind(UnixDomainSocketAddress address) throws IOException {
+        Path file = address.getPath();
+        if (Files.exists(file, LinkOption.NOFOLLOW_LINKS)) {
+            requireAbandoned(address);
+            Files.delete(file);
+        }
+        try (ServerSocketChannel socket = ServerSocketChannel.open(StandardProtocolFamily.UNIX)) {
+            socket.bind(address);
+        } catch (IOException e) {
+            throw new IOException(
+                    e.getMessage() + "; give a path of at most 100 bytes, in a directory that this user may write to",
+                    e);
+        }
+        return () -> Files.delete(file);
+    }
+
+    private static void requireAbandoned(UnixDomainSocketAddress address) throws IOException {
+        if (!PosixFiles.isSocket(address.getPath())) {
+            throw new IOException("it is a file and not a socket; remove it, or choose another path");
+        }
+        try (SocketChannel probe = SocketChannel.open(StandardProtocolFamily.UNIX)) {
+            probe.configureBlocking(false);
+            probe.connect(address);
+        } catch (ConnectException nobodyListens) {
+            return;
+        }
+        throw new IOException(
+                "another program has the socket (\"ss -lxp\" shows which); stop it, or choose another path");
+    }
+
+    private static String why(InetSocketAddress address, IOException e) throws IOException {
+        InetAddress host = address.getAddress();
+        if (!host.isAnyLocalAddress() && !host.isLoopbackAddress() && NetworkInterface.getByInetAddress(host) == null) {
+            return "this machine has no such address; give one that it has, or 0.0.0.0 for all";
+        }
+        String message = String.valueOf(e.getMessage());
+        if (address.getPort() < LOWEST_FOR_EVERYBODY && !message.contains("in use")) {
+            return message + "; ports below 1024 need root or CAP_NET_BIND_SERVICE, so choose a higher one";
+        }
+        return message.contains("in use")
+                ? "another program has the port (\"ss -ltnp\" shows which); stop it, or choose another port"
+                : message;
+    }
+}

@@ -1,0 +1,154 @@
+package io.lockstep.node.boot.wiring;
+
+import com.google.protobuf.ByteString;
+import io.lockstep.node.base.layout.DataDirEntry;
+import io.lockstep.node.base.loops.DaemonThreads;
+import io.lockstep.node.datadir.backup.BackupStreamer;
+import io.lockstep.node.datadir.backup.CheckpointBackup;
+import io.lockstep.node.datadir.identity.NodeIdentity;
+import io.lockstep.node.error.KvError;
+import io.lockstep.node.error.KvException;
+import io.lockstep.node.rpc.BackupChunkSource;
+import io.lockstep.node.state.apply.ReplicatedState;
+import io.lockstep.node.state.storage.StorageException;
+import io.lockstep.proto.backup.BackupManifest;
+import io.lockstep.proto.file.DurableFiles;
+import java.io.Closeable;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The backups that clients are reading. Each is a checkpoint next to the state, with hard links to the state's files.
+ * Their space can't be freed until the backup ends, so only a few backups may be open at a time. Checkpoints left by a
+ * crash are removed at the next start.
+ */
+final class BackupCheckpoints implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(BackupCheckpoints.class);
+    private static final int MAX_OPEN = 2;
+
+    private final Path directory;
+    private final NodeIdentity identity;
+    /** Makes a checkpoint of the state in the given directory. */
+    private final Function<Path, ReplicatedState.CheckpointInfo> freeze;
+    /** The number of open backups. Updated by the threads that serve the clients' streams. */
+    private final AtomicInteger open = new AtomicInteger();
+    /** Numbers the checkpoint directories. Incremented by the threads that make backups. */
+    private final AtomicInteger made = new AtomicInteger();
+    /** Added to by the threads that make backups. The thread of a stream, or the one that closes the node, removes. */
+    private final Set<Open> ready = ConcurrentHashMap.newKeySet();
+
+    private final ExecutorService threads =
+            Executors.newCachedThreadPool(task -> MaintenanceTasks.newThread(task, "lockstep-backup"));
+
+    BackupCheckpoints(Path dataDirectory, NodeIdentity identity, Function<Path, ReplicatedState.CheckpointInfo> freeze)
+            throws IOException {
+        this.directory = DataDirEntry.BACKUP.in(dataDirectory);
+        this.identity = identity;
+        this.freeze = freeze;
+        DurableFiles.delete(directory);
+    }
+
+    /**
+     * Makes a checkpoint on a thread of its own, because the state is flushed and verified for it.
+     *
+     * @param confirmed whether this member is known to have every acknowledged write
+     */
+    CompletableFuture<BackupChunkSource> open(boolean confirmed) {
+        if (open.incrementAndGet() > MAX_OPEN) {
+            open.decrementAndGet();
+            return CompletableFuture.failedFuture(new KvException.Failed(KvError.TOO_MANY_REQUESTS));
+        }
+        return CompletableFuture.supplyAsync(() -> make(confirmed), threads).whenComplete((backup, failure) -> {
+            if (failure != null) {
+                open.decrementAndGet();
+            }
+        });
+    }
+
+    private BackupChunkSource make(boolean confirmed) {
+        if (!confirmed) {
+            LOG.warn("the backup that starts now {}", CheckpointBackup.UNCONFIRMED);
+        }
+        Path checkpoint = directory.resolve(Integer.toString(made.incrementAndGet()));
+        try {
+            Files.createDirectories(directory);
+            BackupManifest.Builder manifest = CheckpointBackup.manifest(freeze.apply(checkpoint), checkpoint)
+                    .setClusterId(identity.clusterId())
+                    .setMemberId(identity.memberId())
+                    .setUnconfirmed(!confirmed);
+            Open backup = new Open(checkpoint, new BackupStreamer(checkpoint, manifest.build()));
+            ready.add(backup);
+            return backup;
+        } catch (IOException e) {
+            throw discard(checkpoint, new UncheckedIOException("no backup can be made in " + directory, e));
+        } catch (StorageException e) {
+            throw discard(checkpoint, e.isDamage() ? new KvException.Failed(KvError.DAMAGED) : e);
+        } catch (RuntimeException e) {
+            throw discard(checkpoint, e);
+        }
+    }
+
+    /** Deletes the checkpoint of a backup that failed, since its links would keep old files of the state on disk. */
+    private static RuntimeException discard(Path checkpoint, RuntimeException failure) {
+        try {
+            DurableFiles.delete(checkpoint);
+        } catch (IOException e) {
+            failure.addSuppressed(e);
+        }
+        return failure;
+    }
+
+    /** Ends all backups. Otherwise a late one would delete the checkpoint of the next node in this directory. */
+    @Override
+    public void close() throws IOException {
+        DaemonThreads.finish(threads, LOG);
+        for (Open backup : ready) {
+            backup.close();
+        }
+    }
+
+    private final class Open implements BackupChunkSource {
+        private final Path checkpoint;
+        private final BackupStreamer source;
+
+        Open(Path checkpoint, BackupStreamer source) {
+            this.checkpoint = checkpoint;
+            this.source = source;
+        }
+
+        @Override
+        public long remainingBytes() {
+            return source.remainingBytes();
+        }
+
+        @Override
+        public synchronized @Nullable ByteString next() throws IOException {
+            return source.next();
+        }
+
+        @Override
+        public synchronized void close() throws IOException {
+            if (!ready.contains(this)) {
+                return;
+            }
+            open.decrementAndGet();
+            try (Closeable unused = () -> DurableFiles.delete(checkpoint)) {
+                source.close();
+            } finally {
+                ready.remove(this);
+            }
+        }
+    }
+}

@@ -1,0 +1,90 @@
+package io.lockstep.node.boot.wiring;
+
+import io.lockstep.node.base.layout.DataDirEntry;
+import io.lockstep.node.base.version.Version;
+import io.lockstep.node.boot.metrics.CertificateMetrics;
+import io.lockstep.node.boot.metrics.ProcessCollector;
+import io.lockstep.node.boot.metrics.WatchMetrics;
+import io.lockstep.node.boot.metrics.WritePathMetrics;
+import io.lockstep.node.boot.ports.ListenAddresses;
+import io.lockstep.node.config.NodeConfig;
+import io.lockstep.node.rpc.CallbackMetrics;
+import io.lockstep.node.rpc.LargeResponseSpooler;
+import io.lockstep.node.rpc.NodeServices;
+import io.lockstep.node.rpc.ReadViewProvider;
+import io.lockstep.node.rpc.port.ClientPort;
+import io.lockstep.node.serve.members.MemberAttributesPublisher;
+import io.lockstep.node.serve.read.StalenessProvider;
+import io.prometheus.metrics.model.registry.PrometheusRegistry;
+import java.io.IOException;
+
+/** The last stage of a node's start: opens the client port with its services, and publishes the port's URLs. */
+final class ClientPortStage {
+    final ClientPort port;
+
+    ClientPortStage(
+            StartupContext setup, StorageStage storage, ReplicationStage replication, BackgroundTasksStage background)
+            throws IOException {
+        NodeConfig config = setup.config();
+        CloseableStack parts = setup.parts();
+        registerMetrics(setup, storage, replication);
+        LargeResponseSpooler spooler = parts.opened(new LargeResponseSpooler(
+                DataDirEntry.ANSWERS.in(storage.directory),
+                LargeResponseSpooler.Limits.defaults(2 * background.upkeep.space.minFreeBytes())));
+        port = parts.opened(ClientPort.start(
+                ComponentConfigs.clientPort(config),
+                replication.clientLoops,
+                services(setup, storage, replication, background, spooler)));
+        parts.opened(replication.shareWaiters); // closes before the port, which would wait for the waiting calls
+        parts.opened(MemberAttributesPublisher.start(
+                config,
+                storage.identity.memberId(),
+                new ListenAddresses(config).advertised(port.addresses()),
+                replication.proposer,
+                background.clock.thread()));
+    }
+
+    private static NodeServices services(
+            StartupContext setup,
+            StorageStage storage,
+            ReplicationStage replication,
+            BackgroundTasksStage background,
+            LargeResponseSpooler spooler) {
+        ReadViewProvider views = storage.state::acquireView;
+        return new NodeServices(
+                storage.identity.clusterId(),
+                storage.identity.memberId(),
+                Version.TEXT,
+                replication.writes,
+                replication.leases,
+                replication.gate,
+                replication.decorators.wrap(views, FaultInjectionDecorator::views),
+                replication.decorators.<StalenessProvider>wrap(replication.probe, FaultInjectionDecorator::staleness),
+                storage.watches,
+                new NodeStatusAdapter(storage, replication),
+                background.upkeep.space,
+                background.maintenance,
+                background.members,
+                background.sites,
+                replication.shareWaiters,
+                background.shares,
+                storage.authentication,
+                spooler,
+                setup.metrics());
+    }
+
+    private static void registerMetrics(StartupContext setup, StorageStage storage, ReplicationStage replication) {
+        PrometheusRegistry registry = setup.metrics();
+        CallbackMetrics metrics = new CallbackMetrics(registry);
+        WritePathMetrics.register(metrics, replication.proposer, replication.elsewhere, replication.gate);
+        WritePathMetrics.register(metrics, replication.shareWaiters);
+        LeaseRenewerAdapter.register(metrics, storage.leaseClock, replication.expirer);
+        WatchMetrics.register(metrics, storage.watches);
+        metrics.counter(
+                "lockstep_client_connections_refused_total",
+                "Connections of clients that were closed at once, since the process has too many files open.",
+                replication.clientLoops::refusedConnections);
+        CertificateMetrics.register(registry, setup.config());
+        registry.register(new ProcessCollector());
+    }
+}

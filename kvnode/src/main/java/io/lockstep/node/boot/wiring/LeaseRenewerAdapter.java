@@ -1,0 +1,42 @@
+package io.lockstep.node.boot.wiring;
+
+import io.lockstep.node.rpc.CallbackMetrics;
+import io.lockstep.node.rpc.LeaseRenewer;
+import io.lockstep.node.serve.expiry.KeepAliveBatcher;
+import io.lockstep.node.serve.expiry.LeaseClock;
+import io.lockstep.node.serve.expiry.LeaseExpirer;
+import java.time.Duration;
+import java.util.List;
+import java.util.OptionalLong;
+import java.util.concurrent.CompletableFuture;
+
+/** Lets the client port renew leases and look up their remaining time. */
+record LeaseRenewerAdapter(LeaseClock clock, KeepAliveBatcher keepAlives, long minTtlSeconds) implements LeaseRenewer {
+    /** The minimum TTL, as in etcd: one and a half election timeouts, rounded up to whole seconds. */
+    static long minTtlSeconds(Duration electionTimeout) {
+        return (electionTimeout.multipliedBy(3).dividedBy(2).toMillis() + 999) / 1000;
+    }
+
+    @Override
+    public CompletableFuture<Long> renew(long lease) {
+        return keepAlives.renew(lease);
+    }
+
+    @Override
+    public OptionalLong remainingNanos(long lease) {
+        return clock.remainingNanos(lease);
+    }
+
+    @Override
+    public List<Long> byEnd(List<Long> leases) {
+        return clock.byEnd(leases);
+    }
+
+    static void register(CallbackMetrics metrics, LeaseClock clock, LeaseExpirer expirer) {
+        metrics.gauge("lockstep_leases", "Leases that are granted.", clock::leases);
+        metrics.counter(
+                "etcd_server_lease_expired_total",
+                "Leases that this member has ended as the leader.",
+                expirer::expiredTotal);
+    }
+}

@@ -1,0 +1,125 @@
+package io.lockstep.node.boot.wiring;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.InvalidProtocolBufferException;
+import io.lockstep.api.RangeRequest;
+import io.lockstep.api.mvcc.KeyValue;
+import io.lockstep.node.site.follow.LocalStandbyNode;
+import io.lockstep.node.site.role.SourceHistoryVerifier;
+import io.lockstep.node.site.role.SourceShareCopier;
+import io.lockstep.node.site.source.SourceClient;
+import io.lockstep.node.site.source.SourceHeadRevision;
+import io.lockstep.node.state.apply.CommandResult;
+import io.lockstep.node.state.apply.ReplicatedState;
+import io.lockstep.node.state.mvcc.AllChangesFilter;
+import io.lockstep.node.state.mvcc.ChangeChunk;
+import io.lockstep.node.state.mvcc.ReadView;
+import io.lockstep.proto.log.Command;
+import io.lockstep.proto.site.SiteRecord;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+
+/** Gives the follower of another site access to this standby's state and write path. */
+record LocalStandbyAdapter(ReplicatedState state, ReplicationStage replication) implements LocalStandbyNode {
+    /** How many recent revisions are sampled to estimate the number of keys that a revision changes. */
+    private static final int JUDGED_REVISIONS = 100;
+
+    private static final ChangeChunk.Limit JUDGED_CHANGES = new ChangeChunk.Limit(10_000, 4 << 20, 4 << 20);
+
+    private static final ByteString ALL_KEYS = ByteString.copyFrom(new byte[1]);
+
+    @Override
+    public boolean leads() {
+        return replication.leads();
+    }
+
+    @Override
+    public long revision() {
+        return state.revision();
+    }
+
+    @Override
+    public long compactRevision() {
+        try (ReadView view = state.acquireView()) {
+            return view.compactRevision();
+        }
+    }
+
+    @Override
+    public double keysPerRevision() {
+        try (ReadView view = state.acquireView()) {
+            long from = view.revision() - JUDGED_REVISIONS + 1;
+            if (from <= view.compactRevision()) {
+                return 0;
+            }
+            ChangeChunk newest = view.changes(from, JUDGED_CHANGES, new AllChangesFilter());
+            return newest.changes().size() / (double) (newest.to() - from + 1);
+        }
+    }
+
+    @Override
+    public SiteRecord site() {
+        return state.site();
+    }
+
+    @Override
+    public CompletableFuture<CommandResult> propose(Command.Builder command, long deadlineNanos) {
+        return replication.proposer.propose(command, deadlineNanos);
+    }
+
+    @Override
+    public boolean hasOtherTtl(long id, long ttlSeconds) {
+        try (ReadView view = state.acquireView()) {
+            return view.leases(table -> table.find(id))
+                    .filter(lease -> lease.ttlSeconds() != ttlSeconds)
+                    .isPresent();
+        }
+    }
+
+    @Override
+    public boolean hasFinishedUpgrade() {
+        return replication.localSiteContext.hasFinishedUpgrade();
+    }
+
+    @Override
+    public CompletableFuture<SourceHeadRevision> verify(SourceClient source) {
+        return new SourceHistoryVerifier(replication.localSiteContext, replication.site).verify(source);
+    }
+
+    @Override
+    public boolean isShared(ByteString key) {
+        return state.shares().stream().anyMatch(share -> key.startsWith(share.getPrefix()));
+    }
+
+    @Override
+    public CompletableFuture<Long> inherit(SourceClient source) {
+        return new SourceShareCopier(replication.localSiteContext, source).copy();
+    }
+
+    @Override
+    public long keyCount() {
+        try (ReadView view = state.acquireView()) {
+            return view.range(allFrom(ALL_KEYS).setCountOnly(true).build()).count();
+        }
+    }
+
+    @Override
+    public List<KeyValue> keys(ByteString from, int limit) {
+        try (ReadView view = state.acquireView()) {
+            List<KeyValue> keys = new ArrayList<>();
+            for (ByteString encoded : view.rangeWithCopy(
+                            allFrom(from).setKeysOnly(true).setLimit(limit).build())
+                    .encodedKvs()) {
+                keys.add(KeyValue.parseFrom(encoded));
+            }
+            return keys;
+        } catch (InvalidProtocolBufferException e) {
+            throw new IllegalStateException("a key on disk is damaged", e);
+        }
+    }
+
+    private static RangeRequest.Builder allFrom(ByteString from) {
+        return RangeRequest.newBuilder().setKey(from).setRangeEnd(ALL_KEYS);
+    }
+}

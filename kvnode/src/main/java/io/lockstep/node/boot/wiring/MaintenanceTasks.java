@@ -1,0 +1,128 @@
+package io.lockstep.node.boot.wiring;
+
+import io.lockstep.api.CompactionRequest;
+import io.lockstep.node.base.layout.DataDirEntry;
+import io.lockstep.node.base.loops.DaemonThreads;
+import io.lockstep.node.config.NodeConfig;
+import io.lockstep.node.config.Upkeep;
+import io.lockstep.node.error.KvException;
+import io.lockstep.node.raft.SnapshotCoordinator;
+import io.lockstep.node.serve.propose.Proposer;
+import io.lockstep.node.serve.upkeep.AutoCompaction;
+import io.lockstep.node.serve.upkeep.EarlySnapshotTrigger;
+import io.lockstep.node.serve.upkeep.LeaseAgePersister;
+import io.lockstep.node.serve.upkeep.RetentionAgeFile;
+import io.lockstep.node.state.apply.ReplicatedState;
+import io.lockstep.proto.log.Command;
+import java.io.IOException;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Builds the six maintenance tasks of a member, owns their threads, and passes the clock's ticks on to them.
+ *
+ * <ul>
+ *   <li>{@link DiskSpaceAdapter} checks the quota and the free disk space.
+ *   <li>{@link AlarmProposer} raises and disarms alarms.
+ *   <li>{@link Defragmenter} rewrites the state's files when an operator asks for it.
+ *   <li>{@link EarlySnapshotTrigger} takes a snapshot early if that frees disk space.
+ *   <li>{@link AutoCompaction} compacts the history.
+ *   <li>{@link LeaseAgePersister} saves the ages of leases for the next start.
+ * </ul>
+ */
+final class MaintenanceTasks implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(MaintenanceTasks.class);
+    /** The capacity of the task queue. It is ample, because at most one task of each kind is queued. */
+    private static final int MAX_WAITING = 16;
+
+    final DiskSpaceAdapter space;
+    final Defragmenter defragmenter;
+    private final AlarmProposer alarms;
+    private final EarlySnapshotTrigger renewal;
+    private final Optional<AutoCompaction> compaction;
+    private final LeaseAgePersister leaseAges;
+
+    private final ReplicatedState state;
+    private final Proposer proposer;
+
+    private final ExecutorService thread = new ThreadPoolExecutor(
+            1,
+            1,
+            0,
+            TimeUnit.SECONDS,
+            new LinkedBlockingQueue<>(MAX_WAITING),
+            task -> newThread(task, "lockstep-upkeep"),
+            new ThreadPoolExecutor.DiscardPolicy());
+    private final ExecutorService longTasks =
+            Executors.newCachedThreadPool(task -> newThread(task, "lockstep-defragment"));
+
+    MaintenanceTasks(NodeConfig config, StorageStage storage, ReplicationStage replication) throws IOException {
+        Upkeep settings = config.upkeep();
+        SnapshotCoordinator snapshots = replication.group.snapshots();
+        this.state = storage.state;
+        this.proposer = replication.proposer;
+        var renewing = new SnapshotRenewalAdapter(state, snapshots, ComponentConfigs.keepsLogShort(config));
+        this.renewal = new EarlySnapshotTrigger(renewing::sizes, renewing::renew, thread, storage.clock.nanoTime());
+        this.alarms = new AlarmProposer(storage, replication);
+        this.space = new DiskSpaceAdapter(settings, storage, alarms, new DiskSpaceAdapter.Threads(thread, longTasks));
+        this.defragmenter = new Defragmenter(state, snapshots, space, longTasks);
+        this.compaction = AutoCompaction.of(
+                settings.compaction(),
+                new AutoCompaction.NodeState(replication::leadsAllSites, state::revision, storage.clock::nanoTime),
+                this::compact,
+                ageFile(DataDirEntry.REVISION_AGES, storage, replication));
+        this.leaseAges = new LeaseAgePersister(
+                storage.leaseClock,
+                ageFile(DataDirEntry.LEASE_AGES, storage, replication),
+                state.site(),
+                storage.clock.nanoTime());
+    }
+
+    /**
+     * The files with ages are in the Raft log's directory, so that they are deleted with the log. That directory must
+     * stay empty until the first term, so nothing is saved before then.
+     */
+    private RetentionAgeFile ageFile(DataDirEntry file, StorageStage storage, ReplicationStage replication) {
+        return new RetentionAgeFile(file.in(storage.directory), () -> replication.group.durableTerm() > 0, thread);
+    }
+
+    private CompletableFuture<?> compact(long revision, long deadlineNanos) {
+        CompactionRequest request =
+                CompactionRequest.newBuilder().setRevision(revision).build();
+        return proposer.propose(Command.newBuilder().setByCluster(true).setCompaction(request), deadlineNanos)
+                .thenApply(result -> {
+                    if (result.rejection() != null) {
+                        throw new KvException.Rejected(result.rejection());
+                    }
+                    return result;
+                });
+    }
+
+    static Thread newThread(Runnable task, String name) {
+        Thread thread = DaemonThreads.newThread(task, name);
+        thread.setUncaughtExceptionHandler((failed, error) -> LOG.error("a maintenance task failed", error));
+        return thread;
+    }
+
+    void onTick(long nowNanos) {
+        renewal.onTick(nowNanos);
+        space.onTick(nowNanos);
+        compaction.ifPresent(rule -> rule.onTick(nowNanos));
+        leaseAges.onTick(nowNanos, state.site());
+        alarms.onTick();
+    }
+
+    @Override
+    public void close() {
+        state.cancelCompactFiles();
+        DaemonThreads.stop(thread, LOG);
+        DaemonThreads.finish(longTasks, LOG);
+    }
+}

@@ -1,0 +1,179 @@
+package io.lockstep.node.boot.wiring;
+
+import com.google.protobuf.ByteString;
+import io.lockstep.node.base.clock.MaintenanceClock;
+import io.lockstep.node.datadir.identity.NodeIdentity;
+import io.lockstep.node.error.KvError;
+import io.lockstep.node.error.KvException;
+import io.lockstep.node.raft.GroupMembers;
+import io.lockstep.node.raft.ProposalListener;
+import io.lockstep.node.raft.RaftGroup;
+import io.lockstep.node.raft.RaftLeadership;
+import io.lockstep.node.serve.propose.Proposer;
+import io.lockstep.node.serve.propose.ReplicatedLog;
+import io.lockstep.node.serve.read.AppliedIndexRpc;
+import io.lockstep.node.serve.read.CommitIndexQuery;
+import io.lockstep.node.serve.read.ReadGate;
+import io.lockstep.node.state.mvcc.ReadView;
+import io.lockstep.proto.log.MemberRecord;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.List;
+import java.util.OptionalLong;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/** Connects the write path and the reads with the Raft group, which starts after them. */
+final class RaftGroupAdapter implements ReplicatedLog, CommitIndexQuery.Group {
+    private static final String FORWARD = "forward";
+    private static final String APPLIED = "applied";
+    private static final String READ_INDEX = "read-index";
+
+    private final long memberId;
+    private final MaintenanceClock clock;
+
+    /** Written during startup and then by the apply thread; read by the threads that serve clients. */
+    private volatile boolean learner;
+
+    /** The member list that was last passed to the Raft group. Used only by the apply thread. */
+    private @Nullable List<MemberRecord> listed;
+
+    /** The latest members, kept so that the Raft group gets them once it has started. Guarded by this. */
+    private @Nullable GroupMembers members;
+
+    /** Written once, when the Raft group has started. Until then, this link reports that no leader is known. */
+    private volatile @Nullable RaftGroup group;
+
+    RaftGroupAdapter(long memberId, MaintenanceClock clock) {
+        this.memberId = memberId;
+        this.clock = clock;
+    }
+
+    @Override
+    public long wallMillis() {
+        return clock.wallMillis();
+    }
+
+    /** Whether this member is a learner, according to the member list that this node has applied. */
+    boolean isLearner() {
+        return learner;
+    }
+
+    void connect(RaftGroup started, Proposer proposer, CommitIndexQuery committed, ReadGate reads) {
+        started.messenger().handle(FORWARD, (from, payload) -> proposer.onForwarded(payload));
+        started.messenger().handle(APPLIED, (from, payload) -> AppliedIndexRpc.answer(reads, payload));
+        started.messenger().handle(READ_INDEX, (from, payload) -> committed.answer(reads, from, payload));
+        synchronized (this) {
+            group = started;
+            GroupMembers latest = members;
+            if (latest != null) {
+                started.members(latest);
+            }
+        }
+    }
+
+    /** Passes the view's member list to the Raft group if it has changed. Runs on the apply thread. */
+    void onView(ReadView view) {
+        if (view.members() == listed) {
+            return;
+        }
+        listed = view.members();
+        learner = view.members().stream().anyMatch(member -> member.getMemberId() == memberId && member.getLearner());
+        synchronized (this) {
+            members = NodeIdentity.group(view.members(), view.goneMembers());
+            RaftGroup now = group;
+            if (now != null) {
+                now.members(members);
+            }
+        }
+    }
+
+    @Override
+    public Leadership leadership() {
+        RaftGroup now = group;
+        if (now == null) {
+            return Leadership.NONE;
+        }
+        RaftLeadership known = now.leadership();
+        return new Leadership(known.leaderId(), known.term(), known.self());
+    }
+
+    boolean hasLeader() {
+        return leadership().leaderId() != 0;
+    }
+
+    @Override
+    public void propose(ByteBuffer entry, long expectedTerm, Outcome outcome) {
+        started().propose(entry, expectedTerm, new ProposalListener() {
+            @Override
+            public void committed() {
+                outcome.committed();
+            }
+
+            @Override
+            public void failed(KvException.Failed why) {
+                outcome.failed(why);
+            }
+
+            @Override
+            public void unknown(KvException.Unknown why) {
+                outcome.failed(why);
+            }
+        });
+    }
+
+    @Override
+    public CompletableFuture<ByteString> forward(long memberId, ByteString payload, Duration timeout) {
+        return started().messengerOfSender().call(memberId, FORWARD, payload, timeout);
+    }
+
+    @Override
+    public long applyLag() {
+        RaftGroup now = group;
+        return now == null ? 0 : now.applyLag();
+    }
+
+    @Override
+    public CompletableFuture<Long> confirmedIndex() {
+        return started().readIndex();
+    }
+
+    @Override
+    public OptionalLong confirmedIndex(long memberId, long itsTerm) {
+        return started().readIndexFor(memberId, itsTerm);
+    }
+
+    @Override
+    public long durableTerm() {
+        return started().durableTerm();
+    }
+
+    @Override
+    public CompletableFuture<ByteString> askLeader(long leaderId, ByteString request, Duration timeout) {
+        return started().messenger().call(leaderId, READ_INDEX, request, timeout);
+    }
+
+    @Override
+    public void learnCommitted(long term, long index) {
+        started().learnCommitted(term, index);
+    }
+
+    /** See {@link io.lockstep.node.serve.propose.AckAllTracker.AppliedIndexQuery}. */
+    CompletableFuture<Long> askApplied(long memberId, long index, Duration wait) {
+        RaftGroup now = group;
+        if (now == null) {
+            return CompletableFuture.failedFuture(new KvException.Failed(KvError.NO_LEADER));
+        }
+        return now.messenger()
+                .call(memberId, APPLIED, AppliedIndexRpc.request(index, wait), wait.multipliedBy(3))
+                .thenApply(AppliedIndexRpc::parseResponse);
+    }
+
+    private RaftGroup started() {
+        RaftGroup now = group;
+        if (now == null) {
+            throw new IllegalStateException("no leader is known before the group has started");
+        }
+        return now;
+    }
+}

@@ -1,0 +1,186 @@
+package io.lockstep.node.boot.wiring;
+
+import io.lockstep.node.base.clock.MaintenanceClock;
+import io.lockstep.node.base.loops.EventLoops;
+import io.lockstep.node.boot.metrics.RaftGroupMetrics;
+import io.lockstep.node.config.NodeConfig;
+import io.lockstep.node.datadir.directory.RaftStateMachineAdapter;
+import io.lockstep.node.datadir.identity.BootstrapMarkerFile;
+import io.lockstep.node.datadir.identity.NodeIdentity;
+import io.lockstep.node.raft.GroupMembers;
+import io.lockstep.node.raft.RaftCallbacks;
+import io.lockstep.node.raft.RaftGroup;
+import io.lockstep.node.raft.RaftStartException;
+import io.lockstep.node.rpc.SharedPrefixWaiters;
+import io.lockstep.node.rpc.kv.SiteFencedSubmitter;
+import io.lockstep.node.serve.expiry.KeepAliveBatcher;
+import io.lockstep.node.serve.expiry.LeaseExpirer;
+import io.lockstep.node.serve.propose.AckAllTracker;
+import io.lockstep.node.serve.propose.FeatureLevelGate;
+import io.lockstep.node.serve.propose.Proposer;
+import io.lockstep.node.serve.propose.ProposerLimits;
+import io.lockstep.node.serve.propose.ReplicatedLog;
+import io.lockstep.node.serve.read.CommitIndexQuery;
+import io.lockstep.node.serve.read.ReadGate;
+import io.lockstep.node.serve.read.ReadLimits;
+import io.lockstep.node.serve.read.ReadPosition;
+import io.lockstep.node.serve.read.ReadPositionQuery;
+import io.lockstep.node.serve.read.StalenessBound;
+import io.lockstep.node.serve.read.StalenessBoundRefresher;
+import io.lockstep.node.site.role.LocalSiteContext;
+import io.lockstep.node.site.role.SiteLeadershipGuard;
+import io.lockstep.node.site.source.RemoteSiteClients;
+import io.lockstep.node.state.mvcc.ReadView;
+import io.lockstep.proto.site.SiteRecord;
+import java.io.File;
+import java.io.IOException;
+import java.util.List;
+
+/** The second stage of a node's start: the write path, the read gate, lease expiry, and the Raft group below them. */
+final class ReplicationStage {
+    final MaintenanceClock clock;
+    final EventLoops clientLoops;
+    final RemoteSiteClients site;
+    final LocalSiteContext localSiteContext;
+    final SiteLeadershipGuard lead;
+
+    final RaftGroupAdapter link;
+    final Proposer proposer;
+    final AckAllTracker elsewhere;
+    final SharedPrefixWaiters shareWaiters;
+    final SiteFencedSubmitter writes;
+
+    final FaultInjectionDecorator.All decorators = FaultInjectionDecorator.All.onClassPath();
+    final ReadGate gate;
+    final StalenessBoundRefresher probe;
+
+    final LeaseExpirer expirer;
+    final LeaseRenewerAdapter leases;
+
+    final LeaderChangeNotifier leadership;
+    final RaftStateMachineAdapter stateMachine;
+    final RaftGroup group;
+
+    ReplicationStage(StartupContext setup, StorageStage storage) throws IOException, RaftStartException {
+        NodeConfig config = setup.config();
+        CloseableStack parts = setup.parts();
+        long memberId = storage.identity.memberId();
+        CompletionExecutors answers = storage.answers;
+        clock = storage.clock;
+
+        clientLoops = parts.opened(EventLoops.forClients());
+        answers.serve(clientLoops::current);
+        site = parts.opened(new RemoteSiteClients(config.site(), clientLoops));
+
+        link = new RaftGroupAdapter(memberId, clock);
+        proposer = parts.opened(newProposer(config, storage));
+
+        double drift = config.maxClockDrift();
+        StalenessBound bound = decorators.wrap(new StalenessBound(drift), (each, plain) -> each.bound(plain, drift));
+        ReadLimits limits = ReadLimits.of(config.electionTimeout());
+        CommitIndexQuery committed = new CommitIndexQuery(link, limits);
+        ReadPositionQuery question = decorators.<ReadPositionQuery>wrap(committed, FaultInjectionDecorator::question);
+        SourceRevisionQuery source = new SourceRevisionQuery(site, storage.state::revision, limits.sourceTimeout());
+        gate = parts.opened(
+                new ReadGate(new ReadGate.Questions(question, source), answers::forCurrentThread, limits, bound));
+        BootstrapMarkerFile bootstrap =
+                BootstrapMarkerFile.of(storage.directory, storage.identity, storage.state.revision());
+        LocalSiteContext.Setup siteSetup = new LocalSiteContext.Setup(
+                storage.identity.clusterId(),
+                config.site().lease(),
+                bootstrap.revision(),
+                bootstrap.level(),
+                storage::level,
+                clock);
+        localSiteContext = new LocalSiteContext(siteSetup, storage::view, proposer::propose, clientLoops::any);
+        lead = parts.opened(new SiteLeadershipGuard(localSiteContext, site, gate::awaitCluster));
+        probe = new StalenessBoundRefresher(gate, bound);
+
+        elsewhere = parts.opened(new AckAllTracker(link::askApplied, config.electionTimeout()));
+        shareWaiters = new SharedPrefixWaiters(answers.pool(), answers::forCurrentThread);
+        writes = new SiteFencedSubmitter(memberId, proposer, elsewhere, storage.state, lead);
+
+        expirer =
+                new LeaseExpirer(storage.leaseClock, this::leadershipOfAllSites, gate::awaitCluster, proposer::propose);
+        leases = new LeaseRenewerAdapter(
+                storage.leaseClock,
+                new KeepAliveBatcher(writes::renew, System::nanoTime),
+                LeaseRenewerAdapter.minTtlSeconds(config.electionTimeout()));
+
+        storage.events.connect(new ApplyEventDispatcher.Calls(proposer, gate, this::onView));
+        gate.onPublished(new ReadPosition(storage.state.appliedIndex(), storage.state.revision()));
+        leadership = new LeaderChangeNotifier(proposer, gate);
+        File disk = storage.directory.toFile();
+        stateMachine = new RaftStateMachineAdapter(
+                storage.state, () -> disk.getUsableSpace() - config.upkeep().minFreeBytes(disk.getTotalSpace()));
+        group = parts.opened(startGroup(setup, storage));
+        answers.serve(group.messenger()::currentEventLoop);
+        link.connect(group, proposer, committed, gate);
+        proposer.start(group.sender());
+    }
+
+    private Proposer newProposer(NodeConfig config, StorageStage storage) {
+        return new Proposer(
+                storage.identity.memberId(),
+                storage.bootId,
+                ProposerLimits.defaults(config.electionTimeout()),
+                link,
+                decorators.<FeatureLevelGate>wrap(storage::level, FaultInjectionDecorator::levels),
+                storage.answers::forCurrentThread);
+    }
+
+    private RaftGroup startGroup(StartupContext setup, StorageStage storage) throws RaftStartException {
+        return RaftGroup.start(
+                ComponentConfigs.raft(
+                        setup.config(), storage.identity, membersOnDisk(storage), storage.directory, setup.cut()),
+                clientLoops,
+                new RaftCallbacks(stateMachine, leadership, setup.fatal(), new RaftGroupMetrics(setup.metrics())));
+    }
+
+    private GroupMembers membersOnDisk(StorageStage storage) {
+        try (ReadView view = storage.view()) {
+            onView(view);
+            return NodeIdentity.group(
+                    view.members().isEmpty() ? storage.identity.firstMembers() : view.members(), view.goneMembers());
+        }
+    }
+
+    /** Passes on a view's members, site record and shared prefixes. Called during startup, and then by the apply thread. */
+    private void onView(ReadView view) {
+        link.onView(view);
+        site.onRecord(view.site());
+        gate.onSite(view.site());
+        shareWaiters.onView(view.shares());
+    }
+
+    /** The callbacks that the clock thread must run on every tick. */
+    List<TickScheduler.TickListener> ticked() {
+        return List.of(
+                proposer::onTick,
+                nowNanos -> gate.onTick(nowNanos, link.hasLeader()),
+                probe::onTick,
+                elsewhere::onTick,
+                shareWaiters::onTick,
+                lead::onTick,
+                expirer::onTick,
+                leases.keepAlives()::onTick);
+    }
+
+    /**
+     * Tells whether this node may expire leases and compact history. Only the leader of a leading site may; a standby
+     * gets both from its source.
+     */
+    private ReplicatedLog.Leadership leadershipOfAllSites() {
+        return site.record().getRole() == SiteRecord.Role.LEADS ? link.leadership() : ReplicatedLog.Leadership.NONE;
+    }
+
+    /** Whether this node leads its cluster, and its cluster is the leading site. */
+    boolean leadsAllSites() {
+        return leadershipOfAllSites().self();
+    }
+
+    /** Whether this node leads its cluster now. */
+    boolean leads() {
+        return group.leadership().self();
+    }
+}

@@ -1,0 +1,66 @@
+package io.lockstep.node.boot.wiring;
+
+import io.lockstep.node.base.clock.MaintenanceClock;
+import io.lockstep.node.config.CompactionRule;
+import io.lockstep.node.config.Upkeep;
+import io.lockstep.node.serve.upkeep.DeadSpaceReclaimer;
+import io.lockstep.node.serve.upkeep.SpaceUse;
+import io.lockstep.node.serve.upkeep.SpaceWarning;
+import io.lockstep.node.state.apply.ReplicatedState;
+import io.lockstep.proto.site.SiteRecord;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Measures the state's size. Near the quota, it warns and has the files rewritten without dead data. */
+final class StateSizeMonitor {
+    private static final Logger LOG = LoggerFactory.getLogger(StateSizeMonitor.class);
+
+    private final Upkeep settings;
+    private final ReplicatedState state;
+    private final MaintenanceClock clock;
+    private final DeadSpaceReclaimer dead;
+    private final SpaceWarning warning;
+
+    /** @param threads run long tasks concurrently */
+    StateSizeMonitor(Upkeep settings, StorageStage storage, Executor threads) {
+        this.settings = settings;
+        this.state = storage.state;
+        this.clock = storage.clock;
+        this.dead =
+                new DeadSpaceReclaimer(settings.quotaBytes(), () -> CompletableFuture.runAsync(this::rewrite, threads));
+        this.warning = new SpaceWarning(state::historyBytes, threads);
+    }
+
+    /** Returns the size that counts against the quota. */
+    long measure(long spareBytes) {
+        warning.update(
+                new SpaceUse(state.sizes(), settings.quotaBytes(), spareBytes, state.revision()),
+                compaction(),
+                clock.nanoTime());
+        return dead.counted(state::sizes, spareBytes);
+    }
+
+    String warning() {
+        return warning.text();
+    }
+
+    private SpaceUse.Compaction compaction() {
+        if (state.site().getRole() != SiteRecord.Role.LEADS) {
+            return SpaceUse.Compaction.BY_SOURCE;
+        }
+        return settings.compaction() instanceof CompactionRule.Off
+                ? SpaceUse.Compaction.BY_HAND
+                : SpaceUse.Compaction.BY_RETENTION;
+    }
+
+    private void rewrite() {
+        LOG.info("the state is close to its quota, so its files are rewritten without dead data");
+        try {
+            state.compactFiles();
+        } catch (RuntimeException e) {
+            LOG.warn("the state's files could not be rewritten", e);
+        }
+    }
+}

@@ -1,0 +1,84 @@
+package io.lockstep.node.boot.wiring;
+
+import io.lockstep.node.base.clock.MaintenanceClock;
+import io.lockstep.node.boot.metrics.StateMetrics;
+import io.lockstep.node.boot.ports.NodeTls;
+import io.lockstep.node.boot.ports.PeerTlsMigrationCheck;
+import io.lockstep.node.boot.ports.PortAvailabilityCheck;
+import io.lockstep.node.config.NodeConfig;
+import io.lockstep.node.datadir.directory.DataDirectory;
+import io.lockstep.node.datadir.directory.NativeLibraries;
+import io.lockstep.node.datadir.directory.UnfinishedRestore;
+import io.lockstep.node.datadir.identity.NodeIdentity;
+import io.lockstep.node.raft.RaftStartException;
+import io.lockstep.node.rpc.CallbackMetrics;
+import io.lockstep.node.rpc.auth.AuthenticationMethods;
+import io.lockstep.node.rpc.auth.JwtTokens;
+import io.lockstep.node.serve.expiry.LeaseClock;
+import io.lockstep.node.serve.watch.WatchHub;
+import io.lockstep.node.state.apply.ClusterFeatureLevel;
+import io.lockstep.node.state.apply.FeatureLevel;
+import io.lockstep.node.state.apply.ReplicatedState;
+import io.lockstep.node.state.mvcc.ReadView;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.security.SecureRandom;
+
+/**
+ * The first stage of a node's start: its data directory, its identity, the replicated state, and the components that
+ * depend only on that state.
+ */
+final class StorageStage {
+    final Path directory;
+    final NodeIdentity identity;
+    /** A random id that distinguishes the commands of this start from those proposed before a restart. */
+    final long bootId = new SecureRandom().nextLong();
+
+    final CompletionExecutors answers;
+    final AuthenticationMethods authentication;
+    final MaintenanceClock clock;
+    final LeaseClock leaseClock;
+    final WatchHub watches;
+    final ApplyEventDispatcher events;
+    final ReplicatedState state;
+
+    StorageStage(StartupContext setup, boolean isLost) throws IOException, RaftStartException {
+        NodeConfig config = setup.config();
+        CloseableStack parts = setup.parts();
+        clock = setup.clock();
+        leaseClock = new LeaseClock(clock::nanoTime);
+        ArchiverFactory.check(config);
+        UnfinishedRestore.requireNone(config.dataDirectory());
+        directory = parts.opened(DataDirectory.open(config.dataDirectory())).path();
+        PortAvailabilityCheck.require(config);
+        NativeLibraries.load(directory);
+        PeerTlsMigrationCheck.check(config);
+        NodeTls tls = new NodeTls(config);
+        tls.prepare();
+        identity = NodeIdentity.of(config, tls.peer(), isLost);
+        answers = parts.opened(new CompletionExecutors());
+        authentication = ComponentConfigs.logIns(
+                config, new JwtTokens.Issuers(identity.clusterId(), this::hasFirstRelease), clock);
+        parts.opened(authentication.passwords());
+        watches = parts.opened(new WatchHub(ComponentConfigs.watches(config), this::view));
+        events = new ApplyEventDispatcher(
+                leaseClock, authentication.tokens(), watches, new StateMetrics(setup.metrics()));
+        state = parts.opened(ReplicatedState.open(ComponentConfigs.state(identity, bootId, directory), events, clock));
+        parts.opened(watches); // once more: it must close before the state, but also if that does not open
+        StateMetrics.registerKeys(new CallbackMetrics(setup.metrics()), this::view);
+        StateMetrics.registerFiles(new CallbackMetrics(setup.metrics()), state);
+    }
+
+    private boolean hasFirstRelease() {
+        return level().hasStartedWithout(FeatureLevel.FIRST + 1);
+    }
+
+    ClusterFeatureLevel level() {
+        return state.level();
+    }
+
+    /** The newest view; the caller closes it. */
+    ReadView view() {
+        return state.acquireView();
+    }
+}

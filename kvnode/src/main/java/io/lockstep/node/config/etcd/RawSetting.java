@@ -1,0 +1,14 @@
+package io.lockstep.node.config.etcd;
+
+/**
+ * The unparsed value of a setting, and where it came from.
+ *
+ * @param written the name of the flag, variable or line, as it was typed
+ * @param place the flag, variable or line number, for messages
+ */
+public record RawSetting(String value, String written, String place) {
+    /** Creates the value of a flag or variable, for which the name also serves as the place. */
+    public RawSetting(String value, String written) {
+        this(value, written, written);
+    }
+}

@@ -1,0 +1,158 @@
+package io.lockstep.node.datadir.restore;
+
+import io.lockstep.node.base.layout.DataDirEntry;
+import io.lockstep.node.config.ConfigException;
+import io.lockstep.node.config.Founding;
+import io.lockstep.node.config.HostPort;
+import io.lockstep.node.datadir.backup.BackupException;
+import io.lockstep.node.datadir.backup.BackupReader;
+import io.lockstep.node.datadir.backup.EtcdDataReader;
+import io.lockstep.node.datadir.backup.ReadProgressListener;
+import io.lockstep.node.datadir.directory.NativeLibraries;
+import io.lockstep.node.datadir.directory.RestoreWarnings;
+import io.lockstep.node.datadir.directory.UnfinishedRestore;
+import io.lockstep.node.datadir.identity.FirstStartIdentity;
+import io.lockstep.node.datadir.identity.RestoreMarkerFile;
+import io.lockstep.node.state.apply.ReplicatedState;
+import io.lockstep.node.state.apply.StateOpenException;
+import io.lockstep.node.state.apply.StateRestorer;
+import io.lockstep.proto.backup.BackupManifest;
+import io.lockstep.proto.file.DurableFiles;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+
+/**
+ * Makes a backup the first state of a member of a new cluster. Each member is restored separately, from the same file
+ * and with the same settings. The members then bootstrap the cluster as usual.
+ *
+ * @param name the member's name in the cluster
+ * @param directory its data directory; absent or empty
+ * @param bumpRevisions as in {@link StateRestorer.Changes}
+ * @param source the client addresses of the cluster that the new one follows; empty if the new cluster leads
+ */
+public record BackupRestorer(
+        String name,
+        Path directory,
+        Map<String, HostPort> cluster,
+        String clusterToken,
+        long bumpRevisions,
+        boolean markCompacted,
+        boolean skipDigest,
+        List<HostPort> source) {
+    public BackupRestorer {
+        cluster = Map.copyOf(cluster);
+        source = List.copyOf(source);
+        if (!source.isEmpty() && bumpRevisions != 0) {
+            throw new ConfigException(
+                    "--follow and --bump-revision exclude each other: a standby must keep the same revisions"
+                            + " as the cluster that it follows");
+        }
+        if (bumpRevisions < 0) {
+            throw new ConfigException("--bump-revision: \"" + bumpRevisions + "\" must be 0 or more");
+        }
+        if (bumpRevisions > 0 != markCompacted) {
+            throw new ConfigException("--bump-revision and --mark-compacted belong together: clients must learn that"
+                    + " revisions were skipped");
+        }
+        if (!cluster.containsKey(name)) {
+            throw new ConfigException("--initial-cluster: \"" + String.join(",", cluster.keySet())
+                    + "\" does not name this member: --name is \"" + name + "\"");
+        }
+        Founding.check(name, Objects.requireNonNull(cluster.get(name)), cluster);
+    }
+
+    /** Describes the restore of a cluster that follows no other site. */
+    public BackupRestorer(
+            String name,
+            Path directory,
+            Map<String, HostPort> cluster,
+            String clusterToken,
+            long bumpRevisions,
+            boolean markCompacted,
+            boolean skipDigest) {
+        this(name, directory, cluster, clusterToken, bumpRevisions, markCompacted, skipDigest, List.of());
+    }
+
+    /**
+     * Restores a backup, a snapshot file of etcd, or the data directory of a stopped etcd. Reads a file twice: first to
+     * verify it, then to unpack it. On failure, everything that was written into the data directory is deleted.
+     *
+     * @throws IOException with a one-line message for a person
+     */
+    public BackupManifest from(Path file) throws IOException {
+        return from(file, ReadProgressListener.NONE, 0);
+    }
+
+    BackupManifest from(Path file, ReadProgressListener listener, long quotaBytes) throws IOException {
+        try (UnfinishedRestore unfinished = UnfinishedRestore.begin(directory)) {
+            BackupManifest manifest = restore(file, listener);
+            RestoreWarnings.of(directory, quotaBytes).forEach(listener::warning);
+            unfinished.finish();
+            return manifest;
+        } catch (StateOpenException e) {
+            throw new IOException(e.getMessage(), e);
+        }
+    }
+
+    private BackupManifest restore(Path file, ReadProgressListener listener) throws IOException {
+        if (EtcdDataReader.isAt(file)) {
+            EtcdDataReader.Digest digest = skipDigest ? EtcdDataReader.Digest.IGNORED : EtcdDataReader.Digest.REQUIRED;
+            try (EtcdDataReader store = EtcdDataReader.open(file, digest, listener)) {
+                NativeLibraries.load(directory);
+                return convert(store, listener);
+            }
+        }
+        BackupReader.Backup backup = BackupSummary.check(file, skipDigest, listener);
+        try {
+            ReplicatedState.requireFormat(backup.manifest().getStateFormat(), "the state in " + file);
+        } catch (StateOpenException e) {
+            throw new BackupException(String.valueOf(e.getMessage()));
+        }
+        NativeLibraries.load(directory);
+        bootstrapState(
+                backup.digest(),
+                skipped(backup.manifest()),
+                database -> BackupSstVerifier.unpack(file, database, skipDigest, listener));
+        return backup.manifest();
+    }
+
+    private BackupManifest convert(EtcdDataReader store, ReadProgressListener listener) throws IOException {
+        Path scratch = DataDirEntry.BACKUP.in(directory);
+        EtcdImport converted = EtcdImport.of(store, scratch, listener);
+        bootstrapState(converted.digest(), bumpRevisions, converted::moveInto);
+        DurableFiles.delete(scratch);
+        return converted.manifest();
+    }
+
+    /**
+     * Returns how many revisions the restore skips. A backup from an archive requests a skip, but a standby never
+     * skips.
+     */
+    long skipped(BackupManifest manifest) {
+        return source.isEmpty() ? Math.max(bumpRevisions, manifest.getSkippedRevisions()) : 0;
+    }
+
+    /** Unpacks the state, and gives it the id and the member list of the new cluster. */
+    private void bootstrapState(byte[] digest, long skipped, StateRestorer.Unpacker unpacker) throws IOException {
+        List<String> sourceUrls = source.stream().map(HostPort::url).toList();
+        String origin = HexFormat.of().formatHex(digest) + "+" + skipped
+                + (source.isEmpty() ? "" : "+" + String.join(",", sourceUrls));
+        // The cluster id depends on the backup. So the new cluster refuses sessions of the old cluster, and members
+        // that were restored from other data.
+        Founding bootstrap = Founding.of(cluster, clusterToken, origin);
+        StateRestorer.make(
+                DataDirEntry.STATE.in(directory),
+                unpacker,
+                new StateRestorer.Changes(
+                        bootstrap.clusterId(),
+                        FirstStartIdentity.recordsOf(bootstrap),
+                        skipped,
+                        skipped > 0,
+                        sourceUrls));
+        RestoreMarkerFile.write(directory, origin);
+    }
+}

@@ -1,0 +1,126 @@
+package io.lockstep.node.embedded;
+
+import io.grpc.Channel;
+import io.lockstep.node.KvNode;
+import io.lockstep.node.base.loops.DaemonThreads;
+import io.lockstep.node.config.NodeConfig;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One node of the cluster across its restarts. It keeps the same data and ports while the node is stopped and
+ * restarted. Changes need the cluster's lock; reads do not.
+ */
+final class RestartableNode {
+    private final int number;
+    private final NodeConfig config;
+    private final Channel channel = new NodeChannel(this::node);
+
+    /** Written by the test's thread, read by the threads that call the channel. */
+    private volatile @Nullable KvNode node;
+
+    private volatile boolean running;
+    private volatile boolean paused;
+
+    RestartableNode(int number, NodeConfig config) {
+        this.number = number;
+        this.config = config;
+    }
+
+    int number() {
+        return number;
+    }
+
+    String clientUrl() {
+        return config.listenClientUrls().get(0).url();
+    }
+
+    Channel channel() {
+        return channel;
+    }
+
+    KvNode node() {
+        KvNode known = node;
+        if (known == null) {
+            throw new IllegalStateException("node " + number + " was never started");
+        }
+        return known;
+    }
+
+    boolean isRunning() {
+        return running;
+    }
+
+    /** Whether the node is running and not paused. */
+    boolean isUp() {
+        return running && !paused;
+    }
+
+    void start() {
+        KvNode last = node;
+        node = last == null ? KvNode.start(config) : last.faults().restart(config);
+        running = true;
+        paused = false;
+    }
+
+    void close() {
+        end(KvNode::close);
+    }
+
+    void crash() {
+        end(known -> known.faults().crash());
+    }
+
+    /** Stops the node gracefully without handing over leadership, since the other nodes are stopping too. */
+    void leave() {
+        end(KvNode::leave);
+    }
+
+    private void end(Consumer<KvNode> how) {
+        if (running) {
+            running = false;
+            paused = false;
+            how.accept(node());
+        }
+    }
+
+    void pause() {
+        if (running) {
+            node().faults().pause();
+            paused = true;
+        }
+    }
+
+    void resume() {
+        if (running) {
+            node().faults().resume();
+            paused = false;
+        }
+    }
+
+    /** Runs the action on all slots in parallel, and waits for all of them. If any has failed, throws one failure. */
+    static void all(List<RestartableNode> slots, Consumer<RestartableNode> what) {
+        List<CompletableFuture<Void>> each = new ArrayList<>();
+        for (RestartableNode slot : slots) {
+            each.add(CompletableFuture.runAsync(
+                    () -> what.accept(slot),
+                    task -> DaemonThreads.newThread(task, "embedded-node-" + slot.number())
+                            .start()));
+        }
+        RuntimeException failure = null;
+        for (CompletableFuture<Void> one : each) {
+            try {
+                one.join();
+            } catch (CompletionException e) {
+                failure = e.getCause() instanceof RuntimeException cause ? cause : e;
+            }
+        }
+        if (failure != null) {
+            throw failure;
+        }
+    }
+}

@@ -1,0 +1,28 @@
+package io.lockstep.node.raft;
+
+/** Receives leadership changes, in order, on the apply thread. Must not block and must not throw. */
+public interface LeadershipListener {
+    /** This member leads, and has committed and applied an entry of its term. May be called twice for one term. */
+    void onLeaderStart(long term);
+
+    /** This member has stopped leading. May be called without an earlier {@link #onLeaderStart}. */
+    void onLeaderStop();
+
+    /** The leader has changed, possibly to this member. The id is 0 if no leader is known. */
+    void onLeaderChanged(long leaderMemberId, long term);
+
+    /**
+     * This leader has committed a change of the Raft configuration. The state machine never applies such an entry, so
+     * reads that wait for its index would hang. A command must therefore follow, as after {@link #onLeaderStart}.
+     * Called on any thread.
+     */
+    default void onMembersChanged() {}
+
+    /**
+     * This member has stalled or recovered. {@link RaftGroup#leadership} may have changed with that, because a member
+     * that abstains knows no leader. Called by the watchdog.
+     *
+     * @param trouble why this member can't do its work; empty if it can
+     */
+    default void onStall(String trouble) {}
+}

@@ -1,0 +1,75 @@
+package io.lockstep.node.raft;
+
+import com.google.protobuf.ByteString;
+import io.lockstep.node.error.KvError;
+import io.lockstep.node.error.KvException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.Nullable;
+
+/** Asks other members whether they are healthy, which means that their work progresses. Also answers that question. */
+final class PeerHealth {
+    static final String KIND = "pace";
+
+    private static final ByteString HEALTHY = ByteString.EMPTY;
+    private static final ByteString SLOW = ByteString.copyFromUtf8("slow");
+
+    private final PeerMessenger messenger;
+    private final Duration timeout;
+
+    /** The members with a question in flight. Added by the watchdog, removed by event loops. */
+    private final Set<Long> asked = ConcurrentHashMap.newKeySet();
+
+    /** The latest answers, by member id. Written by event loops; read and replaced by the watchdog. */
+    private Map<Long, Boolean> answers = new ConcurrentHashMap<>();
+
+    /** Written by the watchdog, read by event loops. */
+    private volatile boolean selfIsHealthy;
+
+    PeerHealth(PeerMessenger messenger, Duration timeout) {
+        this.messenger = messenger;
+        this.timeout = timeout;
+    }
+
+    CompletableFuture<ByteString> answer() {
+        return CompletableFuture.completedFuture(selfIsHealthy ? HEALTHY : SLOW);
+    }
+
+    /**
+     * Records that this member is healthy. Drops the others' answers, because a healthy member does not refresh them.
+     */
+    void selfIsHealthy() {
+        if (!selfIsHealthy) {
+            selfIsHealthy = true;
+            answers = new ConcurrentHashMap<>();
+        }
+    }
+
+    /** Records that this member is slow, and asks the others again. Returns those that last reported being healthy. */
+    List<Long> selfIsSlow(List<Long> others) {
+        selfIsHealthy = false;
+        Map<Long, Boolean> latest = answers;
+        for (long member : others) {
+            if (asked.add(member)) {
+                var unused = messenger
+                        .call(member, KIND, ByteString.EMPTY, timeout)
+                        .whenComplete((answer, failure) -> {
+                            latest.put(member, failure == null ? answer.equals(HEALTHY) : isOfAnOlderRelease(failure));
+                            asked.remove(member);
+                        });
+            }
+        }
+        return others.stream()
+                .filter(member -> latest.getOrDefault(member, false))
+                .toList();
+    }
+
+    /** Releases before 0.3.0 answer that they have no handler. Such a member responds, so it counts as healthy. */
+    private static boolean isOfAnOlderRelease(@Nullable Throwable failure) {
+        return failure instanceof KvException.Failed failed && failed.error() == KvError.STOPPED;
+    }
+}

@@ -1,0 +1,150 @@
+package io.lockstep.node.raft;
+
+import com.alipay.sofa.jraft.NodeManager;
+import com.alipay.sofa.jraft.core.NodeImpl;
+import com.alipay.sofa.jraft.entity.PeerId;
+import com.alipay.sofa.jraft.option.RaftOptions;
+import io.lockstep.node.raft.log.GuardedLogStorage;
+import io.lockstep.node.raft.log.GuardedStorageFactory;
+import io.lockstep.node.raft.log.RequiredLogIndexes;
+import io.lockstep.node.raft.log.StartupLogChecks;
+import io.lockstep.node.raft.snapshot.SnapshotFiles;
+import io.lockstep.node.raft.transport.FirstEntryAppendFilter;
+import io.lockstep.node.raft.transport.PeerIds;
+import io.lockstep.node.raft.transport.PeerTransport;
+import io.lockstep.node.raft.transport.RaftNodeOptions;
+import io.lockstep.node.raft.transport.RaftRequestDispatcher;
+import io.lockstep.proto.failure.ExceptionMessages;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Optional;
+
+/** Starts JRaft's node, unless the log, the vote, the snapshots and the state contradict each other. */
+final class RaftNodeStarter implements GroupLifecycle.Starter {
+    private final GroupContext context;
+    private final RaftConfig config;
+    private final PeerTransport transport;
+    private final CommitIndexNotifier notifier;
+    private final SnapshotCoordinator snapshots;
+    private final DiskRollbackDetector rollbackDetector;
+
+    RaftNodeStarter(
+            GroupContext context,
+            PeerTransport transport,
+            CommitIndexNotifier notifier,
+            SnapshotCoordinator snapshots,
+            DiskRollbackDetector rollbackDetector) {
+        this.rollbackDetector = rollbackDetector;
+        this.context = context;
+        this.config = context.config();
+        this.transport = transport;
+        this.notifier = notifier;
+        this.snapshots = snapshots;
+    }
+
+    @Override
+    public RaftNode start() throws RaftStartException {
+        RaftOptions raftOptions = JRaftOptions.raft(config);
+        GuardedLogStorage log = openLog(raftOptions);
+        GuardedStorageFactory storages =
+                new GuardedStorageFactory(log, context.state().appliedIndex(), this::fail, snapshots.checks());
+        RaftNodeOptions options = JRaftOptions.node(config, transport, raftOptions, storages);
+        options.setFsm(new JRaftStateMachineAdapter(context, log, notifier, snapshots));
+
+        PeerId self = PeerIds.of(config.me().address());
+        NodeManager.getInstance().addAddress(self.getEndpoint());
+        NodeImpl jraft = new NodeImpl(config.groupId(), self);
+        RaftRequestDispatcher requests = new RaftRequestDispatcher(
+                config.groupId(),
+                config.me(),
+                new FirstEntryAppendFilter(this::needsSnapshot, this::newestSnapshot),
+                notifier::onEntriesAppended);
+        RaftNode node = new RaftNode(config, jraft, log, storages, requests);
+        boolean started = false;
+        try {
+            if (jraft.init(options)) {
+                rollbackDetector.begin(node.term(), Math.max(node.durableIndex(), newestSnapshot()));
+                started = true;
+            }
+        } finally {
+            if (!started) {
+                node.stop();
+            }
+        }
+        if (!started) {
+            throw new RaftStartException("the Raft group of " + config.name() + " in " + config.raftDirectory()
+                    + " did not start; the log lines above say why");
+        }
+        transport.serve(requests);
+        return node;
+    }
+
+    private void fail(String what) {
+        context.lifecycle().onFatal(what, null);
+    }
+
+    /** Whether this member has joined a running cluster and has no state yet. See {@link SnapshotCoordinator#offer}. */
+    private boolean needsSnapshot() {
+        return config.joined() && context.state().appliedIndex() == 0;
+    }
+
+    private GuardedLogStorage openLog(RaftOptions options) throws RaftStartException {
+        GuardedLogStorage log = null;
+        boolean accepted = false;
+        try {
+            Files.createDirectories(config.logDirectory());
+            Files.createDirectories(config.voteDirectory());
+            Files.createDirectories(config.snapshotDirectory());
+            log = GuardedLogStorage.open(
+                    config.logDirectory(),
+                    config.groupId(),
+                    options,
+                    this::newestSnapshot,
+                    config.limits().truncationLagEntries(),
+                    context.metrics(),
+                    this::fail);
+            log.useSegments(context.state()::excludesOldReleases, context.state()::spareDiskBytes);
+            log.limitLag(config.limits().truncationLagBytes());
+            checkAndReplay(log);
+            accepted = true;
+            return log;
+        } catch (IOException e) {
+            throw new RaftStartException(
+                    "the Raft data in " + config.raftDirectory() + " can't be read: " + ExceptionMessages.of(e), e);
+        } finally {
+            if (log != null && !accepted) {
+                log.shutdown();
+            }
+        }
+    }
+
+    private void checkAndReplay(GuardedLogStorage log) throws IOException, RaftStartException {
+        Optional<Path> snapshot = SnapshotFiles.newestIn(config.snapshotDirectory());
+        long snapshotIndex = snapshot.map(SnapshotFiles::indexOf).orElse(0L);
+        long appliedIndex = context.state().appliedIndex();
+        boolean isInstalled = snapshot.isPresent() && snapshots.files().isForeign(snapshot.get());
+        StartupLogChecks.check(
+                log, config.voteDirectory(), new RequiredLogIndexes(appliedIndex, snapshotIndex, isInstalled));
+        if (appliedIndex >= snapshotIndex) { // otherwise JRaft installs the snapshot first
+            StartupLogReplay.replay(log, context.state());
+            appliedIndex = context.state().appliedIndex();
+        }
+        snapshots
+                .trigger()
+                .resume(
+                        snapshotIndex,
+                        Math.max(0, appliedIndex - snapshotIndex),
+                        log.estimateBytes(snapshotIndex, appliedIndex));
+    }
+
+    private long newestSnapshot() {
+        try {
+            return SnapshotFiles.newestIn(config.snapshotDirectory())
+                    .map(SnapshotFiles::indexOf)
+                    .orElse(0L);
+        } catch (IOException e) {
+            return 0;
+        }
+    }
+}

@@ -1,0 +1,68 @@
+package io.lockstep.node.raft.log;
+
+import com.alipay.sofa.jraft.core.DefaultJRaftServiceFactory;
+import com.alipay.sofa.jraft.option.NodeOptions;
+import com.alipay.sofa.jraft.option.RaftOptions;
+import com.alipay.sofa.jraft.storage.LogStorage;
+import com.alipay.sofa.jraft.storage.RaftMetaStorage;
+import com.alipay.sofa.jraft.storage.SnapshotStorage;
+import io.lockstep.node.raft.StepTracker;
+import io.lockstep.node.raft.snapshot.VerifyingSnapshotStorage;
+import java.nio.file.Path;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/** Gives JRaft the guarded storages. One per node. */
+public final class GuardedStorageFactory extends DefaultJRaftServiceFactory {
+    private final GuardedLogStorage log;
+    private final long stateAppliedIndex;
+    private final Consumer<String> onBroken;
+    private final VerifyingSnapshotStorage.Contents snapshots;
+    private final StepTracker voteWrites = new StepTracker();
+    /** Written by the thread that starts JRaft, read by any thread that needs the term. */
+    private volatile @Nullable GuardedVoteStorage votes;
+
+    public GuardedStorageFactory(
+            GuardedLogStorage log,
+            long stateAppliedIndex,
+            Consumer<String> onBroken,
+            VerifyingSnapshotStorage.Contents snapshots) {
+        this.snapshots = snapshots;
+        this.log = log;
+        this.stateAppliedIndex = stateAppliedIndex;
+        this.onBroken = onBroken;
+    }
+
+    /** The current term, as last made durable. */
+    public long term() {
+        GuardedVoteStorage current = votes;
+        return current == null ? 0 : current.term();
+    }
+
+    /** Returns the tracker of the disk writes of term and vote. JRaft holds its lock during each write. */
+    public StepTracker voteWrites() {
+        return voteWrites;
+    }
+
+    @Override
+    public LogStorage createLogStorage(String uri, RaftOptions options) {
+        return log;
+    }
+
+    @Override
+    public RaftMetaStorage createRaftMetaStorage(String uri, RaftOptions options) {
+        GuardedVoteStorage storage =
+                new GuardedVoteStorage(super.createRaftMetaStorage(uri, options), voteWrites, onBroken);
+        votes = storage;
+        return storage;
+    }
+
+    @Override
+    public SnapshotStorage createSnapshotStorage(NodeOptions options) {
+        return new VerifyingSnapshotStorage(
+                Path.of(options.getSnapshotUri()),
+                options.getRaftOptions(),
+                newest -> log.metaOf(stateAppliedIndex, newest),
+                snapshots);
+    }
+}

@@ -1,0 +1,98 @@
+package io.lockstep.node.raft.log;
+
+import com.alipay.sofa.jraft.entity.LogEntry;
+import io.lockstep.node.raft.RaftStartException;
+import io.lockstep.proto.failure.ExceptionMessages;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.OptionalLong;
+
+/**
+ * Compares the log with everything on disk that shows how long it was. A member that has lost entries which it had
+ * acknowledged must not vote: it could help to elect a leader without them, and acknowledged writes would be lost.
+ */
+public final class StartupLogChecks {
+    /** The advice in error messages about a member that must not start with its disk. */
+    public static final String RESTORE =
+            "This member must not start with this disk. While a majority of the others is healthy:"
+                    + " replace it with \"kv recover --config-file FILE --endpoints HOST:PORT\"."
+                    + " Otherwise keep the directory, and see docs/operate/recovery.md";
+
+    private StartupLogChecks() {}
+
+    public static void check(GuardedLogStorage log, Path voteDirectory, RequiredLogIndexes facts)
+            throws RaftStartException {
+        OptionalLong storedTerm = storedTerm(voteDirectory);
+        if (log.isEmpty()
+                && facts.stateAppliedIndex() == 0
+                && facts.snapshotIndex() == 0
+                && log.watermarkIndex() == 0) {
+            return;
+        }
+        if (storedTerm.isEmpty()) {
+            throw refused("there is a log, a snapshot or state, but no vote file in " + voteDirectory
+                    + ": it would be possible to vote twice in one term");
+        }
+        checkLength(log, facts);
+        checkEntries(log, facts, storedTerm.getAsLong());
+    }
+
+    /** The last entry that the log has, or must have because it was synchronised up to there. */
+    public static long expectedEnd(GuardedLogStorage log) {
+        return Math.max(log.getLastLogIndex(), log.watermarkIndex());
+    }
+
+    private static void checkLength(GuardedLogStorage log, RequiredLogIndexes facts) throws RaftStartException {
+        long last = Math.max(log.getLastLogIndex(), log.getFirstLogIndex() - 1);
+        if (last < log.watermarkIndex()) {
+            throw refused("the log ends at entry " + last + ", but was synchronised up to " + log.watermarkIndex()
+                    + ": its tail is lost");
+        }
+        long covered = facts.snapshotInstalled() ? Math.max(last, facts.snapshotIndex()) : last;
+        if (covered < facts.stateAppliedIndex()) {
+            throw refused("the log ends at entry " + last + ", but the state holds entries up to "
+                    + facts.stateAppliedIndex() + ": the tail of the log is lost");
+        }
+        if (covered < facts.snapshotIndex()) {
+            throw refused("the log ends at entry " + last + ", but this member saved a snapshot up to "
+                    + facts.snapshotIndex() + ": the tail of the log is lost");
+        }
+        if (log.getFirstLogIndex() > facts.snapshotIndex() + 1) {
+            throw refused("the log begins at entry " + log.getFirstLogIndex() + ", but the newest snapshot ends at "
+                    + facts.snapshotIndex() + ": the entries between them are missing. If a file of the log was moved"
+                    + " away, put it back. If not, they are lost");
+        }
+    }
+
+    /**
+     * Reads the entries that will be replayed, because a missing or damaged one must be found before this member votes.
+     */
+    private static void checkEntries(GuardedLogStorage log, RequiredLogIndexes facts, long storedTerm)
+            throws RaftStartException {
+        long last = log.getLastLogIndex();
+        long from = Math.max(log.getFirstLogIndex(), Math.min(facts.stateAppliedIndex(), Math.max(last - 1, 0)) + 1);
+        for (long index = from; index <= last; index++) {
+            LogEntry entry = log.getEntry(index);
+            if (entry == null) {
+                throw refused("entry " + index + " of the log (which ends at " + last + ") is missing or unreadable");
+            }
+            if (entry.getId().getTerm() > storedTerm) {
+                throw refused("entry " + index + " of the log is of term "
+                        + entry.getId().getTerm() + ", but the vote file ends with term " + storedTerm
+                        + ": the vote file is an old one");
+            }
+        }
+    }
+
+    private static OptionalLong storedTerm(Path voteDirectory) throws RaftStartException {
+        try {
+            return VoteFile.term(voteDirectory);
+        } catch (IOException e) {
+            throw refused("the vote file in " + voteDirectory + " can't be read: " + ExceptionMessages.of(e));
+        }
+    }
+
+    private static RaftStartException refused(String what) {
+        return RaftStartException.permanent(what + ". " + RESTORE);
+    }
+}

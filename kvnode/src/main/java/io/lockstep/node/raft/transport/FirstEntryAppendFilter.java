@@ -1,0 +1,38 @@
+package io.lockstep.node.raft.transport;
+
+import com.alipay.sofa.jraft.entity.RaftOutter.EntryMeta;
+import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesRequest;
+import java.util.List;
+import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
+
+/**
+ * Decides whether to refuse or trim an AppendEntries request that begins with the first entry of the log.
+ *
+ * @param needsSnapshot whether the member can't start with that entry, because it lacks the state that the founders
+ *     started with
+ * @param snapshotIndex the last entry in the member's newest snapshot; 0 if it has none
+ */
+public record FirstEntryAppendFilter(BooleanSupplier needsSnapshot, LongSupplier snapshotIndex) {
+    /**
+     * Drops the entries that the snapshot covers. Such a request may arrive after a snapshot, and it passes JRaft's
+     * check of the previous entry. JRaft would treat each entry that it has truncated as a conflict, and append all of
+     * them again. A refusal would not help, since the leader would repeat the request.
+     */
+    AppendEntriesRequest afterSnapshot(AppendEntriesRequest request) {
+        long covered = snapshotIndex.getAsLong();
+        if (covered == 0 || covered >= request.getEntriesCount()) {
+            return request; // JRaft ignores a request that has only applied entries
+        }
+        List<EntryMeta> dropped = request.getEntriesList().subList(0, (int) covered);
+        long droppedBytes = dropped.stream().mapToLong(EntryMeta::getDataLen).sum();
+        return request.toBuilder()
+                .setPrevLogIndex(covered)
+                .setPrevLogTerm(dropped.get(dropped.size() - 1).getTerm())
+                .clearEntries()
+                .addAllEntries(request.getEntriesList().subList(dropped.size(), request.getEntriesCount()))
+                .setData(request.getData().substring((int)
+                        Math.min(droppedBytes, request.getData().size())))
+                .build();
+    }
+}

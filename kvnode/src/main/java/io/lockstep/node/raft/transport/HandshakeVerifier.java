@@ -1,0 +1,36 @@
+package io.lockstep.node.raft.transport;
+
+import io.lockstep.node.raft.PeerMember;
+import io.lockstep.proto.peer.Hello;
+import io.lockstep.proto.peer.Progress;
+import io.lockstep.proto.peer.Testimony;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The part of the handshake that detects a rolled-back disk. It compares what two members remember of each other with
+ * what their disks hold. Event loops and the timer call it. The default methods remember nothing and accept every peer.
+ */
+public interface HandshakeVerifier {
+    HandshakeVerifier NONE = new HandshakeVerifier() {};
+
+    /** Whether this member knows what its disk holds. Until then it opens no stream and accepts none. */
+    default boolean isReady() {
+        return true;
+    }
+
+    default Progress remembered(long memberId) {
+        return Progress.getDefaultInstance();
+    }
+
+    /** Called before this member accepts a stream that a peer has opened. */
+    default void onReached() {}
+
+    default Testimony testify(Hello hello) {
+        return Testimony.getDefaultInstance();
+    }
+
+    /** Returns why this member must not use a stream that the peer has accepted; null if it may. */
+    default @Nullable String objection(PeerMember peer, Testimony testimony) {
+        return null;
+    }
+}

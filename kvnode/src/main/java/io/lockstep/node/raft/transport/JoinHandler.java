@@ -1,0 +1,71 @@
+package io.lockstep.node.raft.transport;
+
+import io.grpc.stub.StreamObserver;
+import io.lockstep.proto.peer.JoinReply;
+import io.lockstep.proto.peer.JoinRequest;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Answers join requests, in which a node with an empty data directory asks for its identity. Anyone who reaches the
+ * port may ask, so only a member that was added and has not started yet gets an identity. The function given to
+ * {@link #answeredBy} decides that. With TLS, the port has already checked the node's certificate.
+ */
+final class JoinHandler {
+    private static final Logger LOG = LoggerFactory.getLogger(JoinHandler.class);
+    /** The limit on concurrent join requests. It is ample, because members join one at a time. */
+    private static final int MAX_OPEN = 8;
+
+    /** Counts the requests in progress. Event loops increment it; the threads that complete a reply decrement it. */
+    private final AtomicInteger open = new AtomicInteger();
+    /** Written once by the thread that starts the node, read by event loops. */
+    private volatile @Nullable Function<JoinRequest, CompletableFuture<JoinReply>> handler;
+
+    void answeredBy(Function<JoinRequest, CompletableFuture<JoinReply>> handler) {
+        this.handler = handler;
+    }
+
+    /** Answers one join request. Called on an event loop. */
+    void answer(JoinRequest request, StreamObserver<JoinReply> answer) {
+        Function<JoinRequest, CompletableFuture<JoinReply>> current = handler;
+        if (current == null || open.incrementAndGet() > MAX_OPEN) {
+            if (current != null) {
+                open.decrementAndGet();
+            }
+            finish(answer, later("the member that was asked is not ready"));
+            return;
+        }
+        CompletableFuture<JoinReply> reply;
+        if (request.getProtocolVersion() == Handshake.PROTOCOL_VERSION) {
+            reply = current.apply(request);
+        } else {
+            reply = CompletableFuture.completedFuture(JoinReply.newBuilder()
+                    .setRefusal("peer protocol version " + request.getProtocolVersion() + " (product "
+                            + request.getProductVersion() + ") is not " + Handshake.PROTOCOL_VERSION
+                            + ": run versions that understand each other")
+                    .build());
+        }
+        reply.whenComplete((done, failure) -> {
+            open.decrementAndGet();
+            finish(answer, done == null ? later(String.valueOf(failure)) : done);
+        });
+    }
+
+    private static JoinReply later(String why) {
+        return JoinReply.newBuilder().setRefusal(why).setTryAgain(true).build();
+    }
+
+    private static void finish(StreamObserver<JoinReply> answer, JoinReply reply) {
+        try {
+            answer.onNext(reply);
+            answer.onCompleted();
+        } catch (RuntimeException e) {
+            // The joining node has lost its connection, and will retry.
+            LOG.debug("a join could not be answered", e);
+        }
+    }
+}

@@ -1,0 +1,257 @@
+package io.lockstep.node.raft.transport;
+
+import com.alipay.sofa.jraft.rpc.Connection;
+import com.alipay.sofa.jraft.rpc.RpcContext;
+import com.alipay.sofa.jraft.rpc.RpcProcessor;
+import com.alipay.sofa.jraft.rpc.RpcRequests;
+import com.alipay.sofa.jraft.rpc.impl.PingRequestProcessor;
+import com.alipay.sofa.jraft.rpc.impl.core.AppendEntriesRequestProcessor;
+import com.alipay.sofa.jraft.rpc.impl.core.GetFileRequestProcessor;
+import com.alipay.sofa.jraft.rpc.impl.core.InstallSnapshotRequestProcessor;
+import com.alipay.sofa.jraft.rpc.impl.core.RequestVoteRequestProcessor;
+import com.alipay.sofa.jraft.rpc.impl.core.TimeoutNowRequestProcessor;
+import com.google.protobuf.Message;
+import io.lockstep.node.base.loops.DaemonThreads;
+import io.lockstep.node.raft.PeerMember;
+import io.lockstep.node.raft.transport.FrameCodec.Inbound;
+import java.util.EnumMap;
+import java.util.Map;
+import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.SynchronousQueue;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.LongPredicate;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Passes the requests of peers to JRaft, each on the right thread:
+ *
+ * <ul>
+ *   <li>Heartbeats and small AppendEntries run on the event loop that received them, because waking another thread
+ *       costs more than handling them. That excludes those which would wait for the disk: JRaft syncs a new term
+ *       on the calling thread, and holds its lock meanwhile.
+ *   <li>Larger AppendEntries, and small ones behind them, run in order on the one thread that JRaft selects for them.
+ *   <li>All others run on a pool, because the installation of a snapshot blocks its thread until the copy is complete.
+ * </ul>
+ *
+ * <p>JRaft is not notified when a stream ends. It would stop that one thread while it holds the lock that the thread
+ * needs to end, so that the member would answer nothing for 15 s after every lost connection. Nor does it need to know:
+ * its data belongs to a pair of members and not to a stream, its numbering follows the order in which requests run on
+ * that thread, and each accepted request is answered, even if the stream is gone.
+ */
+public final class RaftRequestDispatcher extends RaftService {
+    private static final Logger LOG = LoggerFactory.getLogger(RaftRequestDispatcher.class);
+    private static final int EINTERNAL = 1004;
+    private static final int EBUSY = 1009;
+    private static final int MAX_THREADS = 64;
+    private static final int SMALL_BYTES = 64 << 10;
+
+    private final String groupId;
+    private final String selfText;
+    private final AppendEntriesRequestProcessor appendEntries;
+    private final Map<MessageType, RpcProcessor<?>> processors = new EnumMap<>(MessageType.class);
+    private final ThreadPoolExecutor pool;
+    private final FirstEntryAppendFilter start;
+    private final Runnable onEntriesAppended;
+    /** When a leader last sent something. Written by event loops, read by the watchdog. */
+    private volatile long heardNanos = System.nanoTime();
+
+    /** Counts the AppendEntries queued or running on JRaft's thread. Updated by event loops and that thread. */
+    private final AtomicInteger appendsQueued = new AtomicInteger();
+
+    /** Whether a request of a term would wait for the disk. Set before the first request. */
+    private LongPredicate waitsForDisk = term -> false;
+
+    /** @param onEntriesAppended runs after each AppendEntries, on the same thread; must not block */
+    public RaftRequestDispatcher(
+            String groupId, PeerMember self, FirstEntryAppendFilter start, Runnable onEntriesAppended) {
+        this.groupId = groupId;
+        this.start = start;
+        this.onEntriesAppended = onEntriesAppended;
+        this.selfText = PeerIds.text(self.address());
+        this.pool = new ThreadPoolExecutor(
+                8,
+                MAX_THREADS,
+                60,
+                TimeUnit.SECONDS,
+                new SynchronousQueue<>(),
+                new DaemonThreads("raft-rpc-" + self.idText() + "-"));
+        this.appendEntries = new AppendEntriesRequestProcessor(pool);
+        processors.put(MessageType.APPEND_ENTRIES, appendEntries);
+        processors.put(MessageType.REQUEST_VOTE, new RequestVoteRequestProcessor(pool));
+        processors.put(MessageType.INSTALL_SNAPSHOT, new InstallSnapshotRequestProcessor(pool));
+        processors.put(MessageType.GET_FILE, new GetFileRequestProcessor(pool));
+        processors.put(MessageType.TIMEOUT_NOW, new TimeoutNowRequestProcessor(pool));
+        processors.put(MessageType.PING, new PingRequestProcessor(pool));
+    }
+
+    /** Keeps requests off the event loop while this holds for their term. Call it before requests are served. */
+    public void leaveLoopIf(LongPredicate waitsForDisk) {
+        this.waitsForDisk = waitsForDisk;
+    }
+
+    /** When the last AppendEntries or InstallSnapshot request arrived from a leader. */
+    public long heardNanos() {
+        return heardNanos;
+    }
+
+    @Override
+    void serve(InboundStream stream, Inbound frame) {
+        RpcProcessor<?> processor = processors.get(frame.type());
+        if (processor == null || !isAuthentic(stream, frame.message())) {
+            stream.answer(frame.id(), error(frame.type() + " does not belong on this stream"));
+            return;
+        }
+        if (frame.type() == MessageType.APPEND_ENTRIES || frame.type() == MessageType.INSTALL_SNAPSHOT) {
+            heardNanos = System.nanoTime();
+        }
+        if (!(frame.message() instanceof RpcRequests.AppendEntriesRequest append && beginsWithTheFirstEntry(append))) {
+            dispatch(processor, stream, frame);
+        } else if (start.needsSnapshot().getAsBoolean()) {
+            stream.answer(frame.id(), answer(EBUSY, "this member joins with a snapshot"));
+        } else {
+            dispatch(processor, stream, new Inbound(frame.id(), frame.type(), start.afterSnapshot(append)));
+        }
+    }
+
+    private void dispatch(RpcProcessor<?> processor, InboundStream stream, Inbound frame) {
+        try {
+            if (!(frame.message() instanceof RpcRequests.AppendEntriesRequest append)
+                    || (isHeartbeat(append) && waitsForDisk.test(append.getTerm()))) {
+                pool.execute(() -> handle(processor, stream, frame));
+            } else if (isHeartbeat(append)) {
+                handle(processor, stream, frame);
+            } else if (isSmall(append) && appendsQueued.get() == 0 && !waitsForDisk.test(append.getTerm())) {
+                append(processor, stream, frame);
+            } else {
+                queue(processor, stream, frame, append);
+            }
+        } catch (RejectedExecutionException e) {
+            stream.answer(frame.id(), answer(EBUSY, "too many requests at once"));
+        }
+    }
+
+    private void queue(
+            RpcProcessor<?> processor, InboundStream stream, Inbound frame, RpcRequests.AppendEntriesRequest append) {
+        appendsQueued.incrementAndGet();
+        boolean queued = false;
+        try {
+            executorFor(append).execute(() -> {
+                try {
+                    append(processor, stream, frame);
+                } finally {
+                    appendsQueued.decrementAndGet();
+                }
+            });
+            queued = true;
+        } finally {
+            if (!queued) {
+                appendsQueued.decrementAndGet();
+            }
+        }
+    }
+
+    /**
+     * Passes an AppendEntries request to JRaft. It is synchronized because JRaft numbers these requests without a lock,
+     * and while a peer reconnects, two event loops may receive them.
+     */
+    private synchronized void append(RpcProcessor<?> processor, InboundStream stream, Inbound frame) {
+        handle(processor, stream, frame);
+        onEntriesAppended.run();
+    }
+
+    @SuppressWarnings("unchecked")
+    private static void handle(RpcProcessor<?> processor, InboundStream stream, Inbound frame) {
+        try {
+            ((RpcProcessor<Message>) processor).handleRequest(new Context(stream, frame.id()), frame.message());
+        } catch (RuntimeException e) {
+            LOG.error("{} failed", frame.type(), e);
+            stream.answer(frame.id(), error("failed: " + e.getMessage()));
+        }
+    }
+
+    private Executor executorFor(RpcRequests.AppendEntriesRequest append) {
+        Executor ordered = appendEntries
+                .executorSelector()
+                .select(
+                        appendEntries.interest(),
+                        RpcRequests.AppendEntriesRequestHeader.newBuilder()
+                                .setGroupId(append.getGroupId())
+                                .setPeerId(append.getPeerId())
+                                .setServerId(append.getServerId())
+                                .build());
+        return ordered == null ? pool : ordered;
+    }
+
+    static boolean isHeartbeat(RpcRequests.AppendEntriesRequest append) {
+        return append.getEntriesCount() == 0 && !append.hasData();
+    }
+
+    /**
+     * Whether the request has entries, with at most {@link #SMALL_BYTES} of data. A request without entries is not
+     * small: it probes the end of the log, and its response may cause much work.
+     */
+    static boolean isSmall(RpcRequests.AppendEntriesRequest append) {
+        return append.getEntriesCount() > 0 && append.getData().size() <= SMALL_BYTES;
+    }
+
+    private static boolean beginsWithTheFirstEntry(RpcRequests.AppendEntriesRequest append) {
+        return append.getPrevLogIndex() == 0 && append.getEntriesCount() > 0;
+    }
+
+    /** Checks that the sender and receiver named in a JRaft message are the two ends of the stream. */
+    private boolean isAuthentic(InboundStream stream, Message message) {
+        String from = PeerIds.text(stream.from().address());
+        if (message instanceof RpcRequests.AppendEntriesRequest request) {
+            return isBetween(request.getGroupId(), request.getServerId(), request.getPeerId(), from);
+        } else if (message instanceof RpcRequests.RequestVoteRequest request) {
+            return isBetween(request.getGroupId(), request.getServerId(), request.getPeerId(), from);
+        } else if (message instanceof RpcRequests.InstallSnapshotRequest request) {
+            return isBetween(request.getGroupId(), request.getServerId(), request.getPeerId(), from);
+        } else if (message instanceof RpcRequests.TimeoutNowRequest request) {
+            return isBetween(request.getGroupId(), request.getServerId(), request.getPeerId(), from);
+        }
+        return true;
+    }
+
+    private boolean isBetween(String group, String sender, String receiver, String from) {
+        return group.equals(groupId) && sender.equals(from) && receiver.equals(selfText);
+    }
+
+    static RpcRequests.ErrorResponse error(String text) {
+        return answer(EINTERNAL, text);
+    }
+
+    private static RpcRequests.ErrorResponse answer(int code, String text) {
+        return RpcRequests.ErrorResponse.newBuilder()
+                .setErrorCode(code)
+                .setErrorMsg(text)
+                .build();
+    }
+
+    @Override
+    public void close() {
+        pool.shutdown();
+        appendEntries.destroy();
+    }
+
+    private record Context(InboundStream stream, long id) implements RpcContext {
+        @Override
+        public void sendResponse(Object answer) {
+            stream.answer(id, (Message) answer);
+        }
+
+        @Override
+        public Connection getConnection() {
+            return stream;
+        }
+
+        @Override
+        public String getRemoteAddress() {
+            return stream.from().address().hostPort();
+        }
+    }
+}

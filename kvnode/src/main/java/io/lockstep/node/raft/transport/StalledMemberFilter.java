@@ -1,0 +1,31 @@
+package io.lockstep.node.raft.transport;
+
+import com.alipay.sofa.jraft.rpc.RpcRequests;
+import com.google.protobuf.Message;
+
+/** Decides which of JRaft's messages are dropped or refused while this member is stalled, so that it does not lead. */
+public final class StalledMemberFilter {
+    /** The watchdog writes this field and the next. The threads that send and receive JRaft's messages read them. */
+    private volatile boolean fromElections;
+
+    private volatile boolean fromLeading;
+
+    /**
+     * @param fromElections this member asks for no votes, and accepts no transfer of leadership
+     * @param fromLeading this member sends no entries and no heartbeats
+     */
+    public void set(boolean fromElections, boolean fromLeading) {
+        this.fromElections = fromElections;
+        this.fromLeading = fromLeading;
+    }
+
+    boolean withholds(Message request) {
+        return request instanceof RpcRequests.AppendEntriesRequest
+                ? fromLeading
+                : fromElections && request instanceof RpcRequests.RequestVoteRequest;
+    }
+
+    boolean refuses(Message request) {
+        return request instanceof RpcRequests.TimeoutNowRequest && fromElections;
+    }
+}

@@ -1,0 +1,41 @@
+package io.lockstep.node.rpc;
+
+import com.sun.management.HotSpotDiagnosticMXBean;
+import java.lang.management.ManagementFactory;
+
+/**
+ * The memory available for output that clients have not read yet. Output is built on the heap, and then waits in direct
+ * buffers, which client and peer connections share. Either memory may be the tighter limit.
+ */
+public record ResponseMemoryLimits(long heapBytes, long directBytes) {
+    public static ResponseMemoryLimits ofThisProcess() {
+        long heap = Runtime.getRuntime().maxMemory();
+        long direct = directLimit();
+        return new ResponseMemoryLimits(heap, direct > 0 ? direct : heap);
+    }
+
+    /** Returns the JVM's limit for direct memory, or 0 if none is set; the limit then equals the maximum heap size. */
+    private static long directLimit() {
+        try {
+            HotSpotDiagnosticMXBean jvm = ManagementFactory.getPlatformMXBean(HotSpotDiagnosticMXBean.class);
+            return jvm == null
+                    ? 0
+                    : Long.parseLong(jvm.getVMOption("MaxDirectMemorySize").getValue());
+        } catch (IllegalArgumentException notHotSpot) {
+            return 0;
+        }
+    }
+
+    /**
+     * The limit for unread answers of calls. This limit and {@link #httpBytes} add up to little more than half of the
+     * direct memory. The other half is needed for the rounding up of buffers, and for streams, requests and peers.
+     */
+    public long answerBytes() {
+        return Math.min(256L << 20, Math.min(heapBytes / 4, directBytes / 8 * 3));
+    }
+
+    /** The limit for the unfinished requests and unread answers of all HTTP/1 connections. */
+    public long httpBytes() {
+        return answerBytes() / 2;
+    }
+}

@@ -1,0 +1,135 @@
+package io.lockstep.node.rpc.access;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.Message;
+import io.lockstep.api.AuthRoleGetRequest;
+import io.lockstep.api.AuthUserGetRequest;
+import io.lockstep.api.LeaseLeasesRequest;
+import io.lockstep.api.LeaseTimeToLiveRequest;
+import io.lockstep.api.RangeRequest;
+import io.lockstep.api.TxnRequest;
+import io.lockstep.node.error.KvError;
+import io.lockstep.node.error.KvException;
+import io.lockstep.node.rpc.RpcCall;
+import io.lockstep.node.rpc.auth.AuthenticationMethods;
+import io.lockstep.node.rpc.auth.Credentials;
+import io.lockstep.node.state.auth.LeaseKeyLookup;
+import io.lockstep.node.state.auth.Permissions;
+import io.lockstep.node.state.auth.Principal;
+import io.lockstep.node.state.auth.RequestAuthorizer;
+import io.lockstep.node.state.lease.LeaseReader;
+import io.lockstep.node.state.mvcc.ReadView;
+import io.lockstep.node.state.share.SharedPrefixLookup;
+import io.lockstep.proto.share.ConflictsRequest;
+import io.lockstep.proto.share.NextConflictsRequest;
+import io.lockstep.proto.share.PullRequest;
+import io.lockstep.proto.share.ResolveRequest;
+import io.lockstep.proto.site.SharedRowsRequest;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Identifies a caller, and checks it against the permissions of one view. Never waits. A failed check throws a
+ * {@link KvException.Rejected}: USER_EMPTY, INVALID_AUTH_TOKEN, AUTH_OLD_REVISION or PERMISSION_DENIED.
+ */
+final class CallerPermissionCheck {
+    private final AuthenticationMethods authentication;
+
+    CallerPermissionCheck(AuthenticationMethods authentication) {
+        this.authentication = authentication;
+    }
+
+    /** Checks the call against its access rule. */
+    void check(RpcCall call, ReadView view) {
+        Permissions permissions = view.permissions();
+        if (!permissions.enabled()) {
+            return;
+        }
+        switch (call.rule()) {
+            case OPEN -> {}
+            case USER -> permissions.requireUser(principal(call, permissions));
+            case ROOT -> permissions.requireRoot(principal(call, permissions));
+            case SELF -> checkSelf(call.request(), principal(call, permissions), permissions);
+            case KEYS -> checkKeys(call.request(), keys(call, view), view);
+        }
+    }
+
+    private static void checkSelf(@Nullable Message request, Principal principal, Permissions permissions) {
+        if (request instanceof AuthUserGetRequest get) {
+            permissions.requireSelfOrRoot(principal, get.getName());
+        } else if (request instanceof AuthRoleGetRequest get) {
+            permissions.requireRoleOrRoot(principal, get.getRole());
+        } else {
+            permissions.requireRoot(principal);
+        }
+    }
+
+    /**
+     * Checks the keys of a request that is answered from a view. Other requests that name keys are checked by
+     * {@link Authorization}, or when they are applied.
+     */
+    private static void checkKeys(@Nullable Message request, RequestAuthorizer access, ReadView view) {
+        if (request instanceof RangeRequest range) {
+            access.range(range);
+        } else if (request instanceof TxnRequest txn) {
+            access.txn(txn);
+        } else if (request instanceof LeaseTimeToLiveRequest lease) {
+            if (lease.getKeys()) {
+                access.requireLeaseKeysReadable(lease.getID());
+            }
+        } else if (request instanceof LeaseLeasesRequest) {
+            view.leases(LeaseReader::all).forEach(lease -> access.requireLeaseKeysReadable(lease.id()));
+        } else if (request instanceof PullRequest pull) {
+            requirePrefix(access, pull.getPrefix());
+        } else if (request instanceof SharedRowsRequest) {
+            access.requireRead(ByteString.copyFrom(new byte[1]), ByteString.copyFrom(new byte[1]));
+        } else if (request instanceof ResolveRequest resolve) {
+            access.requireRead(resolve.getKey(), ByteString.EMPTY);
+        } else if (request instanceof ConflictsRequest conflicts) {
+            access.requireRead(conflicts.getKey(), conflicts.getRangeEnd());
+        } else if (request instanceof NextConflictsRequest next) {
+            access.requireRead(next.getKey(), next.getRangeEnd());
+        } else {
+            throw new KvException.Rejected(KvError.PERMISSION_DENIED);
+        }
+    }
+
+    static void requirePrefix(RequestAuthorizer access, ByteString prefix) {
+        access.requireRead(prefix, SharedPrefixLookup.rangeEnd(prefix));
+    }
+
+    /** Returns the caller's permissions for keys. Auth must be enabled in the view. */
+    RequestAuthorizer keys(RpcCall call, ReadView view) {
+        Permissions permissions = view.permissions();
+        return RequestAuthorizer.of(permissions, principal(call, permissions), leaseKeys(view));
+    }
+
+    static LeaseKeyLookup leaseKeys(ReadView view) {
+        return (lease, from) -> view.leases(table -> table.nextKey(lease, from));
+    }
+
+    /** Identifies the caller by its token or, without a token, by its certificate. */
+    Principal principal(RpcCall call, Permissions permissions) {
+        String token = call.credentials().token();
+        if (token == null) {
+            String name = certificateName(call.credentials());
+            return name == null ? Principal.ANONYMOUS : new Principal(name, permissions.revision());
+        }
+        Principal principal = authentication.tokens().principal(token, permissions);
+        if (principal == null) {
+            throw new KvException.Rejected(KvError.INVALID_AUTH_TOKEN);
+        }
+        if (Long.compareUnsigned(principal.authRevision(), permissions.revision()) < 0) {
+            throw new KvException.Rejected(KvError.AUTH_OLD_REVISION);
+        }
+        return principal;
+    }
+
+    /** Whether the call has neither a token nor a certificate that identifies a user. */
+    boolean isAnonymous(RpcCall call) {
+        return call.credentials().token() == null && certificateName(call.credentials()) == null;
+    }
+
+    private @Nullable String certificateName(Credentials credentials) {
+        return authentication.certificateNames() ? credentials.commonName() : null;
+    }
+}

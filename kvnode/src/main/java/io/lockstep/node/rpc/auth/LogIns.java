@@ -1,8 +1,0 @@
-package io.lockstep.node.rpc.auth;
-
-/**
- * How callers of this node prove who they are.
- *
- * @param certificateNames whether the common name of a client's certificate counts as its user name
- */
-public record LogIns(Tokens tokens, Passwords passwords, boolean certificateNames) {}

@@ -1,0 +1,31 @@
+package io.lockstep.node.rpc.http;
+
+import java.util.List;
+
+/**
+ * The settings for access over HTTP: the protection from scripts on other web sites, and the JSON gateway. A list that
+ * is empty or contains "*" allows all.
+ *
+ * @param origins the origins whose pages may read the answers (CORS)
+ * @param hosts the host names that are accepted without TLS, as a defence against DNS rebinding
+ * @param gateway whether the API is served as JSON
+ * @param strictJson whether JSON answers omit the fields that Lockstep adds to etcd's messages
+ */
+public record HttpAccessConfig(List<String> origins, List<String> hosts, boolean gateway, boolean strictJson) {
+    public static final HttpAccessConfig OPEN = new HttpAccessConfig(List.of(), List.of(), true, false);
+
+    boolean allowsAllOrigins() {
+        return origins.isEmpty() || origins.contains("*");
+    }
+
+    boolean allowsAllHosts() {
+        return hosts.isEmpty() || hosts.contains("*");
+    }
+
+    /** @param authority the Host header, with or without a port */
+    boolean allowsHost(String authority) {
+        int colon = authority.lastIndexOf(':');
+        String host = colon > authority.lastIndexOf(']') ? authority.substring(0, colon) : authority;
+        return hosts.stream().anyMatch(allowed -> host.equalsIgnoreCase(allowed) || host.equals("[" + allowed + "]"));
+    }
+}

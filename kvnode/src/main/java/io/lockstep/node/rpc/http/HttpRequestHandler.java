@@ -1,0 +1,247 @@
+package io.lockstep.node.rpc.http;
+
+import com.google.protobuf.ByteString;
+import io.lockstep.node.error.KvError;
+import io.lockstep.node.rpc.ConsistencyHeaders;
+import io.lockstep.node.rpc.ErrorMapping;
+import io.lockstep.node.rpc.RpcCall;
+import io.lockstep.node.rpc.http.json.ChunkedJsonSender;
+import io.lockstep.node.rpc.http.json.GrpcTimeout;
+import io.lockstep.node.rpc.http.page.BufferedHttpRequest;
+import io.lockstep.node.rpc.http.page.GatewayErrors;
+import io.lockstep.node.rpc.http.page.HttpEndpoint;
+import io.lockstep.node.rpc.http.page.HttpEndpointResponse;
+import io.lockstep.node.rpc.http.page.RequestTarget;
+import io.lockstep.node.rpc.intake.OpenCallLimiter;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.SimpleChannelInboundHandler;
+import io.netty.handler.codec.http.DefaultFullHttpResponse;
+import io.netty.handler.codec.http.DefaultHttpResponse;
+import io.netty.handler.codec.http.FullHttpRequest;
+import io.netty.handler.codec.http.FullHttpResponse;
+import io.netty.handler.codec.http.HttpHeaderNames;
+import io.netty.handler.codec.http.HttpHeaders;
+import io.netty.handler.codec.http.HttpMessage;
+import io.netty.handler.codec.http.HttpMethod;
+import io.netty.handler.codec.http.HttpObjectAggregator;
+import io.netty.handler.codec.http.HttpResponse;
+import io.netty.handler.codec.http.HttpResponseStatus;
+import io.netty.handler.codec.http.HttpUtil;
+import io.netty.handler.codec.http.HttpVersion;
+import io.netty.handler.codec.http.TooLongHttpHeaderException;
+import io.netty.handler.codec.http.TooLongHttpLineException;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Answers the complete requests of one HTTP/1 connection, one at a time. Runs on the connection's event loop. */
+final class HttpRequestHandler extends SimpleChannelInboundHandler<FullHttpRequest> {
+    private static final String ALLOWED_HEADERS =
+            "accept, content-type, authorization, " + String.join(", ", ConsistencyHeaders.HEADERS);
+
+    private static final Logger LOG = LoggerFactory.getLogger(HttpRequestHandler.class);
+
+    /** A request up to this size is served even when memory is short, because such requests can't add up to much. */
+    private static final int SMALL_BYTES = 64 * 1024;
+
+    private final HttpEndpoint site;
+    private final HttpTimeoutHandler timer;
+    private final RequestDecoder requests;
+    private final OpenCallLimiter openCalls;
+    private final long limitNanos;
+
+    private @Nullable RpcCall current;
+
+    private boolean takesChunks = true;
+
+    HttpRequestHandler(
+            HttpEndpoint site,
+            HttpTimeoutHandler timer,
+            RequestDecoder requests,
+            OpenCallLimiter openCalls,
+            long limitNanos) {
+        this.site = site;
+        this.timer = timer;
+        this.requests = requests;
+        this.openCalls = openCalls;
+        this.limitNanos = limitNanos;
+    }
+
+    @Override
+    protected void channelRead0(ChannelHandlerContext ctx, FullHttpRequest request) {
+        if (request.decoderResult().isFailure()) {
+            refuse(status(request.decoderResult().cause()));
+            return;
+        }
+        if (request.protocolVersion().majorVersion() != 1) {
+            // The HTTP version is unsupported. For example, a malformed HTTP/2 preface parses as such a request.
+            refuse(HttpResponseStatus.HTTP_VERSION_NOT_SUPPORTED);
+            return;
+        }
+        takesChunks &= !request.protocolVersion().equals(HttpVersion.HTTP_1_0);
+        RequestTarget target = RequestTarget.of(request);
+        if (target == null) {
+            refuse(HttpResponseStatus.BAD_REQUEST);
+            return;
+        }
+        timer.answering();
+        answer(
+                ctx,
+                new BufferedHttpRequest(
+                        request.method(),
+                        target,
+                        request.headers(),
+                        ByteString.copyFrom(request.content().nioBuffer())));
+    }
+
+    private void answer(ChannelHandlerContext ctx, BufferedHttpRequest request) {
+        RpcCall call = RpcCall.begin(GrpcTimeout.nanos(request.headers()), limitNanos);
+        call.setClient(ctx.channel().remoteAddress());
+        current = call;
+        int bytes = request.body().size();
+        timer.share().isServed(true);
+        timer.share().hold(bytes);
+        CompletableFuture<HttpEndpointResponse> answer;
+        try {
+            answer = bytes > SMALL_BYTES && timer.share().isTooMuch()
+                    ? CompletableFuture.completedFuture(
+                            GatewayErrors.answer(ErrorMapping.of(KvError.TOO_MANY_REQUESTS)))
+                    : site.answer(request, call);
+        } catch (RuntimeException e) {
+            answer = CompletableFuture.failedFuture(e);
+        }
+        HttpMethod method = request.method();
+        String path = request.path();
+        answer.whenComplete((done, failure) -> ctx.executor().execute(() -> {
+            timer.share().release(bytes);
+            timer.share().isServed(false);
+            current = null;
+            if (done != null) {
+                write(ctx, done, method);
+            } else {
+                LOG.error("{} {} failed unexpectedly", method, path, failure);
+                write(
+                        ctx,
+                        HttpEndpointResponse.text(HttpResponseStatus.INTERNAL_SERVER_ERROR, "Internal Server Error\n"),
+                        method);
+            }
+        }));
+    }
+
+    private void write(ChannelHandlerContext ctx, HttpEndpointResponse answer, HttpMethod method) {
+        ChunkedJsonSender pieces = answer.pieces();
+        if (pieces != null) {
+            pieces.start(ctx, headOfPieces(answer), requests::next);
+            return;
+        }
+        FullHttpResponse response = response(answer);
+        if (method.equals(HttpMethod.HEAD)) {
+            response = response.replace(Unpooled.EMPTY_BUFFER);
+        }
+        int bytes = response.content().readableBytes();
+        openCalls.hold(bytes);
+        timer.share().hold(bytes);
+        ctx.writeAndFlush(response).addListener(sent -> {
+            openCalls.release(bytes);
+            timer.share().release(bytes);
+        });
+        if (ctx.channel().isActive()) {
+            requests.next();
+        }
+    }
+
+    /**
+     * Builds the head of a long answer. An HTTP/1.0 client does not support chunks, and reads until the connection
+     * closes.
+     */
+    private HttpResponse headOfPieces(HttpEndpointResponse answer) {
+        HttpResponse head = new DefaultHttpResponse(HttpVersion.HTTP_1_1, answer.status());
+        allowOrigins(head.headers());
+        answer.headers().forEach(head.headers()::set);
+        HttpUtil.setTransferEncodingChunked(head, takesChunks);
+        return head;
+    }
+
+    private static FullHttpResponse response(HttpEndpointResponse answer) {
+        ByteBuf body = Unpooled.wrappedBuffer(answer.body().asReadOnlyByteBuffer());
+        FullHttpResponse response = new DefaultFullHttpResponse(HttpVersion.HTTP_1_1, answer.status(), body);
+        HttpHeaders headers = response.headers();
+        allowOrigins(headers);
+        answer.headers().forEach(headers::set);
+        headers.set(HttpHeaderNames.CONTENT_LENGTH, body.readableBytes());
+        return response;
+    }
+
+    /** Sets the CORS headers that every answer has, as in etcd. A page may also use our own headers. */
+    static void allowOrigins(HttpHeaders headers) {
+        headers.set("access-control-allow-headers", ALLOWED_HEADERS);
+        headers.set("access-control-expose-headers", "lockstep-served, lockstep-staleness-millis");
+        headers.set("access-control-allow-methods", "POST, GET, OPTIONS, PUT, DELETE");
+        headers.set("access-control-allow-origin", "*");
+    }
+
+    private static HttpResponseStatus status(Throwable cause) {
+        if (cause instanceof TooLongHttpLineException) {
+            return HttpResponseStatus.REQUEST_URI_TOO_LONG;
+        }
+        return cause instanceof TooLongHttpHeaderException
+                ? HttpResponseStatus.REQUEST_HEADER_FIELDS_TOO_LARGE
+                : HttpResponseStatus.BAD_REQUEST;
+    }
+
+    /**
+     * Answers a malformed, oversized or slow request with an error. Also closes the connection, because the start of
+     * the next request can't be found.
+     */
+    private void refuse(HttpResponseStatus status) {
+        refuse(status, "");
+    }
+
+    private void refuse(HttpResponseStatus status, String why) {
+        FullHttpResponse response =
+                response(HttpEndpointResponse.text(status, status.code() + " " + status.reasonPhrase() + why + "\n"));
+        response.headers().set(HttpHeaderNames.CONNECTION, "close");
+        requests.end(response);
+    }
+
+    /** Rejects a request that did not arrive completely in time. */
+    void refuseLate() {
+        refuse(HttpResponseStatus.REQUEST_TIMEOUT);
+    }
+
+    void refuseHost() {
+        refuse(HttpResponseStatus.MISDIRECTED_REQUEST, ": use a host name that is in --host-whitelist, or use TLS");
+    }
+
+    void refuseUnreadable() {
+        refuse(HttpResponseStatus.BAD_REQUEST);
+    }
+
+    /** Returns the handler that aggregates the request bodies of this connection. */
+    HttpObjectAggregator bodies(int maxBytes) {
+        return new HttpObjectAggregator(maxBytes) {
+            @Override
+            protected void handleOversizedMessage(ChannelHandlerContext ctx, HttpMessage oversized) {
+                refuse(HttpResponseStatus.REQUEST_ENTITY_TOO_LARGE);
+            }
+        };
+    }
+
+    @Override
+    public void channelInactive(ChannelHandlerContext ctx) {
+        if (current != null) {
+            current.cancel();
+        }
+        ctx.fireChannelInactive();
+    }
+
+    @Override
+    public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
+        // The cause is a reset or a broken TLS record, so no answer can be sent.
+        LOG.debug("HTTP connection of {} ends", ctx.channel().remoteAddress(), cause);
+        ctx.close();
+    }
+}

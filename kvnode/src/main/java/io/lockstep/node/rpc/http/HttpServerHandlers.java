@@ -1,0 +1,137 @@
+package io.lockstep.node.rpc.http;
+
+import io.lockstep.node.rpc.CallbackMetrics;
+import io.lockstep.node.rpc.NodeServices;
+import io.lockstep.node.rpc.RpcMethodTable;
+import io.lockstep.node.rpc.http.page.GatewayRoutes;
+import io.lockstep.node.rpc.http.page.HttpEndpoint;
+import io.lockstep.node.rpc.http.page.HttpEndpointResponse;
+import io.lockstep.node.rpc.http.page.HttpRouter;
+import io.lockstep.node.rpc.http.page.StreamingJsonGateway;
+import io.lockstep.node.rpc.intake.AdmissionComponents;
+import io.lockstep.node.rpc.intake.OpenCallLimiter;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelOption;
+import io.netty.channel.ChannelPipeline;
+import io.netty.channel.epoll.EpollChannelOption;
+import io.netty.channel.group.ChannelGroup;
+import io.netty.channel.group.DefaultChannelGroup;
+import io.netty.handler.codec.http.HttpResponseEncoder;
+import io.netty.handler.codec.http.HttpServerKeepAliveHandler;
+import io.netty.handler.codec.http2.Http2ConnectionHandler;
+import io.netty.handler.ssl.SslHandler;
+import io.netty.util.concurrent.GlobalEventExecutor;
+import io.prometheus.metrics.core.metrics.Counter;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.Semaphore;
+
+/** Serves the client port's HTTP/1 connections, and the HTTP/2 streams that are not gRPC calls. */
+public final class HttpServerHandlers implements AutoCloseable {
+    private static final int KEEP_ALIVE_SECONDS = 30;
+
+    /** The limit on plain HTTP/2 streams of all connections. The limit on open files does not bound streams. */
+    static final int MAX_HTTP2_STREAMS = 10_000;
+
+    private final Semaphore http2Streams = new Semaphore(MAX_HTTP2_STREAMS);
+    private final HttpAccessConfig access;
+    private final HttpRouter site;
+    private final OpenCallLimiter openCalls;
+    private final Map<String, StreamingJsonGateway<?, ?>> streams;
+    private final Executor pool;
+    private final HttpLimits limits;
+    private final long callLimitNanos;
+    private final HttpMemoryLimiter memory;
+    private final Counter ended;
+
+    /** The open connections. gRPC no longer tracks them, so this class must close them. */
+    private final ChannelGroup connections = new DefaultChannelGroup(GlobalEventExecutor.INSTANCE, true);
+
+    public HttpServerHandlers(
+            NodeServices services,
+            RpcMethodTable table,
+            AdmissionComponents intake,
+            HttpLimits limits,
+            HttpAccessConfig access,
+            Executor pool) {
+        this.access = access;
+        GatewayRoutes gateway = new GatewayRoutes(table, intake, pool, access.strictJson());
+        this.streams = gateway.streams();
+        this.pool = pool;
+        this.site = new HttpRouter(services, gateway, pool);
+        this.openCalls = intake.openCalls();
+        this.limits = limits;
+        this.memory = new HttpMemoryLimiter(limits.maxHeldBytes(), new CallbackMetrics(services.metrics()));
+        this.ended = Counter.builder()
+                .name("lockstep_http_ended_connections_total")
+                .help("HTTP/1 connections that were closed because their clients were too slow, by reason.")
+                .labelNames("reason")
+                .withoutExemplars()
+                .register(services.metrics());
+        this.callLimitNanos = intake.limitNanos();
+    }
+
+    /** Appends the HTTP/1 handlers to a connection's pipeline. Must run on its event loop. */
+    public void serveHttp1(ChannelPipeline pipeline, ExposedHttpPaths pages) {
+        // TCP keep-alive detects a client that has vanished. Otherwise its watch would stay open as long as no key
+        // changes.
+        pipeline.channel().config().setOption(ChannelOption.SO_KEEPALIVE, true);
+        pipeline.channel().config().setOption(EpollChannelOption.TCP_KEEPIDLE, KEEP_ALIVE_SECONDS);
+        pipeline.channel().config().setOption(EpollChannelOption.TCP_KEEPINTVL, KEEP_ALIVE_SECONDS);
+        pipeline.addLast(new HttpResponseEncoder());
+        serve(pipeline, pages, isTls(pipeline.channel()));
+    }
+
+    /**
+     * Intercepts the plain HTTP requests of an HTTP/2 connection. Must run on its event loop, before the first frame is
+     * read.
+     */
+    public void serveHttp2(Channel channel, Http2ConnectionHandler grpc, ExposedHttpPaths pages) {
+        boolean tls = isTls(channel);
+        PlainHttp2Interceptor.install(channel, grpc, http2Streams, pipeline -> serve(pipeline, pages, tls));
+    }
+
+    private static boolean isTls(Channel channel) {
+        return channel.pipeline().get(SslHandler.class) != null;
+    }
+
+    private void serve(ChannelPipeline pipeline, ExposedHttpPaths pages, boolean tls) {
+        HttpTimeoutHandler timer = new HttpTimeoutHandler(limits, memory, ended);
+        RequestDecoder requests = new RequestDecoder(limits, timer);
+        HttpRequestHandler connection = new HttpRequestHandler(only(pages), timer, requests, openCalls, callLimitNanos);
+        pipeline.addLast(timer);
+        pipeline.addLast(requests);
+        // An address that serves only metrics and health checks skips the Host check. Probes use the pod's IP address,
+        // which is not among the allowed hosts.
+        boolean checksHosts = !tls && pages == ExposedHttpPaths.ALL && !access.allowsAllHosts();
+        if (checksHosts || !access.allowsAllOrigins()) {
+            pipeline.addLast(new CorsAndHostFilter(access, checksHosts, connection));
+        }
+        pipeline.addLast(new HttpServerKeepAliveHandler());
+        Map<String, StreamingJsonGateway<?, ?>> served =
+                pages == ExposedHttpPaths.ALL && access.gateway() ? streams : Map.of();
+        pipeline.addLast(
+                new StreamingCallInterceptor(served, timer, requests, connection, limits.maxBodyBytes(), pool));
+        pipeline.addLast(connection.bodies(limits.maxBodyBytes()));
+        pipeline.addLast(connection);
+        connections.add(pipeline.channel());
+    }
+
+    private HttpEndpoint only(ExposedHttpPaths pages) {
+        return (request, call) -> pages.has(request.path()) && (access.gateway() || !GatewayRoutes.owns(request.path()))
+                ? site.answer(request, call)
+                : CompletableFuture.completedFuture(HttpEndpointResponse.notFound());
+    }
+
+    /** Enforces the memory limit. Must be called several times a second. */
+    public void onTick() {
+        memory.onTick();
+    }
+
+    /** Closes every connection. */
+    @Override
+    public void close() {
+        connections.close();
+    }
+}

@@ -1,0 +1,157 @@
+package io.lockstep.node.rpc.http;
+
+import io.lockstep.node.rpc.http.page.RequestTarget;
+import io.lockstep.node.rpc.http.page.StreamingJsonGateway;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.handler.codec.http.DefaultFullHttpResponse;
+import io.netty.handler.codec.http.HttpContent;
+import io.netty.handler.codec.http.HttpMethod;
+import io.netty.handler.codec.http.HttpRequest;
+import io.netty.handler.codec.http.HttpResponseStatus;
+import io.netty.handler.codec.http.HttpUtil;
+import io.netty.handler.codec.http.HttpVersion;
+import io.netty.handler.codec.http.LastHttpContent;
+import io.netty.util.ReferenceCountUtil;
+import java.util.Map;
+import java.util.concurrent.Executor;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Intercepts the streaming calls of an HTTP/1 connection before their body is aggregated, because they are answered
+ * while it still arrives. Other requests continue to {@link HttpRequestHandler}. Runs on the connection's event loop.
+ */
+final class StreamingCallInterceptor extends ChannelInboundHandlerAdapter {
+    private final Map<String, StreamingJsonGateway<?, ?>> byPath;
+    private final HttpTimeoutHandler timer;
+    private final RequestDecoder requests;
+    private final HttpRequestHandler connection;
+    private final int maxObjectBytes;
+    private final Executor pool;
+
+    private @Nullable HttpStreamingCall<?, ?> current;
+
+    private @Nullable HttpRequest toUpgrade;
+
+    StreamingCallInterceptor(
+            Map<String, StreamingJsonGateway<?, ?>> byPath,
+            HttpTimeoutHandler timer,
+            RequestDecoder requests,
+            HttpRequestHandler connection,
+            int maxObjectBytes,
+            Executor pool) {
+        this.byPath = byPath;
+        this.timer = timer;
+        this.requests = requests;
+        this.connection = connection;
+        this.maxObjectBytes = maxObjectBytes;
+        this.pool = pool;
+    }
+
+    @Override
+    public void channelRead(ChannelHandlerContext ctx, Object message) {
+        StreamingJsonGateway<?, ?> gateway = message instanceof HttpRequest request ? gateway(request) : null;
+        if (gateway != null && WebSocketStream.isAsked((HttpRequest) message)) {
+            toUpgrade = (HttpRequest) message;
+        } else if (gateway != null) {
+            begin(ctx, gateway, (HttpRequest) message);
+        }
+        if (toUpgrade != null) {
+            upgrade(ctx, toUpgrade, message);
+            return;
+        }
+        HttpStreamingCall<?, ?> exchange = current;
+        if (exchange == null) {
+            ctx.fireChannelRead(message);
+        } else if (message instanceof HttpContent content) {
+            exchange.onBody(content);
+        }
+    }
+
+    /**
+     * Upgrades to a WebSocket once the last part of the request has arrived. Even a request without a body has such a
+     * part.
+     */
+    private void upgrade(ChannelHandlerContext ctx, HttpRequest request, Object part) {
+        ReferenceCountUtil.release(part);
+        StreamingJsonGateway<?, ?> gateway = gateway(request);
+        if (part instanceof LastHttpContent && gateway != null) {
+            toUpgrade = null;
+            WebSocketStream.upgrade(ctx, request, gateway, timer, connection, maxObjectBytes, pool);
+        }
+    }
+
+    private @Nullable StreamingJsonGateway<?, ?> gateway(HttpRequest request) {
+        boolean mayStream = request.method().equals(HttpMethod.POST) || WebSocketStream.isAsked(request);
+        if (request.decoderResult().isFailure() || !mayStream) {
+            return null;
+        }
+        RequestTarget target = RequestTarget.of(request);
+        return target == null || target.cleanUri() != null ? null : byPath.get(target.path());
+    }
+
+    private void begin(ChannelHandlerContext ctx, StreamingJsonGateway<?, ?> gateway, HttpRequest request) {
+        if (HttpUtil.is100ContinueExpected(request)) {
+            ctx.writeAndFlush(new DefaultFullHttpResponse(HttpVersion.HTTP_1_1, HttpResponseStatus.CONTINUE));
+        }
+        current = new HttpStreamingCall<>(
+                gateway,
+                ctx,
+                timer,
+                ChunkedHttpFraming.of(request),
+                maxObjectBytes,
+                pool,
+                this::readOrWait,
+                this::answered);
+    }
+
+    private void answered() {
+        HttpStreamingCall<?, ?> done = current;
+        if (done == null) {
+            return;
+        }
+        current = null;
+        done.end();
+        if (done.isBodyComplete()) {
+            requests.next();
+        } else {
+            // Close the connection: the body was not read to its end, so the start of the next request can't be found.
+            requests.end(null);
+        }
+    }
+
+    private void readOrWait() {
+        requests.want(current == null || !current.hasUnread());
+    }
+
+    private void tellLate() {
+        if (current == null) {
+            connection.refuseLate();
+        } else {
+            current.late();
+        }
+    }
+
+    @Override
+    public void handlerAdded(ChannelHandlerContext ctx) {
+        timer.whenLate(this::tellLate);
+    }
+
+    @Override
+    public void channelWritabilityChanged(ChannelHandlerContext ctx) {
+        if (current != null && ctx.channel().isWritable()) {
+            current.ready();
+        }
+        ctx.fireChannelWritabilityChanged();
+    }
+
+    @Override
+    public void channelInactive(ChannelHandlerContext ctx) {
+        HttpStreamingCall<?, ?> exchange = current;
+        current = null;
+        if (exchange != null) {
+            exchange.end();
+        }
+        ctx.fireChannelInactive();
+    }
+}

@@ -1,0 +1,81 @@
+package io.lockstep.node.rpc.http.page;
+
+import com.google.gson.JsonObject;
+import io.lockstep.node.base.version.EtcdApiVersion;
+import io.lockstep.node.rpc.NodeServices;
+import io.lockstep.node.rpc.RpcCall;
+import io.lockstep.node.rpc.access.Authorization;
+import io.netty.handler.codec.http.HttpMethod;
+import io.netty.handler.codec.http.HttpResponseStatus;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+
+/** Routes each HTTP request to the endpoint for its path. */
+public final class HttpRouter implements HttpEndpoint {
+    private final GatewayRoutes gateway;
+    private final Map<String, HttpEndpoint> pages;
+    private final HttpEndpoint logLevel;
+
+    public HttpRouter(NodeServices services, GatewayRoutes gateway, Executor pool) {
+        this.gateway = gateway;
+        HealthEndpoints health = new HealthEndpoints(services);
+        String version = version();
+        logLevel = new LogLevelEndpoint(new Authorization(services), services.care());
+        SiteRoleEndpoints role = new SiteRoleEndpoints(services);
+        pages = new HashMap<>();
+        pages.put("/health", health::health);
+        pages.put("/livez", health::live);
+        pages.put("/livez/serializable_read", (in, call) -> health.single("serializable_read", in, call));
+        pages.put("/readyz", health::ready);
+        for (String check : HealthEndpoints.READY) {
+            pages.put("/readyz/" + check, (in, call) -> health.single(check, in, call));
+        }
+        pages.put("/site/leader", role::leader);
+        pages.put("/site/standby", role::standby);
+        pages.put(
+                "/version",
+                (in, call) ->
+                        CompletableFuture.completedFuture(HttpEndpointResponse.json(HttpResponseStatus.OK, version)));
+        pages.put("/metrics", new MetricsEndpoint(services.metrics(), pool));
+    }
+
+    /**
+     * Returns the body of {@code /version}. It has exactly etcd's two fields, because some clients pass all fields on
+     * as arguments.
+     */
+    private static String version() {
+        JsonObject version = new JsonObject();
+        version.addProperty("etcdserver", EtcdApiVersion.SERVER_VERSION);
+        version.addProperty("etcdcluster", EtcdApiVersion.CLUSTER_VERSION);
+        return version.toString();
+    }
+
+    @Override
+    public CompletableFuture<HttpEndpointResponse> answer(BufferedHttpRequest request, RpcCall call) {
+        if (request.method().equals(HttpMethod.OPTIONS)) {
+            // This is a browser's CORS preflight request. The CORS headers that it needs are added to every answer.
+            return CompletableFuture.completedFuture(HttpEndpointResponse.empty(HttpResponseStatus.OK));
+        }
+        String cleanUri = request.target().cleanUri();
+        if (cleanUri != null) {
+            return CompletableFuture.completedFuture(HttpEndpointResponse.movedTo(cleanUri));
+        }
+        if (GatewayRoutes.owns(request.path())) {
+            return gateway.answer(request, call);
+        }
+        if (request.path().equals(LogLevelEndpoint.PATH)) {
+            return logLevel.answer(request, call);
+        }
+        HttpEndpoint page = pages.get(request.path());
+        if (page == null) {
+            return CompletableFuture.completedFuture(HttpEndpointResponse.notFound());
+        }
+        boolean allowed =
+                request.method().equals(HttpMethod.GET) || request.path().equals("/metrics");
+        return allowed
+                ? page.answer(request, call)
+                : CompletableFuture.completedFuture(HttpEndpointResponse.only(HttpMethod.GET));
+    }
+}

@@ -1,0 +1,87 @@
+package io.lockstep.node.rpc.http.page;
+
+import com.google.gson.JsonElement;
+import com.google.gson.JsonParseException;
+import com.google.gson.JsonParser;
+import com.google.protobuf.ByteString;
+import io.grpc.Status;
+import io.lockstep.node.rpc.MemberMaintenance;
+import io.lockstep.node.rpc.RpcCall;
+import io.lockstep.node.rpc.access.Authorization;
+import io.lockstep.node.rpc.auth.Credentials;
+import io.lockstep.node.rpc.http.json.GatewayJson;
+import io.netty.handler.codec.http.HttpMethod;
+import io.netty.handler.codec.http.HttpResponseStatus;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Changes the log level of this process on a {@code PUT} of {@code {"Level":"debug"}}, like etcd up to 3.4. Unlike in
+ * etcd, the caller must be root if auth is enabled.
+ */
+final class LogLevelEndpoint implements HttpEndpoint {
+    static final String PATH = "/config/local/log";
+
+    private static final int MAX_BODY_BYTES = 1_024;
+
+    private final Authorization authorization;
+    private final MemberMaintenance care;
+
+    LogLevelEndpoint(Authorization authorization, MemberMaintenance care) {
+        this.authorization = authorization;
+        this.care = care;
+    }
+
+    @Override
+    public CompletableFuture<HttpEndpointResponse> answer(BufferedHttpRequest request, RpcCall call) {
+        if (!request.method().equals(HttpMethod.PUT)) {
+            return CompletableFuture.completedFuture(HttpEndpointResponse.only(HttpMethod.PUT));
+        }
+        return CompletableFuture.completedFuture(request.headers())
+                .thenCompose(headers -> {
+                    call.setCredentials(Credentials.NONE.withTokenOf(GatewayJson.metadata(headers)));
+                    return authorization.admitOperator(call, () -> CompletableFuture.completedFuture(set(request)));
+                })
+                .exceptionally(failure -> GatewayErrors.answer(GatewayJson.status(failure, PATH)));
+    }
+
+    private HttpEndpointResponse set(BufferedHttpRequest request) {
+        String level = level(request.body());
+        if (level == null) {
+            return refusal(Status.INVALID_ARGUMENT, "the body must be like {\"Level\":\"debug\"}");
+        }
+        try {
+            care.setLogLevel(level);
+        } catch (IllegalArgumentException e) {
+            return refusal(Status.INVALID_ARGUMENT, e.getMessage());
+        } catch (UnsupportedOperationException e) {
+            return refusal(Status.UNIMPLEMENTED, e.getMessage());
+        }
+        return new HttpEndpointResponse(HttpResponseStatus.NO_CONTENT, Map.of(), ByteString.EMPTY);
+    }
+
+    private static HttpEndpointResponse refusal(Status status, @Nullable String why) {
+        return GatewayErrors.answer(status.withDescription(why));
+    }
+
+    /** Returns the level that the body names; null if it names none or is malformed. */
+    private static @Nullable String level(ByteString body) {
+        if (body.size() > MAX_BODY_BYTES) {
+            return null;
+        }
+        try {
+            for (Map.Entry<String, JsonElement> field : JsonParser.parseString(body.toStringUtf8())
+                    .getAsJsonObject()
+                    .entrySet()) {
+                // Go's JSON parser ignores the case of field names.
+                if (field.getKey().equalsIgnoreCase("level")) {
+                    return field.getValue().getAsString();
+                }
+            }
+        } catch (JsonParseException | IllegalStateException | UnsupportedOperationException e) {
+            return null;
+        }
+        return null;
+    }
+}

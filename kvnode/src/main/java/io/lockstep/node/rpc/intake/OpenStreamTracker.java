@@ -1,0 +1,148 @@
+package io.lockstep.node.rpc.intake;
+
+import io.lockstep.api.AlarmType;
+import io.lockstep.node.error.KvError;
+import io.lockstep.node.error.KvException;
+import io.lockstep.node.error.SiteRefusal;
+import io.lockstep.node.rpc.NodeStatus;
+import io.lockstep.node.rpc.RpcLimits;
+import io.lockstep.node.rpc.StreamCall;
+import io.lockstep.proto.site.SiteRecord;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+
+/**
+ * Counts the open streams, and ends those that must not continue:
+ *
+ * <ul>
+ *   <li>all streams, when the node closes;
+ *   <li>streams that require a leader ({@code hasleader}), when this node has had none for a while;
+ *   <li>streams whose client has stopped reading;
+ *   <li>streams that report keys, when this member's state is corrupt or another site has taken over.
+ * </ul>
+ *
+ * <p>Any thread may open and close streams; one thread ticks.
+ */
+public final class OpenStreamTracker {
+    private static final int MAX_UNREAD_BYTES = 256 << 10;
+    private static final int MIN_UNREAD_BYTES = 4 << 10;
+    private static final int UNREAD_BYTES_OF_ALL = 32 << 20;
+
+    /**
+     * How long a stream may stay without a first request. etcd's client opens its keep-alive stream long before it
+     * needs it, so this applies only while more than half of the allowed streams are open.
+     */
+    private static final long SILENCE_NANOS = TimeUnit.MINUTES.toNanos(1);
+
+    private final NodeStatus status;
+    private final long memberId;
+    private final int maxStreams;
+    private final long leaderlessNanos;
+    private final long unreadNanos;
+    private final AtomicInteger count = new AtomicInteger();
+    private final Set<StreamCall<?>> streams = ConcurrentHashMap.newKeySet();
+
+    /** When a leader was last known. Ticking thread only. */
+    private long ledAtNanos = System.nanoTime();
+
+    /** Whether another site had taken over at the last tick. Ticking thread only. */
+    private boolean superseded;
+
+    /** Written once by the thread that closes the node, read by the threads that open streams. */
+    private volatile boolean closed;
+
+    public OpenStreamTracker(NodeStatus status, long memberId, RpcLimits limits) {
+        this.status = status;
+        this.memberId = memberId;
+        this.maxStreams = limits.streams().maxOpen();
+        this.leaderlessNanos = limits.streams().leaderlessTimeout().toNanos();
+        this.unreadNanos = limits.streams().unreadTimeout().toNanos();
+    }
+
+    /** Counts a stream. Returns false, and does not count it, if there are too many. */
+    public boolean begin(StreamCall<?> stream) {
+        if (count.incrementAndGet() > maxStreams) {
+            count.decrementAndGet();
+            return false;
+        }
+        streams.add(stream);
+        if (closed) {
+            stream.fail(new KvException.Failed(KvError.STOPPED));
+        } else if (stream.reportsKeys() && isCorrupt()) {
+            stream.fail(new KvException.Failed(KvError.CORRUPT));
+        }
+        return true;
+    }
+
+    /**
+     * Returns how many bytes of answers a new stream may buffer for its client. The more streams there are, the fewer
+     * bytes each gets, since many clients may read nothing.
+     */
+    public int bytesForAnother() {
+        return Math.max(MIN_UNREAD_BYTES, Math.min(MAX_UNREAD_BYTES, UNREAD_BYTES_OF_ALL / (count.get() + 1)));
+    }
+
+    /** Must be called once for each stream that was counted. */
+    public void end(StreamCall<?> stream) {
+        if (streams.remove(stream)) {
+            count.decrementAndGet();
+        }
+    }
+
+    public int open() {
+        return count.get();
+    }
+
+    /** @param nowNanos on the clock of {@link System#nanoTime} */
+    public void onTick(long nowNanos) {
+        if (status.leaderId() != 0) {
+            ledAtNanos = nowNanos;
+        } else if (nowNanos - ledAtNanos >= leaderlessNanos) {
+            streams.stream()
+                    .filter(StreamCall::needsLeader)
+                    .forEach(stream -> stream.fail(new KvException.Failed(KvError.NO_LEADER)));
+        }
+        streams.stream()
+                .filter(stream -> stream.isUnreadFor(nowNanos, unreadNanos))
+                .forEach(stream -> stream.fail(new KvException.Failed(KvError.CLIENT_TAKES_NOTHING)));
+        if (count.get() > maxStreams / 2) {
+            streams.stream()
+                    .filter(stream -> stream.isSilentFor(nowNanos, SILENCE_NANOS))
+                    .forEach(stream -> stream.fail(new KvException.Failed(KvError.TIMEOUT)));
+        }
+        if (isCorrupt()) {
+            endKeyStreams(new KvException.Failed(KvError.CORRUPT));
+        }
+        onSite(status.site());
+    }
+
+    /**
+     * Ends the open streams that return keys when another site takes over. Streams that open later are allowed, because
+     * {@code kv site lost} must read the history of the replaced site.
+     */
+    private void onSite(SiteRecord site) {
+        boolean now = site.getRole() == SiteRecord.Role.SUPERSEDED;
+        KvException refusal = now && !superseded ? SiteRefusal.of(site) : null;
+        superseded = now;
+        if (refusal != null) {
+            endKeyStreams(refusal);
+        }
+    }
+
+    private void endKeyStreams(KvException reason) {
+        streams.stream().filter(StreamCall::reportsKeys).forEach(stream -> stream.fail(reason));
+    }
+
+    private boolean isCorrupt() {
+        return status.raisedAlarms().stream()
+                .anyMatch(alarm -> alarm.getAlarm() == AlarmType.CORRUPT && alarm.getMemberID() == memberId);
+    }
+
+    /** Ends every stream, including those that are opened later. */
+    public void close() {
+        closed = true;
+        streams.forEach(stream -> stream.fail(new KvException.Failed(KvError.STOPPED)));
+    }
+}

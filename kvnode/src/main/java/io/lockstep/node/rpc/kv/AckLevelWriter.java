@@ -1,0 +1,138 @@
+package io.lockstep.node.rpc.kv;
+
+import com.google.protobuf.Message;
+import io.lockstep.api.Ack;
+import io.lockstep.api.ResponseHeader;
+import io.lockstep.node.error.KvError;
+import io.lockstep.node.error.KvException;
+import io.lockstep.node.rpc.CallPhaseTimer.Phase;
+import io.lockstep.node.rpc.CommandSubmitter;
+import io.lockstep.node.rpc.NodeServices;
+import io.lockstep.node.rpc.RpcCall;
+import io.lockstep.node.rpc.access.Authorization;
+import io.lockstep.node.state.apply.CommandKind;
+import io.lockstep.node.state.apply.CommandResult;
+import io.lockstep.node.state.mvcc.ChangeStamp;
+import io.lockstep.proto.log.Command;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The write path of the client port: submits a command, and answers once it has reached the requested {@link Ack}
+ * level.
+ */
+public final class AckLevelWriter {
+    /**
+     * An acknowledged write.
+     *
+     * @param response null if the write was only accepted, so that its outcome is not known yet
+     */
+    public record AckedWrite(
+            ResponseHeader header, @Nullable Message response) {
+        /** Returns the response without its header, or {@code empty} if the write was only accepted. */
+        public <M extends Message> M responseOr(M empty) {
+            @SuppressWarnings("unchecked") // Each command has one response type.
+            M typed = response == null ? empty : (M) response;
+            return typed;
+        }
+
+        long responseBytes() {
+            return response == null ? 0 : response.getSerializedSize();
+        }
+    }
+
+    private final NodeServices services;
+    private final ResponseHeaderFactory headers;
+    private final CommandSubmitter writes;
+    private final Authorization authorization;
+    private final CrossSiteAckWaiter siteAcks;
+
+    public AckLevelWriter(NodeServices services, ResponseHeaderFactory headers, Authorization authorization) {
+        this.services = services;
+        this.headers = headers;
+        this.writes = services.writes();
+        this.authorization = authorization;
+        this.siteAcks = new CrossSiteAckWaiter(services);
+    }
+
+    public CompletableFuture<AckedWrite> submit(Command.Builder command, Ack ack, RpcCall call) {
+        if (call.requestId() != null && !command.hasBatch() && !command.hasLogIn()) {
+            throw new KvException.Rejected(
+                    KvError.BATCH_INVALID,
+                    "lockstep-request-id is for put, delete, txn, add, and the grant and revoke of a lease: leave it out here");
+        }
+        return authorization.authorizeCommand(command, call).thenCompose(signed -> submitSigned(signed, ack, call));
+    }
+
+    private CompletableFuture<AckedWrite> submitSigned(Command.Builder command, Ack ack, RpcCall call) {
+        if (call.isCancelled()) {
+            throw new KvException.Failed(KvError.CANCELLED);
+        }
+        if (call.isExpired()) {
+            throw new KvException.Failed(KvError.TIMEOUT);
+        }
+        if (command.getUser().isEmpty()) {
+            command.setCaller(ChangeStamp.shortened(call.caller()));
+        }
+        CommandKind kind = CommandKind.of(command);
+        writes.requireWritable(kind);
+        // Check the quota here, before proposing. The apply thread checks only the replicated alarm, so that all
+        // members decide alike.
+        long costBytes = kind.costBytes(command);
+        if (costBytes > 0 && !services.space().hasSpaceFor(costBytes)) {
+            return noSpace(call);
+        }
+        if (ack == Ack.ACK_ACCEPTED) {
+            return writes.accept(command, call.deadlineNanos())
+                    .thenApply(taken -> new AckedWrite(headers.ofAccepted(services.views()), null));
+        }
+        if (ack == Ack.ACK_SITES) {
+            return siteAcks.submit(
+                    command,
+                    call,
+                    () -> propose(command, call).thenApply(here -> {
+                        call.phases().enter(Phase.OTHERS);
+                        return here;
+                    }));
+        }
+        CompletableFuture<AckedWrite> done = propose(command, call);
+        return ack == Ack.ACK_ALL ? done.thenCompose(here -> awaitAllMembers(here, call)) : done;
+    }
+
+    private CompletableFuture<AckedWrite> propose(Command.Builder command, RpcCall call) {
+        call.phases().enter(Phase.LOG);
+        CompletableFuture<CommandResult> result = writes.propose(command, call.deadlineNanos());
+        call.propagateCancellationTo(result);
+        return result.thenApply(applied -> {
+            call.phases().applied(applied.applyNanos());
+            return done(applied);
+        });
+    }
+
+    private <R> CompletableFuture<R> noSpace(RpcCall call) {
+        return services.space().raiseAlarm(call.deadlineNanos()).thenApply(raised -> {
+            throw new KvException.Rejected(KvError.NO_SPACE);
+        });
+    }
+
+    private AckedWrite done(CommandResult result) {
+        if (result.rejection() == KvError.ANSWER_LOST) {
+            // The write was executed and only its response is missing, so it must not be reported as rejected.
+            throw new KvException.Unknown(KvError.ANSWER_LOST);
+        }
+        result.requireAccepted();
+        return new AckedWrite(
+                headers.of(result),
+                Objects.requireNonNull(result.response(), "a result without response and rejection"));
+    }
+
+    /** Waits until all members have applied a write. The write is committed, so this never fails (invariant I16). */
+    private CompletableFuture<AckedWrite> awaitAllMembers(AckedWrite here, RpcCall call) {
+        call.phases().enter(Phase.OTHERS);
+        CompletableFuture<List<Long>> missing = writes.appliedEverywhere(here.responseBytes(), call.deadlineNanos());
+        return missing.thenApply(ids ->
+                new AckedWrite(here.header().toBuilder().addAllAckMissing(ids).build(), here.response()));
+    }
+}

@@ -1,0 +1,104 @@
+package io.lockstep.node.rpc.kv;
+
+import io.lockstep.api.Ack;
+import io.lockstep.api.LeaseGrantRequest;
+import io.lockstep.api.PutRequest;
+import io.lockstep.node.error.KvError;
+import io.lockstep.node.error.KvException;
+import io.lockstep.node.rpc.NodeServices;
+import io.lockstep.node.rpc.RpcCall;
+import io.lockstep.node.rpc.access.Authorization;
+import io.lockstep.node.state.apply.FeatureLevel;
+import io.lockstep.proto.batch.BatchMessages;
+import io.lockstep.proto.log.Command;
+import io.lockstep.proto.write.AddRequest;
+import io.lockstep.proto.write.Write;
+
+/** Checks the request of a write, and returns its command. Plain calls and batches both use it. */
+public final class WriteCommandFactory {
+    private final RequestValidator checks;
+    private final NodeServices node;
+    private final Authorization authorization;
+    private final TtlLeaseAllocator ttlLeaseAllocator = new TtlLeaseAllocator(LeaseService::anyId);
+
+    public WriteCommandFactory(RequestValidator checks, NodeServices node, Authorization authorization) {
+        this.checks = checks;
+        this.node = node;
+        this.authorization = authorization;
+    }
+
+    /** @throws KvException.Rejected if the request is invalid by itself */
+    public Command.Builder of(Write write, RpcCall call) {
+        return switch (write.getRequestCase()) {
+            case PUT -> put(write.getPut(), call);
+            case DELETE_RANGE -> {
+                checks.deleteRange(write.getDeleteRange());
+                checks.size(write.getDeleteRange());
+                yield Command.newBuilder().setDeleteRange(write.getDeleteRange());
+            }
+            case TXN -> {
+                checks.txn(write.getTxn());
+                checks.size(write.getTxn());
+                yield Command.newBuilder().setTxn(write.getTxn());
+            }
+            case ADD -> add(write.getAdd(), call);
+            case ADD_WITH_TTL -> add(write.getAddWithTtl(), call);
+            case LEASE_GRANT ->
+                Command.newBuilder().setLeaseGrant(LeaseService.completed(write.getLeaseGrant(), node.leases()));
+            case LEASE_REVOKE -> Command.newBuilder().setLeaseRevoke(write.getLeaseRevoke());
+            case REQUEST_NOT_SET ->
+                throw new KvException.Rejected(
+                        KvError.BATCH_INVALID,
+                        "the write has none of put, delete_range, txn, add, lease_grant and lease_revoke");
+        };
+    }
+
+    /** Returns when to acknowledge a numbered write. It always waits for its outcome. */
+    public Ack ack(Write write, RpcCall call) {
+        if (BatchMessages.ack(write) == Ack.ACK_ACCEPTED) {
+            throw new KvException.Rejected(
+                    KvError.BATCH_INVALID, "ACK_ACCEPTED does not wait for the outcome: use ACK_QUORUM");
+        }
+        return checks.ack(BatchMessages.ack(write), true, call.consistency());
+    }
+
+    RequestValidator checks() {
+        return checks;
+    }
+
+    Command.Builder put(PutRequest put, RpcCall call) {
+        checks.put(put);
+        checks.size(put);
+        Command.Builder command = Command.newBuilder().setPut(put);
+        return put.getTtl() == 0 ? command : command.setTtlLease(lease(put.getTtl(), put.getSerializedSize(), call));
+    }
+
+    private LeaseGrantRequest.Builder lease(long wantedSeconds, int bytes, RpcCall call) {
+        long ttl = Math.max(wantedSeconds, node.leases().minTtlSeconds());
+        long id = authorization
+                .user(call)
+                .map(user -> ttlLeaseAllocator.idFor(user, ttl, bytes, System.nanoTime()))
+                .orElseGet(LeaseService::anyId);
+        return LeaseGrantRequest.newBuilder().setID(id).setTTL(ttl);
+    }
+
+    Command.Builder add(AddRequest add, RpcCall call) {
+        RequestValidator.keyGiven(add.getKey());
+        if (add.hasMin() && add.hasMax() && add.getMin() > add.getMax()) {
+            throw new KvException.Rejected(KvError.BOUNDS_CROSSED, add.getMin() + " is above " + add.getMax());
+        }
+        checks.size(add);
+        Command.Builder command = Command.newBuilder().setAdd(add);
+        if (add.getTtl() == 0) {
+            return command;
+        }
+        if (add.getTtl() < 0) {
+            throw new KvException.Rejected(KvError.TTL_INVALID);
+        }
+        // A client's write must never raise the feature level, because that rules out a downgrade.
+        if (node.status().level().inUse() < FeatureLevel.neededBy(command)) {
+            throw new KvException.Rejected(KvError.ADD_TTL_UNFINISHED);
+        }
+        return command.setTtlLease(lease(add.getTtl(), add.getSerializedSize(), call));
+    }
+}

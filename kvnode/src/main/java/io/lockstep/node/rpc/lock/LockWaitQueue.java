@@ -1,0 +1,306 @@
+package io.lockstep.node.rpc.lock;
+
+import com.google.protobuf.ByteString;
+import io.lockstep.api.Ack;
+import io.lockstep.api.Compare;
+import io.lockstep.api.DeleteRangeRequest;
+import io.lockstep.api.PutRequest;
+import io.lockstep.api.RangeRequest;
+import io.lockstep.api.RequestOp;
+import io.lockstep.api.ResponseHeader;
+import io.lockstep.api.TxnRequest;
+import io.lockstep.api.TxnResponse;
+import io.lockstep.api.WatchCreateRequest;
+import io.lockstep.api.mvcc.KeyValue;
+import io.lockstep.node.error.KvError;
+import io.lockstep.node.error.KvException;
+import io.lockstep.node.rpc.AccessRule;
+import io.lockstep.node.rpc.RpcCall;
+import io.lockstep.node.rpc.kv.AckLevelWriter;
+import io.lockstep.node.rpc.kv.LeaseService;
+import io.lockstep.node.rpc.kv.ReadExecutor;
+import io.lockstep.node.rpc.kv.RequestValidator;
+import io.lockstep.node.serve.watch.WatchHub;
+import io.lockstep.proto.log.Command;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+
+/**
+ * The queue behind locks and elections. It follows etcd's recipe, so that etcd's clients and ours can queue for the
+ * same name. Each client puts its own key below the name, attached to a lease, and the oldest key has its turn. A
+ * client waits only for the deletion of the key just before its own, so a release wakes one client and not all.
+ *
+ * <p>The older keys are read from this node's own state, which may lag. That is safe, because a deleted key can only
+ * come back as a newer one. Only the last read, which checks that the client's own key still exists, is linearizable.
+ *
+ * <p>The Java client's {@code LockQueueEntry} follows the same recipe, but shares no code: it works through the client's
+ * API and repeats its steps at another member after a failure, whereas this class reads local views within one call.
+ */
+public final class LockWaitQueue {
+    /** The TTL of the lease that a caller without one gets, as in etcd. Nobody keeps that lease alive. */
+    private static final long OWN_LEASE_SECONDS = 60;
+
+    private final RequestValidator checks;
+    private final AckLevelWriter writes;
+    private final ReadExecutor reads;
+    private final LeaseService leases;
+    private final WatchHub watches;
+    private final long limitNanos;
+
+    public LockWaitQueue(
+            RequestValidator checks, AckLevelWriter writes, ReadExecutor reads, LeaseService leases, Bounds bounds) {
+        this.checks = checks;
+        this.writes = writes;
+        this.reads = reads;
+        this.leases = leases;
+        this.watches = bounds.watches();
+        this.limitNanos = bounds.stepTimeout().toNanos();
+    }
+
+    /**
+     * @param watches reports deleted keys
+     * @param stepTimeout the time limit of each single read and write. Only the client's deadline limits the wait for a
+     *     turn
+     */
+    public record Bounds(WatchHub watches, Duration stepTimeout) {}
+
+    /** Starts one read or write of the call, with a time limit of its own. */
+    RpcCall step(RpcCall call) {
+        return call.subCall(limitNanos);
+    }
+
+    /** Returns the given lease, or grants a new one if its id is 0. */
+    CompletableFuture<Long> lease(long named, RpcCall call) {
+        return named != 0 ? CompletableFuture.completedFuture(named) : leases.grantAny(OWN_LEASE_SECONDS, call);
+    }
+
+    static ByteString prefix(ByteString name) {
+        return name.concat(ByteString.copyFromUtf8("/"));
+    }
+
+    /** Returns the key with which a lease queues for a name. As in Go, a negative id is printed with its sign. */
+    static ByteString key(ByteString name, long lease) {
+        String id = lease < 0 ? "-" + Long.toHexString(-lease) : Long.toHexString(lease);
+        return prefix(name).concat(ByteString.copyFromUtf8(id));
+    }
+
+    /** Returns the range end for a prefix that ends with a slash. */
+    static ByteString endOf(ByteString prefix) {
+        return prefix.substring(0, prefix.size() - 1).concat(ByteString.copyFromUtf8("0"));
+    }
+
+    static RangeRequest.Builder oldest(ByteString prefix) {
+        return RangeRequest.newBuilder()
+                .setKey(prefix)
+                .setRangeEnd(endOf(prefix))
+                .setSortTarget(RangeRequest.SortTarget.CREATE)
+                .setSortOrder(RangeRequest.SortOrder.ASCEND)
+                .setLimit(1);
+    }
+
+    static Compare created(ByteString key, long revision) {
+        return Compare.newBuilder()
+                .setKey(key)
+                .setTarget(Compare.CompareTarget.CREATE)
+                .setResult(Compare.CompareResult.EQUAL)
+                .setCreateRevision(revision)
+                .build();
+    }
+
+    static RequestOp put(ByteString key, ByteString value, long lease) {
+        return RequestOp.newBuilder()
+                .setRequestPut(
+                        PutRequest.newBuilder().setKey(key).setValue(value).setLease(lease))
+                .build();
+    }
+
+    static RequestOp get(RangeRequest.Builder range) {
+        return RequestOp.newBuilder().setRequestRange(range).build();
+    }
+
+    static RangeRequest.Builder one(ByteString key) {
+        return RangeRequest.newBuilder().setKey(key);
+    }
+
+    CompletableFuture<TxnResponse> txn(TxnRequest.Builder txn, RpcCall call) {
+        TxnRequest request = txn.build();
+        checks.txn(request);
+        checks.size(request);
+        return writes.submit(Command.newBuilder().setTxn(request), Ack.ACK_QUORUM, call)
+                .thenApply(done -> done.responseOr(TxnResponse.getDefaultInstance()).toBuilder()
+                        .setHeader(done.header())
+                        .build());
+    }
+
+    CompletableFuture<AckLevelWriter.AckedWrite> delete(ByteString key, RpcCall call) {
+        DeleteRangeRequest request = DeleteRangeRequest.newBuilder().setKey(key).build();
+        checks.deleteRange(request);
+        return writes.submit(Command.newBuilder().setDeleteRange(request), Ack.ACK_QUORUM, call);
+    }
+
+    /**
+     * A place in a queue.
+     *
+     * @param created the revision that created its key; the place with the lowest one has its turn
+     * @param taken the revision at which this call got the place. A lease has only one place, which a later call may
+     *     take over
+     * @param first whether the place was first in the queue at {@code taken}
+     * @param header the response header at {@code taken}
+     */
+    record Place(ByteString name, ByteString key, long created, long taken, boolean first, ResponseHeader header) {}
+
+    /**
+     * Queues the lease, or takes over the place that it already has. Releases the place if the call is cancelled
+     * meanwhile.
+     */
+    CompletableFuture<Place> enqueue(ByteString name, ByteString value, long lease, RpcCall call) {
+        ByteString key = key(name, lease);
+        TxnRequest.Builder enqueue = TxnRequest.newBuilder()
+                .addSuccess(put(key, value, lease))
+                .addSuccess(get(one(key)))
+                .addSuccess(get(oldest(prefix(name))));
+        // Cancelling the call does not cancel this write. Its outcome must be known, so that a key that it created can
+        // be deleted.
+        return txn(enqueue, step(call)).thenCompose(queued -> {
+            long created = kv(queued, 1).getCreateRevision();
+            boolean first = kv(queued, 2).getCreateRevision() == created;
+            Place place = new Place(name, key, created, queued.getHeader().getRevision(), first, queued.getHeader());
+            return call.isCancelled()
+                    ? leave(place, call, new KvException.Failed(KvError.CANCELLED))
+                    : CompletableFuture.completedFuture(place);
+        });
+    }
+
+    private static KeyValue kv(TxnResponse answer, int step) {
+        return answer.getResponses(step).getResponseRange().getKvs(0);
+    }
+
+    /**
+     * Releases the place, and then fails with {@code why}. The place is kept if another call with the same lease has
+     * created it or taken it over, because that call may hold the lock.
+     */
+    private <R> CompletableFuture<R> leave(Place place, RpcCall call, Throwable why) {
+        if (place.created() != place.taken()) {
+            return CompletableFuture.failedFuture(why);
+        }
+        Compare mine = Compare.newBuilder()
+                .setKey(place.key())
+                .setTarget(Compare.CompareTarget.MOD)
+                .setResult(Compare.CompareResult.EQUAL)
+                .setModRevision(place.taken())
+                .build();
+        TxnRequest.Builder delete = TxnRequest.newBuilder()
+                .addCompare(mine)
+                .addSuccess(RequestOp.newBuilder()
+                        .setRequestDeleteRange(DeleteRangeRequest.newBuilder().setKey(place.key())));
+        return txn(delete, step(call))
+                .handle((left, unused) -> null)
+                .thenCompose(unused -> CompletableFuture.failedFuture(why));
+    }
+
+    /** The result of reading one key: the header, and the key if it exists. */
+    record KeyLookup(ResponseHeader header, Optional<KeyValue> found) {}
+
+    CompletableFuture<KeyLookup> readKey(RangeRequest.Builder range, RpcCall call) {
+        RangeRequest request = range.build();
+        RpcCall read = step(call);
+        read.setRequest(AccessRule.KEYS, request);
+        CompletableFuture<KeyLookup> look = reads.linearizable(
+                read,
+                ReadExecutor.Cost.SCAN,
+                (view, header) -> new KeyLookup(
+                        header,
+                        view.range(request).toResponse().getKvsList().stream().findFirst()));
+        call.propagateCancellationTo(look);
+        return look;
+    }
+
+    /**
+     * Waits until no key is older than the place's key, and then checks that this key still exists. There is no time
+     * limit. If the wait fails or the call is cancelled, the place is released.
+     *
+     * @return the header of that last check, or the place's own header if it was first from the start
+     */
+    CompletableFuture<ResponseHeader> awaitTurn(Place place, RpcCall call) {
+        CompletableFuture<ResponseHeader> turn = place.first()
+                ? CompletableFuture.completedFuture(place.header())
+                : new Turn(prefix(place.name()), place.created(), call)
+                        .await()
+                        .thenCompose(first -> readKey(one(place.key()), call))
+                        .thenApply(keyLookup -> headerIfThere(place, keyLookup));
+        return turn.thenApply(header -> {
+                    if (call.isCancelled()) {
+                        throw new KvException.Failed(KvError.CANCELLED); // The caller has gone, so release its place.
+                    }
+                    return header;
+                })
+                .exceptionallyCompose(failure -> {
+                    boolean expired = KvException.causeOf(failure) instanceof KvException known
+                            && known.error() == KvError.SESSION_EXPIRED;
+                    return expired ? CompletableFuture.failedFuture(failure) : leave(place, call, failure);
+                });
+    }
+
+    private static ResponseHeader headerIfThere(Place place, KeyLookup keyLookup) {
+        if (keyLookup.found().isEmpty() || keyLookup.found().get().getCreateRevision() != place.created()) {
+            throw new KvException.Rejected(KvError.SESSION_EXPIRED);
+        }
+        return keyLookup.header();
+    }
+
+    /** Waits for the deletion of the next older key in the queue, again and again until there is no older key. */
+    private final class Turn {
+        private final ByteString prefix;
+        private final long revision;
+        private final RpcCall call;
+
+        Turn(ByteString prefix, long revision, RpcCall call) {
+            this.prefix = prefix;
+            this.revision = revision;
+            this.call = call;
+        }
+
+        private record Before(long atRevision, Optional<ByteString> key) {}
+
+        CompletableFuture<Void> await() {
+            RangeRequest olderOnes = RangeRequest.newBuilder()
+                    .setKey(prefix)
+                    .setRangeEnd(endOf(prefix))
+                    .setMaxCreateRevision(revision - 1)
+                    .setSortTarget(RangeRequest.SortTarget.CREATE)
+                    .setSortOrder(RangeRequest.SortOrder.DESCEND)
+                    .setLimit(1)
+                    .setKeysOnly(true)
+                    .build();
+            RpcCall read = step(call);
+            read.setRequest(AccessRule.KEYS, olderOnes);
+            CompletableFuture<Before> looked = reads.local(
+                    read,
+                    ReadExecutor.Cost.SCAN,
+                    (view, header) -> new Before(
+                            view.revision(),
+                            view.range(olderOnes).toResponse().getKvsList().stream()
+                                    .map(KeyValue::getKey)
+                                    .findFirst()));
+            call.propagateCancellationTo(looked);
+            return looked.thenApply(this::awaitDeletion).thenCompose(Function.identity());
+        }
+
+        private CompletableFuture<Void> awaitDeletion(Before before) {
+            if (before.key().isEmpty()) {
+                return CompletableFuture.completedFuture(null);
+            }
+            CompletableFuture<Void> changed = OneShotWatch.next(
+                    watches,
+                    WatchCreateRequest.newBuilder()
+                            .setKey(before.key().get())
+                            .setStartRevision(before.atRevision() + 1)
+                            .addFilters(WatchCreateRequest.FilterType.NOPUT)
+                            .build());
+            call.propagateCancellationTo(changed);
+            return changed.thenCompose(gone -> await());
+        }
+    }
+}

@@ -1,0 +1,45 @@
+package io.lockstep.node.rpc.lock;
+
+import io.lockstep.api.WatchCreateRequest;
+import io.lockstep.api.WatchResponse;
+import io.lockstep.node.serve.watch.WatchHub;
+import io.lockstep.node.serve.watch.WatchResponseSink;
+import io.lockstep.node.serve.watch.WatchStream;
+import java.util.concurrent.CompletableFuture;
+
+/** An internal watch that waits for its first event, or for its cancellation. */
+final class OneShotWatch implements WatchResponseSink {
+    private final CompletableFuture<Void> changed = new CompletableFuture<>();
+
+    private OneShotWatch() {}
+
+    /**
+     * Starts a watch. The future completes on the watch thread, so its callbacks must not block. Cancelling the future
+     * ends the watch.
+     */
+    static CompletableFuture<Void> next(WatchHub hub, WatchCreateRequest request) {
+        OneShotWatch watch = new OneShotWatch();
+        WatchStream stream = hub.open(watch);
+        var unused = watch.changed.whenComplete((done, failure) -> stream.close());
+        var unusedAnswer = stream.create(request);
+        return watch.changed;
+    }
+
+    @Override
+    public boolean isReady() {
+        return true;
+    }
+
+    @Override
+    public void send(WatchResponse.Builder answer, long revision) {
+        // A watch that was cancelled by a compaction also wakes the caller, which then reads again.
+        if (answer.getEventsCount() > 0 || answer.getCanceled()) {
+            changed.complete(null);
+        }
+    }
+
+    @Override
+    public void fail(Throwable failure) {
+        changed.completeExceptionally(failure);
+    }
+}

@@ -1,0 +1,91 @@
+package io.lockstep.node.rpc.port;
+
+import io.lockstep.node.rpc.NodeServices;
+import io.lockstep.node.rpc.RpcDefinition;
+import io.lockstep.node.rpc.RpcLimits;
+import io.lockstep.node.rpc.RpcMethodTable;
+import io.lockstep.node.rpc.access.Authorization;
+import io.lockstep.node.rpc.admin.AuthService;
+import io.lockstep.node.rpc.admin.ClusterService;
+import io.lockstep.node.rpc.admin.HealthService;
+import io.lockstep.node.rpc.admin.MaintenanceService;
+import io.lockstep.node.rpc.admin.SitesService;
+import io.lockstep.node.rpc.admin.SnapshotService;
+import io.lockstep.node.rpc.batch.NumberedWriteService;
+import io.lockstep.node.rpc.intake.OpenCallLimiter;
+import io.lockstep.node.rpc.kv.AckLevelWriter;
+import io.lockstep.node.rpc.kv.KvService;
+import io.lockstep.node.rpc.kv.LeaseService;
+import io.lockstep.node.rpc.kv.RangeStreamService;
+import io.lockstep.node.rpc.kv.ReadExecutor;
+import io.lockstep.node.rpc.kv.ReadMetrics;
+import io.lockstep.node.rpc.kv.RequestValidator;
+import io.lockstep.node.rpc.kv.ResponseHeaderFactory;
+import io.lockstep.node.rpc.kv.SlowCallLogger;
+import io.lockstep.node.rpc.kv.WatchService;
+import io.lockstep.node.rpc.kv.WriteCommandFactory;
+import io.lockstep.node.rpc.lock.ElectionService;
+import io.lockstep.node.rpc.lock.LockService;
+import io.lockstep.node.rpc.lock.LockWaitQueue;
+import io.lockstep.node.rpc.share.SharesService;
+import java.util.List;
+import java.util.concurrent.Executor;
+import java.util.stream.Stream;
+
+/** Builds the services of the client port, and collects the definitions of their methods. */
+public final class ClientServicesFactory {
+    private ClientServicesFactory() {}
+
+    /**
+     * Returns the whole API, with the check of its access rule in front of each handler.
+     *
+     * @param health the health service; the caller must also call its tick method regularly
+     */
+    public static RpcMethodTable table(
+            NodeServices node, RpcLimits limits, OpenCallLimiter openCalls, Executor readPool, HealthService health) {
+        ResponseHeaderFactory headers = new ResponseHeaderFactory(node);
+        Authorization authorization = new Authorization(node);
+        RequestValidator checks = new RequestValidator(limits);
+        ReadExecutor reads = new ReadExecutor(
+                node,
+                headers,
+                authorization,
+                new ReadMetrics(node),
+                openCalls,
+                readPool,
+                limits.reads().maxQueueWait());
+        AckLevelWriter writes = new AckLevelWriter(node, headers, authorization);
+        WriteCommandFactory commands = new WriteCommandFactory(checks, node, authorization);
+        NumberedWriteService batches = new NumberedWriteService(node, reads, writes, commands);
+        LeaseService leases = new LeaseService(writes, reads, headers, authorization, node);
+        LockWaitQueue queues = new LockWaitQueue(
+                checks,
+                writes,
+                reads,
+                leases,
+                new LockWaitQueue.Bounds(node.watches(), limits.requests().timeout()));
+        var resources = new RangeStreamService.Resources(
+                readPool, openCalls, limits.calls().maxAnswerBytes());
+        List<RpcDefinition> rpcs = Stream.of(
+                        new KvService(commands, reads, writes, node).rpcs(),
+                        batches.rpcs(),
+                        new RangeStreamService(checks, reads, node, resources).rpcs(),
+                        new WatchService(node.watches(), headers, authorization).rpcs(),
+                        leases.rpcs(),
+                        new LockService(queues).rpcs(),
+                        new ElectionService(queues, node.watches(), headers).rpcs(),
+                        new MaintenanceService(node, reads, writes).rpcs(),
+                        new SnapshotService(node.care()::openBackup, readPool).rpcs(),
+                        new ClusterService(node, headers, reads, writes).rpcs(),
+                        new AuthService(node, reads, writes).rpcs(),
+                        new SitesService(node, reads, writes).rpcs(),
+                        new SharesService(node, checks, reads, writes).rpcs(),
+                        health.rpcs())
+                .flatMap(List::stream)
+                .map(batches::numbering)
+                .map(authorization::guard)
+                .map(new SlowCallLogger(authorization, limits.slow())::timed)
+                .toList();
+        return new RpcMethodTable(rpcs).requireComplete();
+    }
+}

@@ -1,0 +1,60 @@
+package io.lockstep.node.serve.expiry;
+
+import io.lockstep.node.serve.propose.ReplicatedLog.Leadership;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Limits the rate at which the leader expires leases, and the number of such commands in flight, so that writes
+ * continue when many leases expire at once. Not thread-safe; the caller passes in the time.
+ */
+final class ExpiryRateLimiter {
+    /** Leases expire at the same maximum rate as in etcd. */
+    private static final int MAX_PER_SECOND = 1_000;
+
+    private static final int MAX_IN_FLIGHT = 100;
+
+    /** A new leader expires no lease for this long, so that clients can renew after the time without a leader. */
+    private static final long GRACE_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+    private long term;
+    private long graceUntilNanos;
+    private double allowance;
+    private long allowedAtNanos;
+    private boolean confirming;
+    private int inFlight;
+
+    /** How many leases may be expired now; 0 unless this member leads, and 0 while that is being confirmed. */
+    int allowed(Leadership known, long nowNanos) {
+        if (!known.self()) {
+            term = 0;
+            return 0;
+        }
+        if (known.term() != term) {
+            term = known.term();
+            graceUntilNanos = nowNanos + GRACE_NANOS;
+            allowance = 0;
+            allowedAtNanos = nowNanos;
+        }
+        double earned = (nowNanos - allowedAtNanos) * (double) MAX_PER_SECOND / TimeUnit.SECONDS.toNanos(1);
+        allowance = Math.min(MAX_IN_FLIGHT, allowance + earned);
+        allowedAtNanos = nowNanos;
+        return nowNanos - graceUntilNanos < 0 || confirming ? 0 : Math.min((int) allowance, MAX_IN_FLIGHT - inFlight);
+    }
+
+    /** Records that the leader is confirming its leadership in order to expire {@code overdue} leases. */
+    void confirming(int overdue) {
+        allowance -= overdue;
+        confirming = true;
+    }
+
+    /** Records that the leadership check is over, and that {@code ending} expiry commands are now in flight. */
+    void confirmed(int ending) {
+        confirming = false;
+        inFlight += ending;
+    }
+
+    /** Records that an expiry command is no longer in flight. */
+    void answered() {
+        inFlight--;
+    }
+}

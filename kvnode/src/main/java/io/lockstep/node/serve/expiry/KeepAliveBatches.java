@@ -1,0 +1,100 @@
+package io.lockstep.node.serve.expiry;
+
+import io.lockstep.node.error.KvError;
+import io.lockstep.node.error.KvException;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Groups keep-alives into batches, each of which becomes one command. The first keep-alive is sent at once. Those that
+ * arrive while a command is in flight share the next one, which is sent when the previous outcome is known or the batch
+ * is full. A batch waits at most 50 ms, so that one lost message does not hold up all renewals.
+ *
+ * <p>This class has no threads and no clock. {@link KeepAliveBatcher} is its shell, and lets one thread call at a time.
+ */
+final class KeepAliveBatches {
+    private static final long MAX_WAIT_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
+    private static final int MAX_PER_COMMAND = 5_000;
+    private static final int MAX_WAITING = 100_000;
+
+    /** How long a batch may take from its first keep-alive to its result, retries included. */
+    private static final long TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(5);
+
+    private final Deque<PendingBatch> batches = new ArrayDeque<>();
+    private int waiting;
+    private int inFlight;
+    private long pausedUntilNanos;
+
+    KeepAliveBatches(long nowNanos) {
+        pausedUntilNanos = nowNanos;
+    }
+
+    /** The keep-alives of one command: lease ids in command order, each with the future that its callers wait on. */
+    record PendingBatch(Map<Long, CompletableFuture<Long>> callers, long sinceNanos) {
+        boolean isFull() {
+            return callers.size() >= MAX_PER_COMMAND;
+        }
+
+        long deadlineNanos() {
+            return sinceNanos + TIMEOUT_NANOS;
+        }
+    }
+
+    CompletableFuture<Long> add(long lease, long nowNanos) {
+        PendingBatch last = batches.peekLast();
+        CompletableFuture<Long> shared = last == null ? null : last.callers.get(lease);
+        if (shared != null) {
+            return shared;
+        }
+        if (waiting >= MAX_WAITING) {
+            return CompletableFuture.failedFuture(new KvException.Failed(KvError.TOO_MANY_REQUESTS));
+        }
+        if (last == null || last.isFull()) {
+            last = new PendingBatch(new LinkedHashMap<>(), nowNanos);
+            batches.addLast(last);
+        }
+        CompletableFuture<Long> caller = new CompletableFuture<>();
+        last.callers.put(lease, caller);
+        waiting++;
+        return caller;
+    }
+
+    /** Returns the batch to send now, or null if none is due. Report its outcome to {@link #answered}. */
+    @Nullable
+    PendingBatch next(long nowNanos) {
+        PendingBatch first = batches.peekFirst();
+        if (first == null || nowNanos - pausedUntilNanos < 0) {
+            return null;
+        }
+        if (inFlight > 0 && !first.isFull() && nowNanos - first.sinceNanos < MAX_WAIT_NANOS) {
+            return null;
+        }
+        inFlight++;
+        waiting -= first.callers.size();
+        return batches.pollFirst();
+    }
+
+    /**
+     * Records the outcome of a batch. A batch that was refused with {@code TOO_MANY_REQUESTS} certainly had no effect,
+     * and is retried until its deadline.
+     *
+     * @return true if the outcome is final, false if the batch will be retried
+     */
+    boolean answered(PendingBatch batch, @Nullable Throwable failure, long nowNanos) {
+        inFlight--;
+        if (failure instanceof KvException.Failed failed
+                && failed.error() == KvError.TOO_MANY_REQUESTS
+                && nowNanos - batch.deadlineNanos() < 0) {
+            batches.addFirst(batch);
+            waiting += batch.callers.size();
+            pausedUntilNanos = nowNanos + MAX_WAIT_NANOS;
+            return false;
+        }
+        return true;
+    }
+}

@@ -1,0 +1,95 @@
+package io.lockstep.node.serve.expiry;
+
+import io.lockstep.node.serve.propose.ReplicatedLog.Leadership;
+import io.lockstep.node.state.lease.Lease;
+import io.lockstep.proto.log.Command;
+import io.lockstep.proto.log.ExpireLease;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongFunction;
+import java.util.function.Supplier;
+
+/**
+ * Expires leases whose TTL has passed. Only the leader does this.
+ *
+ * <p>If this leader was stalled, a lease that looks overdue may have been renewed through a newer leader (etcd #15247,
+ * #17465: a leader woke up and revoked all leases). So a majority first confirms that this member still leads. By then
+ * it has applied every acknowledged renewal, and it checks the lease again. The command names the grant, the renewal
+ * count and the term, and is rejected if any of them has changed.
+ *
+ * <p>The clock thread drives this class; confirmations and results arrive on any thread.
+ */
+public final class LeaseExpirer {
+    private static final long TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(5);
+
+    private final LeaseClock clock;
+    private final Supplier<Leadership> leadership;
+    private final LongFunction<? extends CompletableFuture<?>> confirm;
+    private final LeaseCommandProposer log;
+
+    /** Guarded by this, as is {@link #expiredTotal}. */
+    private final ExpiryRateLimiter rateLimiter = new ExpiryRateLimiter();
+
+    private long expiredTotal;
+
+    /**
+     * @param confirm takes a deadline, and completes once this node has applied everything committed before the call.
+     *     On a leader, that also proves that it was still leading at the time of the call
+     */
+    public LeaseExpirer(
+            LeaseClock clock,
+            Supplier<Leadership> leadership,
+            LongFunction<? extends CompletableFuture<?>> confirm,
+            LeaseCommandProposer log) {
+        this.clock = clock;
+        this.leadership = leadership;
+        this.confirm = confirm;
+        this.log = log;
+    }
+
+    /** Starts to expire overdue leases. The clock thread calls this on every tick. */
+    public void onTick(long nowNanos) {
+        Leadership known = leadership.get();
+        List<Lease> overdue;
+        synchronized (this) {
+            overdue = clock.overdue(rateLimiter.allowed(known, nowNanos));
+            if (overdue.isEmpty()) {
+                return;
+            }
+            rateLimiter.confirming(overdue.size());
+        }
+        var unused = confirm.apply(nowNanos + TIMEOUT_NANOS).whenComplete((led, failure) -> {
+            boolean leads = failure == null && leadership.get().equals(known);
+            List<Lease> ending = overdue.stream()
+                    .filter(lease -> leads && clock.isOverdue(lease))
+                    .toList();
+            synchronized (this) {
+                rateLimiter.confirmed(ending.size());
+            }
+            ending.forEach(lease -> end(lease, known.term()));
+        });
+    }
+
+    private void end(Lease lease, long term) {
+        ExpireLease command = ExpireLease.newBuilder()
+                .setLease(lease.id())
+                .setGrant(lease.grant())
+                .setRenewals(lease.renewals())
+                .setTerm(term)
+                .build();
+        // If the command fails or is rejected, a later tick finds the lease again if it is still overdue.
+        var unused = log.propose(Command.newBuilder().setExpireLease(command), System.nanoTime() + TIMEOUT_NANOS)
+                .whenComplete((result, failure) -> answered(failure == null && result.rejection() == null));
+    }
+
+    private synchronized void answered(boolean expired) {
+        rateLimiter.answered();
+        expiredTotal += expired ? 1 : 0;
+    }
+
+    /** The number of leases that this node has expired as the leader. */
+    public synchronized long expiredTotal() {
+        return expiredTotal;
+    }
+}

@@ -1,0 +1,167 @@
+package io.lockstep.node.serve.members;
+
+import io.lockstep.node.raft.MemberChange;
+import io.lockstep.node.raft.PeerAddress;
+import io.lockstep.node.raft.RaftMembers;
+import io.lockstep.proto.log.AdvanceMember;
+import io.lockstep.proto.log.MemberRecord;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.function.LongPredicate;
+
+/**
+ * Finds the next step that brings Raft's configuration closer to the member list, such as adding a learner. It is a
+ * pure function, so every leader finds the same step. Each step is safe by itself, and a new leader can continue after
+ * any of them.
+ *
+ * <ul>
+ *   <li>A new voter first receives the log as a learner, and gets its vote once it has caught up. Until then it does
+ *       not count for the majority.
+ *   <li>A new member receives nothing until its node has asked to join and was accepted ({@code claimed_by}).
+ *   <li>One voter changes at a time. The leader is removed only after another member has taken over. A voter is removed
+ *       only while a majority of the other voters is reachable.
+ *   <li>A member that leaves stays in the list until it has left Raft's configuration, because its vote may be needed
+ *       to commit that change.
+ * </ul>
+ */
+final class MembershipPlanner {
+    /**
+     * What the leader knows about the other members.
+     *
+     * @param reaches whether Raft can reach a member
+     * @param caughtUp whether a member has all but the last few entries
+     */
+    record PeerStatus(long self, LongPredicate reaches, LongPredicate caughtUp) {}
+
+    private static final MembershipStep NOTHING = new MembershipStep.Nothing();
+
+    private final List<MemberRecord> list;
+    private final RaftMembers raft;
+    private final Function<MemberRecord, PeerAddress> addressOf;
+    private final PeerStatus peers;
+
+    private MembershipPlanner(
+            List<MemberRecord> list,
+            RaftMembers raft,
+            Function<MemberRecord, PeerAddress> addressOf,
+            PeerStatus peers) {
+        this.list = list;
+        this.raft = raft;
+        this.addressOf = addressOf;
+        this.peers = peers;
+    }
+
+    static MembershipStep next(
+            List<MemberRecord> list,
+            RaftMembers raft,
+            Function<MemberRecord, PeerAddress> addressOf,
+            PeerStatus peers) {
+        MembershipPlanner plan = new MembershipPlanner(list, raft, addressOf, peers);
+        return plan.report().or(plan::removal).or(plan::addition).orElse(NOTHING);
+    }
+
+    private Optional<MembershipStep> report() {
+        for (MemberRecord member : list) {
+            PeerAddress address = addressOf.apply(member);
+            if (member.getStage() == MemberRecord.Stage.LEAVING && !raft.has(address)) {
+                return Optional.of(
+                        new MembershipStep.Report(reportOf(member).setGone(true).build()));
+            }
+            if (member.getStage() == MemberRecord.Stage.JOINING && raft.voters().contains(address)) {
+                return Optional.of(new MembershipStep.Report(
+                        reportOf(member).setVotes(true).build()));
+            }
+        }
+        return Optional.empty();
+    }
+
+    private static AdvanceMember.Builder reportOf(MemberRecord member) {
+        return AdvanceMember.newBuilder().setMemberId(member.getMemberId()).setIncarnation(member.getIncarnation());
+    }
+
+    /** Returns the step that removes a member from Raft's configuration, if the member list demands that. */
+    private Optional<MembershipStep> removal() {
+        for (PeerAddress learner : raft.learners()) {
+            if (staying(learner).isEmpty()) {
+                return Optional.of(new MembershipStep.Change(MemberChange.REMOVE_LEARNER, learner, ownerOf(learner)));
+            }
+        }
+        return raft.voters().size() == 1
+                ? Optional.empty()
+                : raft.voters().stream()
+                        .filter(voter -> staying(voter)
+                                .filter(member -> !member.getLearner())
+                                .isEmpty())
+                        .flatMap(voter -> removal(voter).stream())
+                        .findFirst();
+    }
+
+    private Optional<MembershipStep> removal(PeerAddress voter) {
+        long owner = ownerOf(voter);
+        if (owner == peers.self()) {
+            return transferee(voter).map(MembershipStep.HandOver::new);
+        }
+        return isMajorityWithout(voter)
+                ? Optional.of(new MembershipStep.Change(MemberChange.REMOVE_VOTER, voter, owner))
+                : Optional.empty();
+    }
+
+    /**
+     * Returns whether a majority of the voters other than the leaving one is reachable. If not, the leaving voter must
+     * stay, because the cluster needs its vote.
+     */
+    private boolean isMajorityWithout(PeerAddress leaving) {
+        long alive = raft.voters().stream()
+                .filter(voter -> !voter.equals(leaving))
+                .map(this::ownerOf)
+                .filter(id -> id == peers.self() || peers.reaches().test(id))
+                .count();
+        return alive > (raft.voters().size() - 1) / 2;
+    }
+
+    /** Returns a member that can take over leadership from the leaving one. */
+    private Optional<Long> transferee(PeerAddress leaving) {
+        return list.stream()
+                .filter(member -> member.getStage() == MemberRecord.Stage.SETTLED)
+                .filter(member -> !addressOf.apply(member).equals(leaving))
+                .filter(member -> raft.voters().contains(addressOf.apply(member)))
+                .map(MemberRecord::getMemberId)
+                .filter(id -> peers.reaches().test(id) && peers.caughtUp().test(id))
+                .findFirst();
+    }
+
+    private Optional<MembershipStep> addition() {
+        for (MemberRecord member : list) {
+            PeerAddress address = addressOf.apply(member);
+            if (member.getStage() == MemberRecord.Stage.LEAVING
+                    || raft.voters().contains(address)
+                    || member.getClaimedBy() == 0
+                    || !peers.reaches().test(member.getMemberId())) {
+                continue;
+            }
+            if (!raft.learners().contains(address)) {
+                return Optional.of(new MembershipStep.Change(MemberChange.ADD_LEARNER, address, member.getMemberId()));
+            }
+            if (!member.getLearner() && peers.caughtUp().test(member.getMemberId())) {
+                return Optional.of(new MembershipStep.Promote(address, member.getMemberId()));
+            }
+        }
+        return Optional.empty();
+    }
+
+    private Optional<MemberRecord> staying(PeerAddress address) {
+        return list.stream()
+                .filter(member -> member.getStage() != MemberRecord.Stage.LEAVING)
+                .filter(member -> addressOf.apply(member).equals(address))
+                .findFirst();
+    }
+
+    private long ownerOf(PeerAddress address) {
+        return list.stream()
+                .filter(member -> addressOf.apply(member).equals(address))
+                .map(MemberRecord::getMemberId)
+                .findFirst()
+                .orElse(0L);
+    }
+}

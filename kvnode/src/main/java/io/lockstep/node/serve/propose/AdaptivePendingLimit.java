@@ -1,0 +1,63 @@
+package io.lockstep.node.serve.propose;
+
+/**
+ * Limits the number of pending calls to about as many as this node can answer within a second.
+ *
+ * <p>Admitting more would not raise throughput. Calls would only wait longer and eventually miss their deadlines, and
+ * the node would work on commands whose callers have given up. So the limit shrinks while the mean wait is above a
+ * second, and grows while it is below half a second and calls are being refused.
+ */
+final class AdaptivePendingLimit {
+    static final int MIN = 64;
+
+    private static final int START = 1_024;
+    static final long TARGET_NANOS = 1_000_000_000;
+    static final long WINDOW_NANOS = 100_000_000;
+
+    private final int max;
+
+    /** Written by the node's clock, read by callers. */
+    private volatile int limit;
+
+    /** The totals at the start of the current measurement. Only the clock thread uses this and the fields below. */
+    private Results before = Results.NONE;
+
+    private long refusedBefore;
+    private long sinceNanos;
+
+    /** The number of results since the node started, and the total time that their callers waited. */
+    record Results(long count, long waitedNanos) {
+        static final Results NONE = new Results(0, 0);
+
+        Results plus(int more, long moreNanos) {
+            return new Results(count + more, waitedNanos + moreNanos);
+        }
+    }
+
+    AdaptivePendingLimit(int max, long nowNanos) {
+        this.max = max;
+        this.limit = Math.min(START, max);
+        this.sinceNanos = nowNanos;
+    }
+
+    int limit() {
+        return limit;
+    }
+
+    /** @param refused how many calls were refused since the start */
+    void onTick(Results results, long refused, long nowNanos) {
+        long count = results.count - before.count;
+        if (nowNanos - sinceNanos < WINDOW_NANOS || count == 0) {
+            return;
+        }
+        long meanNanos = (results.waitedNanos - before.waitedNanos) / count;
+        if (meanNanos > TARGET_NANOS) {
+            limit = Math.max(Math.min(MIN, max), limit * 4 / 5);
+        } else if (refused > refusedBefore && meanNanos < TARGET_NANOS / 2) {
+            limit = Math.min(max, limit * 5 / 4);
+        }
+        before = results;
+        refusedBefore = refused;
+        sinceNanos = nowNanos;
+    }
+}

@@ -1,0 +1,120 @@
+package io.lockstep.node.serve.propose;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.UnsafeByteOperations;
+import io.lockstep.node.serve.propose.PendingCall.Attempt;
+import io.lockstep.node.state.apply.FeatureLevel;
+import io.lockstep.proto.forward.ForwardRequest;
+import io.lockstep.proto.log.CommandBatch;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * The commands of one log entry, or of one request to the leader. They stay in queue order, because a caller may send a
+ * second write as soon as its first is accepted. A new leader appends an empty batch to announce its term.
+ */
+final class ProposalBatch {
+    /** First byte of every log entry; {@code CommandBatch} follows. */
+    static final byte ENTRY_FORMAT = 1;
+
+    final Attempt attempt;
+    private final long sentNanos;
+    private final List<Proposal> proposals = new ArrayList<>();
+    private int bytes;
+    private int featureLevel = FeatureLevel.FIRST;
+    private long timeMillis;
+
+    /**
+     * The facts that {@link SendQueue} needs when a batch is no longer in flight. The queue may process that event much
+     * later. If the event held the batch itself, the results of its commands would stay in memory until then.
+     */
+    record InFlight(long term, int bytes, long sentNanos, boolean announcesTerm) {}
+
+    ProposalBatch(Attempt attempt, long sentNanos) {
+        this.attempt = attempt;
+        this.sentNanos = sentNanos;
+    }
+
+    void add(Proposal proposal) {
+        proposals.add(proposal);
+        bytes += proposal.bytes;
+        featureLevel = Math.max(featureLevel, proposal.featureLevel);
+    }
+
+    List<Proposal> proposals() {
+        return proposals;
+    }
+
+    InFlight inFlight() {
+        return new InFlight(attempt.term, bytes, sentNanos, isEmpty());
+    }
+
+    boolean isEmpty() {
+        return proposals.isEmpty();
+    }
+
+    /** Sets the leader's wall clock time, for the log entry. */
+    void stamp(long millis) {
+        timeMillis = millis;
+    }
+
+    ByteBuffer toEntry() {
+        byte[] tail = encodedTail();
+        return write(ByteBuffer.allocate(1 + bytes + tail.length).put(ENTRY_FORMAT), tail);
+    }
+
+    /**
+     * Puts the feature level both in its own field and after the commands, because a leader that runs the first release
+     * copies the commands into its log and ignores that field.
+     */
+    ByteString toForwardRequest(Duration timeout) {
+        byte[] tail = encodedTail();
+        return ForwardRequest.newBuilder()
+                .setTerm(attempt.term)
+                .setFeatureLevel(featureLevel == FeatureLevel.FIRST ? 0 : featureLevel)
+                .setCommands(UnsafeByteOperations.unsafeWrap(write(ByteBuffer.allocate(bytes + tail.length), tail)))
+                .setPatienceMillis((int) Math.min(timeout.toMillis(), Integer.MAX_VALUE))
+                .setAnswerWhenTaken(proposals.get(0).isAnsweredWhenAccepted())
+                .build()
+                .toByteString();
+    }
+
+    /** Writes the feature level and the time last, so that they override any level that came with forwarded commands. */
+    private ByteBuffer write(ByteBuffer to, byte[] tail) {
+        proposals.forEach(proposal -> proposal.writeTo(to));
+        return to.put(tail).flip();
+    }
+
+    private byte[] encodedTail() {
+        return CommandBatch.newBuilder()
+                .setFeatureLevel(featureLevel == FeatureLevel.FIRST ? 0 : featureLevel)
+                .setTimeMillis(timeMillis)
+                .build()
+                .toByteArray();
+    }
+
+    /** The time from sending this batch to the latest deadline of its commands; at least 1 ms. */
+    Duration timeout() {
+        long longestNanos = proposals.stream()
+                .mapToLong(proposal -> proposal.deadlineNanos - sentNanos)
+                .max()
+                .orElse(0);
+        return Duration.ofNanos(Math.max(longestNanos, TimeUnit.MILLISECONDS.toNanos(1)));
+    }
+
+    /** Acknowledges the {@code ack=accepted} commands of this batch, now that the leader has them. */
+    void accept() {
+        proposals.stream().filter(Proposal::isAnsweredWhenAccepted).forEach(proposal -> proposal.accept(attempt));
+    }
+
+    void answerFollowers(ByteString answer) {
+        for (Proposal proposal : proposals) {
+            if (proposal instanceof ForwardedCommands forwarded) {
+                forwarded.answer.complete(answer);
+            }
+        }
+    }
+}

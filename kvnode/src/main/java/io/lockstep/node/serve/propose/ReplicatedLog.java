@@ -1,0 +1,51 @@
+package io.lockstep.node.serve.propose;
+
+import com.google.protobuf.ByteString;
+import io.lockstep.node.error.KvException;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+
+/** What the write path needs from the Raft group. */
+public interface ReplicatedLog {
+    /** The leader as this node knows it. Must be cheap, because it is called before every batch. */
+    Leadership leadership();
+
+    /**
+     * Appends an entry if this node leads in exactly the expected term. Neither blocks nor throws. The outcome is
+     * reported by a thread of the log, which must not be blocked, or by the calling thread before this returns.
+     */
+    void propose(ByteBuffer entry, long expectedTerm, Outcome outcome);
+
+    /**
+     * Calls the {@link Proposer#onForwarded} of another member.
+     *
+     * @return fails with {@link KvException.Failed} if the request was not sent, with {@link KvException.Unknown} if
+     *     the answer was lost
+     */
+    CompletableFuture<ByteString> forward(long memberId, ByteString payload, Duration timeout);
+
+    /** The number of unapplied entries in this node's log. Must be cheap, because it is called for every write. */
+    long applyLag();
+
+    /** The time that entries and commands are stamped with. */
+    long wallMillis();
+
+    /**
+     * Who leads, as far as this node knows.
+     *
+     * @param leaderId the leader's member id; 0 if no leader is known
+     * @param term the newest term this node knows
+     * @param self whether this node is the leader and may propose in that term
+     */
+    record Leadership(long leaderId, long term, boolean self) {
+        public static final Leadership NONE = new Leadership(0, 0, false);
+    }
+
+    /** The outcome of one entry: one of the methods is called, at most once. */
+    interface Outcome {
+        void committed();
+
+        void failed(KvException failure);
+    }
+}

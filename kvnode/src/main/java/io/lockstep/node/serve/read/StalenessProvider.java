@@ -1,0 +1,20 @@
+package io.lockstep.node.serve.read;
+
+/** Gives reads the proven bound on how far this node lags. Any thread may call, and no method blocks. */
+public interface StalenessProvider {
+    /** Returned instead of an age when no bound is proven. */
+    long UNPROVEN = StalenessBound.UNPROVEN;
+
+    /** Returns the newest proof. A reader must take it before it acquires its view. */
+    Proof newest();
+
+    /** Records that a client has asked for the bound, so that it is refreshed more often. */
+    void asked();
+
+    /** A proof that any view acquired later has every write that was acknowledged up to a certain moment. */
+    @FunctionalInterface
+    interface Proof {
+        /** Returns the milliseconds since that moment, rounded up; {@link #UNPROVEN} if they can't be known. */
+        long ageMillis();
+    }
+}

@@ -1,0 +1,83 @@
+package io.lockstep.node.serve.read;
+
+/**
+ * Detects that the machine was suspended. The monotonic clock stands still during sleep, so earlier timestamps are
+ * invalid afterwards.
+ *
+ * <p>After sleep the uptime has moved further than the monotonic clock. Reading the uptime costs a file access. So each
+ * call first compares the wall clock, which also moves during sleep, and reads the uptime only if that has jumped.
+ * {@link #examine} always reads the uptime. It is called periodically, in case somebody has turned the wall clock back
+ * by exactly the time of sleep.
+ */
+final class SystemSuspendDetector {
+    /** Time synchronisation moves the wall clock by less than this between two examinations. */
+    private static final long WALL_TOLERANCE_MILLIS = 20;
+    /** The uptime comes in steps of 10 ms, and reading it takes up to {@link #READ_NANOS}. */
+    private static final long UPTIME_TOLERANCE_MILLIS = 30;
+
+    private static final long READ_NANOS = 5_000_000;
+    private static final int TRIES = 5;
+
+    private final ClockSource clocks;
+
+    /** Times from different epochs can't be compared. Incremented under the lock, read by any thread. */
+    private volatile long epoch;
+
+    /** The wall clock minus the monotonic clock. Written under the lock, read by any thread. */
+    private volatile long wallOffsetMillis;
+
+    /** The uptime minus the monotonic clock. Guarded by this. */
+    private long uptimeOffsetMillis;
+
+    SystemSuspendDetector(ClockSource clocks) {
+        this.clocks = clocks;
+        this.wallOffsetMillis = wallOffset();
+        this.uptimeOffsetMillis = uptimeOffset();
+    }
+
+    /** Returns the current epoch, which changes when the machine has slept. Cheap; any thread may call. */
+    long epoch() {
+        if (Math.abs(wallOffset() - wallOffsetMillis) > WALL_TOLERANCE_MILLIS) {
+            examine();
+        }
+        return epoch;
+    }
+
+    /** Starts a new epoch, which invalidates all times noted so far. */
+    synchronized void invalidate() {
+        epoch++;
+    }
+
+    synchronized void examine() {
+        long wall = wallOffset();
+        long uptime = uptimeOffset();
+        boolean isUptimeKnown = uptime != ClockSource.UNKNOWN && uptimeOffsetMillis != ClockSource.UNKNOWN;
+        // Without the uptime, an adjustment of the wall clock looks the same as sleep.
+        boolean slept = isUptimeKnown
+                ? Math.abs(uptime - uptimeOffsetMillis) > UPTIME_TOLERANCE_MILLIS
+                : Math.abs(wall - wallOffsetMillis) > WALL_TOLERANCE_MILLIS;
+        if (slept) {
+            epoch++;
+            uptimeOffsetMillis = uptime;
+        }
+        wallOffsetMillis = wall;
+    }
+
+    private long wallOffset() {
+        return clocks.wallMillis() - clocks.nanoTime() / 1_000_000;
+    }
+
+    private long uptimeOffset() {
+        for (int tries = 0; tries < TRIES; tries++) {
+            long before = clocks.nanoTime();
+            long uptime = clocks.uptimeMillis();
+            if (uptime == ClockSource.UNKNOWN) {
+                return ClockSource.UNKNOWN;
+            }
+            if (clocks.nanoTime() - before < READ_NANOS) {
+                return uptime - before / 1_000_000;
+            }
+        }
+        return ClockSource.UNKNOWN;
+    }
+}

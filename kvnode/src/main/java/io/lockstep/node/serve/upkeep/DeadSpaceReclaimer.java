@@ -1,0 +1,67 @@
+package io.lockstep.node.serve.upkeep;
+
+import io.lockstep.node.state.apply.StateSizes;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
+import java.util.function.Supplier;
+
+/**
+ * Reclaims the space of data that nobody can read any more, before it fills the quota.
+ *
+ * <p><b>Problem.</b> The files hold compacted history and overwritten rows until a merge, and merges wait until they
+ * free about as much as they rewrite. A state with half of the quota in live data could be refused writes.
+ *
+ * <p><b>Rule.</b> All files are rewritten at 85 % of the quota, and again whenever the state has used half of the space
+ * that this left. A rewrite takes time, so what it may free does not count against the quota until it ends.
+ * Memtables never count: they can be many times larger than the files that they become, and a rewrite flushes them.
+ *
+ * <p><b>Bounds.</b> Between two rewrites, the state grows or history is compacted by a 32nd of the quota. The files
+ * exceed the quota by less than that, or during a rewrite by a quarter and what the memtables hold.
+ */
+public final class DeadSpaceReclaimer {
+    private static final double FIRST_SHARE = 0.85;
+    private static final int STEPS_PER_QUOTA = 32;
+    private static final int MOST_UNCOUNTED_PART = 4;
+
+    private final long quotaBytes;
+    private final Supplier<Future<?>> rewrite;
+
+    /** Guarded by this, like the next field: the maintenance thread measures, and so does one that has defragmented. */
+    private Future<?> rewriting = CompletableFuture.completedFuture(null);
+    /** The smallest size since the last rewrite began; 0 before the first. */
+    private long smallestBytes;
+
+    /** @param rewrite starts to rewrite all files, and does not block */
+    public DeadSpaceReclaimer(long quotaBytes, Supplier<Future<?>> rewrite) {
+        this.quotaBytes = quotaBytes;
+        this.rewrite = rewrite;
+    }
+
+    /**
+     * Starts a rewrite if one is due, and returns the size that counts against the quota.
+     *
+     * @param spareBytes how much of the disk may be used before writes are refused
+     */
+    public synchronized long counted(Supplier<StateSizes> measure, long spareBytes) {
+        boolean mayStart = quotaBytes > 0 && rewriting.isDone(); // first, so that the sizes include its effect
+        StateSizes sizes = measure.get();
+        smallestBytes = Math.min(smallestBytes, sizes.totalBytes());
+        if (mayStart && isDue(sizes, spareBytes)) {
+            smallestBytes = sizes.totalBytes();
+            rewriting = rewrite.get();
+        }
+        return Math.max(0, sizes.fileBytes() - Math.min(sizes.freeableBytes(), quotaBytes / MOST_UNCOUNTED_PART));
+    }
+
+    private boolean isDue(StateSizes sizes, long spareBytes) {
+        long total = sizes.totalBytes();
+        long step = Math.max(1, quotaBytes / STEPS_PER_QUOTA);
+        if (total >= quotaBytes) {
+            return sizes.freeableBytes() + sizes.memoryBytes() >= step;
+        }
+        // Writes still work, so a rewrite must not risk the alarm for a full disk.
+        return total >= FIRST_SHARE * quotaBytes
+                && total - smallestBytes >= Math.max(step, quotaBytes - total)
+                && spareBytes >= total;
+    }
+}

@@ -1,0 +1,82 @@
+package io.lockstep.node.serve.upkeep;
+
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+
+/**
+ * Requests a Raft snapshot before the log reaches its limits, which under a light load may take years. There are two
+ * reasons to do so. The newest snapshot may be much larger than the state, because its hard links keep tables on disk
+ * that merges have replaced. Or the log may have outgrown the state, so that a snapshot serves a lagging member just as
+ * well.
+ */
+public final class EarlySnapshotTrigger {
+    private static final long LOOK_NANOS = TimeUnit.MINUTES.toNanos(1);
+    private static final long SPARE_FILES = 100;
+    private static final long SPARE_BYTES = 16 << 20;
+
+    private static final long SPARE_LOG_BYTES = 8 << 20;
+
+    /** A long log triggers a snapshot at most this often, so that a heavy load gets hardly more snapshots. */
+    private static final long LOG_NANOS = TimeUnit.HOURS.toNanos(1);
+
+    public record Size(long files, long bytes) {}
+
+    /** @param logBytes the log after the snapshot; 0 if it must not be cut early */
+    public record Sizes(Size snapshot, Size state, long logBytes) {}
+
+    public enum Cause {
+        LARGE_SNAPSHOT,
+        LONG_LOG
+    }
+
+    private final Supplier<Sizes> sizes;
+    private final Consumer<Cause> renew;
+    private final Executor thread;
+
+    /** Set by the clock thread and cleared by {@link #thread}, whose queue has space for one task of each kind. */
+    private final AtomicBoolean queued = new AtomicBoolean();
+
+    /** Clock thread only. */
+    private long lookedNanos;
+
+    /** The state's files at the last look. Only {@link #thread} uses it, and the next field. */
+    private long stateFiles;
+
+    private long logNanos;
+
+    /** @param thread measures the sizes, which reads the disk */
+    public EarlySnapshotTrigger(Supplier<Sizes> sizes, Consumer<Cause> renew, Executor thread, long nowNanos) {
+        this.sizes = sizes;
+        this.renew = renew;
+        this.thread = thread;
+        this.lookedNanos = nowNanos;
+        this.logNanos = nowNanos;
+    }
+
+    public void onTick(long nowNanos) {
+        if (nowNanos - lookedNanos >= LOOK_NANOS && queued.compareAndSet(false, true)) {
+            lookedNanos = nowNanos;
+            thread.execute(() -> {
+                queued.set(false);
+                look(sizes.get(), nowNanos);
+            });
+        }
+    }
+
+    private void look(Sizes now, long nowNanos) {
+        boolean isShrinking = now.state().files() < stateFiles - SPARE_FILES;
+        stateFiles = now.state().files();
+        boolean isOversized = now.snapshot().files() > 2 * stateFiles + SPARE_FILES
+                || now.snapshot().bytes() > 2 * now.state().bytes() + SPARE_BYTES;
+        if (isOversized && !isShrinking) {
+            renew.accept(Cause.LARGE_SNAPSHOT);
+        } else if (nowNanos - logNanos >= LOG_NANOS
+                && now.logBytes() > now.state().bytes() / 2 + SPARE_LOG_BYTES) {
+            logNanos = nowNanos;
+            renew.accept(Cause.LONG_LOG);
+        }
+    }
+}

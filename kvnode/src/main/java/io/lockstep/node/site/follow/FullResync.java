@@ -1,0 +1,291 @@
+package io.lockstep.node.site.follow;
+
+import com.google.protobuf.ByteString;
+import io.grpc.Status;
+import io.lockstep.api.KVGrpc;
+import io.lockstep.api.RangeRequest;
+import io.lockstep.api.RangeResponse;
+import io.lockstep.api.mvcc.Event;
+import io.lockstep.api.mvcc.KeyValue;
+import io.lockstep.node.site.rules.SiteState;
+import io.lockstep.node.site.rules.SourceHistoryRules;
+import io.lockstep.node.site.source.SourceClient;
+import io.lockstep.node.site.source.SourceHeadRevision;
+import io.lockstep.proto.log.Command;
+import io.lockstep.proto.log.Follow;
+import io.lockstep.proto.log.Place;
+import io.lockstep.proto.log.SetSite;
+import io.lockstep.proto.range.KeyspacePaginator;
+import io.lockstep.proto.site.SiteRecord;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Resynchronises this site by a full copy of the source at one revision. This is needed when it can't follow change by
+ * change, for example because the source has compacted history that this site lacks.
+ *
+ * <p>Both sites list their keys without values, in the same order. A key with the same modRevision on both is skipped.
+ * Other keys are fetched, or deleted if the source lacks them. If an operator has forced the copy, this site's keys may
+ * come from another store. Then equal revisions prove nothing, and all keys are fetched.
+ *
+ * <p>The source may compact the copied revision before the copy is complete. So a watch collects the source's changes
+ * from the start. After such a compaction the copy stores those changes, which brings the keys copied so far to a newer
+ * revision. It then copies the remaining keys at that revision. It starts over only if the watch has failed.
+ *
+ * <p>The copy runs on its own thread and blocks. An interrupt stops it.
+ */
+final class FullResync {
+    private static final Logger LOG = LoggerFactory.getLogger(FullResync.class);
+    private static final int PAGE_KEYS = 5_000;
+    private static final int UNDONE_AT_ONCE = 10_000;
+    private static final int MAX_STARTS = 3;
+    /**
+     * How often the copy waits for its requests and records its progress. A compaction loses at most this much work.
+     */
+    private static final long CHECKPOINT_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
+
+    private static final Comparator<ByteString> ORDER = ByteString.unsignedLexicographicalComparator();
+
+    private final ReplicationContext link;
+    private final ResyncKeyTransfer transfer;
+    /** This site's revision before the copy. */
+    private final long ownRevision;
+    /** Whether this site's keys may have come from another store, so that equal revisions do not prove equal values. */
+    private final boolean fetchesAll;
+
+    /** The copy's progress: all keys before this one already match the source at the copied revision. */
+    private ByteString copiedUpTo = SourceClient.FIRST_KEY;
+
+    /** Whether both sites had a key in common before the copy. That is evidence of a common history. */
+    private boolean isConfirmed;
+
+    private @Nullable ResyncWatchBuffer watch;
+
+    FullResync(ReplicationContext link) {
+        this.link = link;
+        this.transfer = new ResyncKeyTransfer(link);
+        this.ownRevision = link.local().revision();
+        this.fetchesAll = link.record().getCopyFirst()
+                && (link.record().getCopiedRevision() > 0 || link.local().keyCount() > 0);
+    }
+
+    /** @throws RuntimeException if the copy fails; {@link FollowException#describe} turns it into a message */
+    void run() throws InterruptedException {
+        int compactions = 0;
+        while (true) {
+            SourceHeadRevision newest = BlockingWait.await(link.local().verify(link.source()));
+            requireNewer(newest);
+            LOG.info("copying the keys of {} at revision {}", link.source().endpointUrl(), newest.revision());
+            try {
+                LOG.info("copied revision {} of the source", copyFrom(newest.revision()));
+                return;
+            } catch (RuntimeException failed) {
+                Status.Code code = SourceClient.codeOf(failed);
+                if (code == Status.Code.OUT_OF_RANGE) {
+                    LOG.info("the source has compacted revision {} while it was copied", newest.revision());
+                    if (++compactions == MAX_STARTS) {
+                        throw new FollowException(
+                                "the copy keeps restarting, because the source compacts its history before this site has"
+                                        + " received the changes: make the source keep more history");
+                    }
+                } else if (code != Status.Code.RESOURCE_EXHAUSTED || !transfer.shrink()) {
+                    throw failed;
+                }
+            }
+        }
+    }
+
+    /**
+     * Returns the watch for changes after the copied revision, or null until {@link #run} has succeeded. The caller
+     * closes it.
+     */
+    @Nullable
+    ResyncWatchBuffer watch() {
+        return watch;
+    }
+
+    private void requireNewer(SourceHeadRevision newest) {
+        if (newest.revision() == ownRevision && !link.record().getCopyFirst()) {
+            throw new FollowException(""); // there is nothing to copy yet
+        }
+        if (newest.revision() <= link.local().revision()) {
+            throw new FollowException("the source is at revision " + newest.revision() + ", and this site already at "
+                    + link.local().revision() + ": revisions can't go back, so start this site again with empty data"
+                    + " directories");
+        }
+    }
+
+    /** Returns the revision at which the copy has ended. */
+    private long copyFrom(long first) throws InterruptedException {
+        CompletableFuture<Optional<List<Event>>> changes = RevisionEventFetcher.at(first, link.source());
+        ResyncWatchBuffer early = ResyncWatchBuffer.begin(link.source(), first + 1);
+        try {
+            long revision = first;
+            copiedUpTo = SourceClient.FIRST_KEY;
+            transfer.begin(revision);
+            while (!completeAt(revision, changes, early)) {
+                List<Follow> newer = early.takeRevisions(SourceClient.ANSWER_TIMEOUT);
+                if (newer.isEmpty()) {
+                    throw Status.OUT_OF_RANGE.asRuntimeException();
+                }
+                revision += newer.size();
+                transfer.begin(revision);
+                transfer.apply(newer.stream()
+                        .flatMap(each -> each.getEventsList().stream())
+                        .toList());
+                changes.cancel(false);
+                changes = CompletableFuture.completedFuture(Optional.of(newer.get(newer.size() - 1))
+                        .filter(last -> last.getSerializedSize() <= RevisionEventFetcher.MAX_BYTES)
+                        .map(Follow::getEventsList));
+            }
+            watch = early;
+            return revision;
+        } finally {
+            changes.cancel(false);
+            if (watch == null) {
+                early.close();
+            }
+        }
+    }
+
+    /** Completes the copy at this revision. Returns false if the copy must first advance to a newer revision. */
+    private boolean completeAt(long revision, CompletableFuture<Optional<List<Event>>> changes, ResyncWatchBuffer early)
+            throws InterruptedException {
+        try {
+            if (!copyRest(revision, early)) {
+                return false;
+            }
+            Optional<List<Event>> events = BlockingWait.await(changes);
+            requireSameHistory();
+            if (events.isPresent()) {
+                transfer.complete(events.get());
+            } else {
+                transfer.completeLargeRevision();
+            }
+            return true;
+        } catch (RuntimeException failed) {
+            if (SourceClient.codeOf(failed) != Status.Code.OUT_OF_RANGE) {
+                throw failed;
+            }
+            return false;
+        }
+    }
+
+    /**
+     * Copies the keys from {@link #copiedUpTo} on. Returns false if it has stopped early to empty the watch's buffer.
+     */
+    private boolean copyRest(long revision, ResyncWatchBuffer early) throws InterruptedException {
+        LocalKeyIterator own = new LocalKeyIterator(link.local(), copiedUpTo);
+        KeyspacePaginator ranges = new KeyspacePaginator(copiedUpTo);
+        long checkpointNanos = System.nanoTime();
+        for (boolean isFirstPage = true; !ranges.isComplete(); isFirstPage = false) {
+            RangeResponse page = list(ranges, revision);
+            for (KeyValue key : page.getKvsList()) {
+                compare(key, own);
+                if (System.nanoTime() - checkpointNanos > CHECKPOINT_NANOS) {
+                    checkpoint(key);
+                    checkpointNanos = System.nanoTime();
+                    if (early.isFilling()) {
+                        return false;
+                    }
+                }
+            }
+            if (isFirstPage && page.getKvsCount() > 0) {
+                checkpoint(page.getKvs(page.getKvsCount() - 1)); // record progress in case the source compacts soon
+            }
+            ranges.onPage(page, PAGE_KEYS);
+        }
+        deleteUpTo(null, own);
+        transfer.finish();
+        return true;
+    }
+
+    private void checkpoint(KeyValue last) throws InterruptedException {
+        transfer.finish();
+        copiedUpTo = SourceClient.keyAfter(last.getKey());
+    }
+
+    private RangeResponse list(KeyspacePaginator ranges, long revision) throws InterruptedException {
+        RangeRequest page = RangeRequest.newBuilder()
+                .setKey(ranges.from())
+                .setRangeEnd(ranges.end())
+                .setRevision(revision)
+                .setLimit(PAGE_KEYS)
+                .setKeysOnly(true)
+                .build();
+        return BlockingWait.await(link.source().call(KVGrpc.getRangeMethod(), page, BlockingWait.TIMEOUT));
+    }
+
+    private void compare(KeyValue theirs, LocalKeyIterator own) throws InterruptedException {
+        deleteUpTo(theirs.getKey(), own);
+        KeyValue ours = own.peek();
+        long revision = 0;
+        long created = 0;
+        if (ours != null && ours.getKey().equals(theirs.getKey())) {
+            revision = ours.getModRevision();
+            created = ours.getCreateRevision();
+            own.remove();
+        }
+        if (theirs.getCreateRevision() <= ownRevision && !link.record().getCopyFirst()) {
+            // Check for diverged histories: this site must have every change of the key up to its own revision.
+            if (created != theirs.getCreateRevision()
+                    || (theirs.getModRevision() <= ownRevision && revision != theirs.getModRevision())) {
+                throw distrust("the source has a key of revision " + theirs.getCreateRevision()
+                        + " that this site never received");
+            }
+            isConfirmed = true;
+        }
+        if (revision == theirs.getModRevision() && !fetchesAll) {
+            transfer.skip();
+        } else {
+            transfer.fetch(theirs.getKey());
+        }
+    }
+
+    /** Deletes this site's keys before {@code end}, which the source does not have. Null deletes all remaining keys. */
+    private void deleteUpTo(@Nullable ByteString end, LocalKeyIterator own) throws InterruptedException {
+        KeyValue ours = own.peek();
+        while (ours != null && (end == null || ORDER.compare(ours.getKey(), end) < 0)) {
+            transfer.delete(ours.getKey());
+            own.remove();
+            ours = own.peek();
+        }
+    }
+
+    /**
+     * Checks that the source has not been replaced by another store during the copy. Without timelines, the only
+     * evidence of a common history is a key that both sites have. This check keeps a source that has lost its data from
+     * emptying its standby.
+     */
+    private void requireSameHistory() throws InterruptedException {
+        BlockingWait.await(link.local().verify(link.source()));
+        boolean isProven = link.timeline() != 0 || link.record().getCopyFirst();
+        if (!isProven && !isConfirmed && link.local().keyCount() > 0) {
+            throw distrust(
+                    "the source has none of this site's keys, and has compacted the history that could explain why");
+        }
+    }
+
+    private FollowException distrust(String why) throws InterruptedException {
+        transfer.abandon();
+        undo();
+        SetSite change = SourceHistoryRules.distrust(link.local().site());
+        if (!change.equals(SiteState.NO_CHANGE)) {
+            BlockingWait.await(link.propose(Command.newBuilder().setSetSite(change)));
+        }
+        return new FollowException(why);
+    }
+
+    private void undo() throws InterruptedException {
+        SiteRecord now = link.record();
+        do {
+            now = link.place(Place.newBuilder().setUndoChanges(UNDONE_AT_ONCE));
+        } while (now.getCopiedRevision() != 0);
+    }
+}

@@ -1,0 +1,69 @@
+package io.lockstep.node.site.follow;
+
+import io.lockstep.node.base.loops.DaemonThreads;
+import org.jspecify.annotations.Nullable;
+
+/** Runs a {@link FullResync} on the thread {@code lockstep-site-copy}. */
+final class FullResyncThread implements ReplicationAttempt {
+    private final FullResync copy;
+    private final Thread thread = DaemonThreads.newThread(this::run, "lockstep-site-copy");
+
+    /**
+     * Written by the copying thread before it ends, then read by {@code lockstep-site}. The initial text remains if the
+     * thread dies of an {@link Error}.
+     */
+    private volatile @Nullable String failure = "the copy has failed: see this member's log";
+
+    FullResyncThread(ReplicationContext link) {
+        this.copy = new FullResync(link);
+        thread.start();
+    }
+
+    private void run() {
+        try {
+            copy.run();
+            failure = null;
+        } catch (RuntimeException failed) {
+            failure = FollowException.describe(failed);
+        } catch (InterruptedException stopped) {
+            failure = "the copy was stopped";
+        }
+    }
+
+    @Override
+    public void onTick(long nowNanos) {}
+
+    @Override
+    public void stop() {
+        thread.interrupt();
+    }
+
+    /** Waits until the copying thread has ended, and so has stopped reading this node's state. */
+    void join() {
+        try {
+            thread.join();
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    @Override
+    public boolean isOver() {
+        return !thread.isAlive();
+    }
+
+    /**
+     * Returns the watch for changes after the copied revision, or null until the copy is complete. The caller closes
+     * it.
+     */
+    @Nullable
+    ResyncWatchBuffer watch() {
+        return failure == null ? copy.watch() : null;
+    }
+
+    /** Returns why the copy failed, or null if it succeeded. Valid only after the thread has ended. */
+    @Nullable
+    String failure() {
+        return failure;
+    }
+}

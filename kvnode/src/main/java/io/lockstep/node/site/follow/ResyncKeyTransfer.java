@@ -1,0 +1,300 @@
+package io.lockstep.node.site.follow;
+
+import com.google.protobuf.ByteString;
+import io.grpc.Status;
+import io.lockstep.api.KVGrpc;
+import io.lockstep.api.RangeRequest;
+import io.lockstep.api.RangeResponse;
+import io.lockstep.api.RequestOp;
+import io.lockstep.api.ResponseOp;
+import io.lockstep.api.TxnRequest;
+import io.lockstep.api.mvcc.Event;
+import io.lockstep.api.mvcc.KeyValue;
+import io.lockstep.node.error.KvException;
+import io.lockstep.node.site.source.SourceClient;
+import io.lockstep.node.state.apply.CommandResult;
+import io.lockstep.proto.log.Command;
+import io.lockstep.proto.log.Place;
+import io.lockstep.proto.log.PlacedChanges;
+import io.lockstep.proto.log.PlacedKeys;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+
+/**
+ * Fetches keys of the source at one revision and stores them here piece by piece, while further requests are in flight.
+ * Adjacent keys are read as one range, and a request holds many ranges, so both full and sparse copies need few
+ * requests. Only the copying thread calls this class; it blocks while too many requests are in flight.
+ */
+final class ResyncKeyTransfer {
+    private static final int MAX_IN_FLIGHT = 4;
+    private static final int PIECE_BYTES = 1 << 20;
+    /** By default, etcd allows 128 operations in a transaction. */
+    private static final int MAX_RANGES = 100;
+
+    private static final int MAX_KEYS = 2_000;
+    private static final int FIRST_KEYS = 100;
+
+    /** The maximum number of times that a piece is proposed while this site is too busy to accept it. */
+    private static final int MAX_TRIES = 600;
+
+    private static final Executor AFTER_A_PAUSE = CompletableFuture.delayedExecutor(100, TimeUnit.MILLISECONDS);
+
+    private final ReplicationContext link;
+    private final Deque<CompletableFuture<?>> inFlight = new ArrayDeque<>();
+
+    /** The ranges collected for the next request. */
+    private final List<RangeRequest.Builder> ranges = new ArrayList<>();
+
+    private int wanted;
+    /** Whether the next key to fetch may extend the last range. False once a key has been skipped. */
+    private boolean adjacent;
+
+    private PlacedKeys.Builder absent = PlacedKeys.newBuilder();
+    private int absentBytes;
+
+    private long revision;
+    /**
+     * The number of pieces proposed so far. Guarded by this: both event loops and the copying thread propose pieces.
+     */
+    private long pieces;
+
+    /** Completes when the newest piece is applied. Guarded by this. */
+    private CompletableFuture<?> last = CompletableFuture.completedFuture(null);
+
+    /**
+     * The number of keys per request, adjusted so that an answer has about {@link #PIECE_BYTES}. Event loops and the
+     * copying thread write it; the copying thread reads it.
+     */
+    private volatile int keysAtOnce = FIRST_KEYS;
+
+    /**
+     * Whether each range needs its own call. A source may allow fewer operations in a transaction than etcd's default,
+     * and before 3.5.7 an etcd over its quota refuses even those that only read. Event loops write this field; the
+     * copying thread reads it.
+     */
+    private volatile boolean refusesTxn;
+
+    ResyncKeyTransfer(ReplicationContext link) {
+        this.link = link;
+    }
+
+    void begin(long copied) {
+        abandon();
+        link.leases().clear();
+        synchronized (this) {
+            revision = copied;
+            pieces = link.local().site().getCopiedPieces();
+            last = CompletableFuture.completedFuture(null);
+        }
+    }
+
+    /** Adds a key to the next request. Keys must be added in ascending order. */
+    void fetch(ByteString key) throws InterruptedException {
+        if (!adjacent || ranges.isEmpty()) {
+            if (ranges.size() == MAX_RANGES) {
+                send();
+            }
+            ranges.add(RangeRequest.newBuilder().setKey(key).setRevision(revision));
+        }
+        ranges.get(ranges.size() - 1).setRangeEnd(SourceClient.keyAfter(key));
+        adjacent = true;
+        wanted++;
+        if (wanted >= keysAtOnce) {
+            send();
+        }
+    }
+
+    /** Skips the source's next key, which ends the current range. */
+    void skip() {
+        adjacent = false;
+    }
+
+    void delete(ByteString key) throws InterruptedException {
+        absent.addAbsent(key);
+        absentBytes += key.size();
+        if (absentBytes > PIECE_BYTES || absent.getAbsentCount() == MAX_KEYS) {
+            sendAbsent();
+        }
+    }
+
+    /** Stores the last change of each key among the watched changes, and waits until all of them are applied. */
+    void apply(List<Event> changes) throws InterruptedException {
+        Map<ByteString, Event> newest = new LinkedHashMap<>();
+        changes.forEach(change -> newest.put(change.getKv().getKey(), change));
+        List<KeyValue> present = new ArrayList<>();
+        for (Event change : newest.values()) {
+            if (change.getType() == Event.EventType.DELETE) {
+                delete(change.getKv().getKey());
+            } else {
+                present.add(change.getKv());
+            }
+        }
+        for (List<KeyValue> piece : inPieces(present)) {
+            add(place(piece));
+        }
+        finish();
+    }
+
+    /** Sends the remaining requests, and waits until all pieces are applied. */
+    void finish() throws InterruptedException {
+        send();
+        sendAbsent();
+        while (!inFlight.isEmpty()) {
+            BlockingWait.await(inFlight.remove());
+        }
+    }
+
+    /** Reduces the number of keys per request. Returns false if it was already 1. */
+    boolean shrink() {
+        boolean possible = keysAtOnce > 1;
+        keysAtOnce = Math.max(1, keysAtOnce / 8);
+        return possible;
+    }
+
+    /** Discards unsent work and waits for the pieces in flight, ignoring their failures. */
+    void abandon() {
+        ranges.clear();
+        wanted = 0;
+        absent = PlacedKeys.newBuilder();
+        absentBytes = 0;
+        inFlight.forEach(piece -> piece.handle((done, failure) -> null).join());
+        inFlight.clear();
+    }
+
+    private void send() throws InterruptedException {
+        if (ranges.isEmpty()) {
+            return;
+        }
+        List<RangeRequest> requests =
+                ranges.stream().map(RangeRequest.Builder::build).toList();
+        ranges.clear();
+        wanted = 0;
+        add((refusesTxn ? readEach(requests) : readAtOnce(requests)).thenCompose(this::placeFetched));
+    }
+
+    private CompletableFuture<List<RangeResponse>> readAtOnce(List<RangeRequest> requests) {
+        TxnRequest.Builder txn = TxnRequest.newBuilder();
+        requests.forEach(range -> txn.addSuccess(RequestOp.newBuilder().setRequestRange(range)));
+        return link.source()
+                .call(KVGrpc.getTxnMethod(), txn.build(), BlockingWait.TIMEOUT)
+                .thenApply(answer -> answer.getResponsesList().stream()
+                        .map(ResponseOp::getResponseRange)
+                        .toList())
+                .exceptionallyCompose(failure -> {
+                    Status.Code code = SourceClient.codeOf(failure);
+                    if (code != Status.Code.RESOURCE_EXHAUSTED && code != Status.Code.INVALID_ARGUMENT) {
+                        return CompletableFuture.failedFuture(KvException.causeOf(failure));
+                    }
+                    refusesTxn = true;
+                    return readEach(requests);
+                });
+    }
+
+    private CompletableFuture<List<RangeResponse>> readEach(List<RangeRequest> requests) {
+        List<CompletableFuture<RangeResponse>> answers = requests.stream()
+                .map(range -> link.source().call(KVGrpc.getRangeMethod(), range, BlockingWait.TIMEOUT))
+                .toList();
+        return CompletableFuture.allOf(answers.toArray(CompletableFuture[]::new))
+                .thenApply(all -> answers.stream().map(CompletableFuture::join).toList());
+    }
+
+    private void sendAbsent() throws InterruptedException {
+        if (absent.getAbsentCount() > 0) {
+            PlacedKeys piece = absent.build();
+            absent = PlacedKeys.newBuilder();
+            absentBytes = 0;
+            add(propose(piece));
+        }
+    }
+
+    private void add(CompletableFuture<?> piece) throws InterruptedException {
+        inFlight.add(piece);
+        if (inFlight.size() > MAX_IN_FLIGHT) {
+            BlockingWait.await(inFlight.remove());
+        }
+    }
+
+    private CompletableFuture<?> placeFetched(List<RangeResponse> answers) {
+        List<KeyValue> keys =
+                answers.stream().flatMap(answer -> answer.getKvsList().stream()).toList();
+        long bytes = keys.stream().mapToLong(KeyValue::getSerializedSize).sum();
+        long bytesEach = Math.max(1, bytes / Math.max(1, keys.size()));
+        keysAtOnce = (int) Math.max(1, Math.min(MAX_KEYS, PIECE_BYTES / bytesEach));
+        return CompletableFuture.allOf(inPieces(keys).stream().map(this::place).toArray(CompletableFuture[]::new));
+    }
+
+    private static List<List<KeyValue>> inPieces(List<KeyValue> keys) {
+        List<List<KeyValue>> pieces = new ArrayList<>();
+        int first = 0;
+        long bytes = 0;
+        for (int end = 1; end <= keys.size(); end++) {
+            bytes += keys.get(end - 1).getSerializedSize();
+            if (bytes > PIECE_BYTES || end - first == MAX_KEYS || end == keys.size()) {
+                pieces.add(keys.subList(first, end));
+                first = end;
+                bytes = 0;
+            }
+        }
+        return pieces;
+    }
+
+    private CompletableFuture<?> place(List<KeyValue> keys) {
+        return link.leases()
+                .ofKeys(keys, link.local())
+                .thenCompose(known -> propose(PlacedKeys.newBuilder()
+                        .addAllPresent(keys)
+                        .addAllLeases(known)
+                        .build()));
+    }
+
+    private CompletableFuture<?> propose(PlacedKeys piece) {
+        return propose(Place.newBuilder().setKeys(piece));
+    }
+
+    /** Proposes the piece once the previous one is applied, so that a refused piece can be retried in order. */
+    private synchronized CompletableFuture<?> propose(Place.Builder piece) {
+        Command.Builder command = link.command(piece.setCopiedRevision(revision).setPreviousPieces(pieces++));
+        last = last.thenCompose(before -> propose(command, MAX_TRIES));
+        return last;
+    }
+
+    private CompletableFuture<CommandResult> propose(Command.Builder command, int tries) {
+        return link.propose(command)
+                .exceptionallyCompose(failure -> ReplicationContext.isTooBusy(failure) && tries > 1
+                        ? CompletableFuture.supplyAsync(() -> propose(command, tries - 1), AFTER_A_PAUSE)
+                                .thenCompose(Function.identity())
+                        : CompletableFuture.failedFuture(KvException.causeOf(failure)));
+    }
+
+    /** Proposes the last piece, which makes the whole copy visible to readers, and waits until it is applied. */
+    void complete(List<Event> changes) throws InterruptedException {
+        complete(PlacedChanges.newBuilder().addAllEvents(changes));
+    }
+
+    /**
+     * Completes the copy of a revision whose events don't fit into a command. If it directly follows this site's
+     * revision, watchers get the copied keys as its events. Otherwise a watcher that needs the events is cancelled, as
+     * after a compaction.
+     */
+    void completeLargeRevision() throws InterruptedException {
+        if (!link.local().hasFinishedUpgrade()) {
+            throw new FollowException("revision " + revision + " of the source is larger than 8 MiB: it arrives with"
+                    + " the next write there, or once this site's upgrade is finished");
+        }
+        boolean isNext =
+                revision == link.local().revision() + 1 && !link.record().getCopyFirst();
+        complete(PlacedChanges.newBuilder().setAsPlaced(isNext).setUnknown(!isNext));
+    }
+
+    private void complete(PlacedChanges.Builder changes) throws InterruptedException {
+        BlockingWait.await(propose(Place.newBuilder().setComplete(changes)));
+    }
+}

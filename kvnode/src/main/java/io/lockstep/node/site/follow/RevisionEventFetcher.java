@@ -1,0 +1,78 @@
+package io.lockstep.node.site.follow;
+
+import io.grpc.Status;
+import io.lockstep.api.WatchResponse;
+import io.lockstep.api.mvcc.Event;
+import io.lockstep.node.site.source.SourceClient;
+import io.lockstep.node.site.source.SourceWatch;
+import io.lockstep.proto.log.Follow;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+
+/** Fetches the events of one revision of the source. */
+final class RevisionEventFetcher implements SourceWatch.Listener {
+    /**
+     * How long to wait before requesting a progress notification. A revision may have no events if the source skipped
+     * it, for example in a restore.
+     */
+    private static final long PROGRESS_REQUEST_SECONDS = 5;
+
+    /** The maximum size of the revision's events, which must fit into one command. */
+    static final int MAX_BYTES = 8 << 20;
+
+    private final long revision;
+    private final WatchToCommandPipeline feed;
+    private final CompletableFuture<Optional<List<Event>>> changes = new CompletableFuture<>();
+
+    private RevisionEventFetcher(long revision) {
+        this.revision = revision;
+        this.feed =
+                new WatchToCommandPipeline(new WatchToCommandPipeline.Limits(1, MAX_BYTES, MAX_BYTES), 0, revision - 1);
+    }
+
+    /**
+     * @return empty if the events exceed {@link #MAX_BYTES}, or if the source's history starts right after them. Fails
+     *     with OUT_OF_RANGE if the source has compacted more
+     */
+    static CompletableFuture<Optional<List<Event>>> at(long revision, SourceClient source) {
+        RevisionEventFetcher question = new RevisionEventFetcher(revision);
+        SourceWatch watch = source.watch(WatchReplication.allFrom(revision), question);
+        CompletableFuture.delayedExecutor(PROGRESS_REQUEST_SECONDS, TimeUnit.SECONDS)
+                .execute(watch::askProgress);
+        return question.changes.whenComplete((found, failure) -> watch.close());
+    }
+
+    @Override
+    public void onAnswer(SourceWatch watch, WatchResponse answer) {
+        if (!answer.getCreated() && !answer.getCanceled() && answer.getEventsCount() == 0 && !answer.getFragment()) {
+            changes.complete(Optional.of(List.of())); // a progress notification: the revision has no events
+        }
+        feed.onAnswer(answer);
+        for (Follow first : feed.takeCommands()) {
+            changes.complete(Optional.of(first.getEventsList()));
+        }
+        feed.end().ifPresent(this::end);
+        watch.next();
+    }
+
+    private void end(WatchToCommandPipeline.End end) {
+        if (end.equals(new WatchToCommandPipeline.End.TooFarBehind(revision + 1))) {
+            changes.complete(Optional.empty()); // the source copied this revision: no events
+        } else if (end instanceof WatchToCommandPipeline.End.TooFarBehind) {
+            changes.completeExceptionally(Status.OUT_OF_RANGE.asRuntimeException());
+        } else if (end instanceof WatchToCommandPipeline.End.OutOfOrder) {
+            changes.complete(Optional.of(List.of()));
+        } else if (end instanceof WatchToCommandPipeline.End.TooLarge) {
+            changes.complete(Optional.empty());
+        } else if (end instanceof WatchToCommandPipeline.End.Interrupted interrupted) {
+            changes.completeExceptionally(new FollowException(interrupted.reason()));
+        }
+    }
+
+    @Override
+    public void onEnd(Status status) {
+        changes.completeExceptionally(status.asRuntimeException());
+    }
+}

@@ -1,0 +1,300 @@
+package io.lockstep.node.site.follow;
+
+import com.google.protobuf.ByteString;
+import io.grpc.Status;
+import io.lockstep.api.WatchCreateRequest;
+import io.lockstep.api.WatchResponse;
+import io.lockstep.node.error.KvError;
+import io.lockstep.node.error.KvException;
+import io.lockstep.node.site.source.SourceClient;
+import io.lockstep.node.site.source.SourceHeadRevision;
+import io.lockstep.node.site.source.SourceWatch;
+import io.lockstep.proto.log.Command;
+import io.lockstep.proto.log.Follow;
+import io.lockstep.proto.log.SourceLease;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Watches the source for changes after this site's newest revision, and proposes the commands that {@link WatchToCommandPipeline}
+ * builds from them.
+ */
+final class WatchReplication implements ReplicationAttempt, SourceWatch.Listener {
+    private static final WatchToCommandPipeline.Limits LIMITS =
+            new WatchToCommandPipeline.Limits(500, 16 << 20, 8 << 20);
+
+    /**
+     * If the source has newer revisions but the watched member sends nothing for this long, this site switches to
+     * another member.
+     */
+    private static final long STUCK_NANOS = TimeUnit.SECONDS.toNanos(5);
+
+    private final ReplicationContext link;
+    private final Executor thread;
+    private final WatchToCommandPipeline feed;
+    private final long firstRevision;
+
+    /** The watch that was opened while the source was copied; null if there was none, or it can't be continued. */
+    private @Nullable ResyncWatchBuffer early;
+
+    private final boolean mayCopy;
+
+    private @Nullable SourceWatch watch;
+    /** The timeline that the source was on when this site checked the source's history. */
+    private long sourceTimeline;
+
+    /**
+     * Whether the timeline ids in watch answers can be checked. That is impossible behind a proxy that forwards only
+     * etcd's services.
+     */
+    private boolean namesTimelines;
+
+    /** Whether the source has accepted the watch. */
+    private boolean accepted;
+
+    /** Whether the next answer of the watch has been requested from the source. */
+    private boolean awaitsAnswer = true;
+
+    private long movedNanos = System.nanoTime();
+    private long movedBytes;
+
+    /**
+     * Completes once all commands so far are proposed. Chaining on this future keeps the commands in order while each
+     * waits for the TTLs of its leases.
+     */
+    private CompletableFuture<?> order = CompletableFuture.completedFuture(null);
+
+    /** The source's revision up to which this site has the rows of shared prefixes, once the last request is done. */
+    private CompletableFuture<Long> inherited = CompletableFuture.completedFuture(0L);
+
+    private @Nullable String failure;
+    private boolean stopped;
+
+    /**
+     * @param thread the thread that owns this object's state
+     * @param early the watch that ran during a copy; this attempt continues and closes it
+     * @param mayCopy whether to end with {@link WatchToCommandPipeline.End.TooMany} if too much of an etcd's history is missing
+     */
+    WatchReplication(ReplicationContext link, Executor thread, @Nullable ResyncWatchBuffer early, boolean mayCopy) {
+        this.link = link;
+        this.thread = thread;
+        this.early = early;
+        this.mayCopy = mayCopy;
+        this.firstRevision = link.local().revision();
+        this.feed = new WatchToCommandPipeline(LIMITS, link.record().getEpoch(), firstRevision);
+        var unused = link.local().verify(link.source()).whenCompleteAsync(this::begin, thread);
+    }
+
+    private void begin(@Nullable SourceHeadRevision newest, @Nullable Throwable failed) {
+        if (stopped) {
+            return;
+        }
+        if (newest == null) {
+            interrupt(FollowException.describe(Objects.requireNonNull(failed)));
+            return;
+        }
+        sourceTimeline = newest.timeline();
+        namesTimelines = !newest.etcd();
+        watch = early == null ? null : early.continueFor(this, firstRevision + 1);
+        if (watch != null) {
+            accepted = true;
+            return;
+        }
+        early = null;
+        if (isTooLong(newest, link.local().keysPerRevision())) {
+            feed.endFor(new WatchToCommandPipeline.End.TooMany(newest.revision() - firstRevision));
+            return;
+        }
+        watch = link.source().watch(allFrom(firstRevision + 1), this);
+    }
+
+    private boolean isTooLong(SourceHeadRevision newest, double keysEach) {
+        return mayCopy
+                && newest.etcd()
+                && !new EtcdCatchUpEstimate(link.local().revision(), newest.revision(), keysEach).isShort();
+    }
+
+    private void interrupt(String reason) {
+        feed.endFor(new WatchToCommandPipeline.End.Interrupted(reason));
+    }
+
+    static WatchCreateRequest allFrom(long revision) {
+        ByteString all = SourceClient.FIRST_KEY;
+        return WatchCreateRequest.newBuilder()
+                .setKey(all)
+                .setRangeEnd(all)
+                .setStartRevision(revision)
+                .setFragment(true)
+                .setWithTimeline(true)
+                .setWithStamps(true)
+                .build();
+    }
+
+    @Override
+    public void onAnswer(SourceWatch from, WatchResponse answer) {
+        thread.execute(() -> {
+            if (!stopped) {
+                accepted |= !answer.getCanceled();
+                awaitsAnswer = false;
+                movedNanos = System.nanoTime();
+                if (namesTimelines && !isOfKnownHistory(answer)) {
+                    interrupt(""); // check the source's history again
+                }
+                feed.onAnswer(answer);
+                proceed();
+            }
+        });
+    }
+
+    private boolean isOfKnownHistory(WatchResponse answer) {
+        long newestMark = link.termIdOf(Long.MAX_VALUE);
+        return answer.getTimeline() == sourceTimeline && (newestMark == 0 || answer.getMark() == newestMark);
+    }
+
+    @Override
+    public void onEnd(Status status) {
+        thread.execute(() -> interrupt(FollowException.describe(status.asRuntimeException())));
+    }
+
+    private void proceed() {
+        if (stopped) {
+            return;
+        }
+        feed.takeCommands().forEach(this::propose);
+        if (!awaitsAnswer && watch != null && feed.wantsMore()) {
+            awaitsAnswer = true;
+            if (early == null) {
+                watch.next();
+            } else {
+                early.next();
+            }
+        }
+    }
+
+    private void propose(Follow command) {
+        CompletableFuture<List<SourceLease>> leases = link.leases().ofChanges(command.getEventsList(), link.local());
+        CompletableFuture<CompletableFuture<?>> proposed = afterRows(command)
+                .thenCombine(
+                        leases,
+                        (before, known) -> link.propose(Command.newBuilder()
+                                .setFollow(command.toBuilder()
+                                        .setTimeline(link.timeline())
+                                        .setMark(link.termIdOf(command.getPreviousRevision() + 1))
+                                        .addAllLeases(known))));
+        order = proposed;
+        var unused = proposed.thenCompose(outcome -> outcome)
+                .whenCompleteAsync((result, failed) -> onOutcome(failed), thread);
+    }
+
+    /** Completes once the earlier commands are proposed, and the rows of this one's shared keys are stored. */
+    private CompletableFuture<?> afterRows(Follow command) {
+        if (command.getEventsList().stream()
+                .noneMatch(event -> link.local().isShared(event.getKv().getKey()))) {
+            return order;
+        }
+        inherited = inherited.thenCompose(revision -> revision > command.getPreviousRevision()
+                ? CompletableFuture.completedFuture(revision)
+                : link.local().inherit(link.source()));
+        return CompletableFuture.allOf(order, inherited);
+    }
+
+    private void onOutcome(@Nullable Throwable failed) {
+        if (failed != null && ReplicationContext.isTooBusy(failed)) {
+            feed.onRefusal(); // the command is proposed again on a later tick
+            return;
+        }
+        feed.onOutcome(failed == null);
+        if (failed != null && failure == null && !isConsequence(failed)) {
+            failure = FollowException.describe(failed);
+        }
+        proceed();
+    }
+
+    /**
+     * Whether the command failed only because an earlier one was lost, or because another member proposed the same
+     * revision.
+     */
+    private static boolean isConsequence(Throwable failed) {
+        return KvException.causeOf(failed) instanceof KvException known && known.error() == KvError.NOT_NEXT_REVISION;
+    }
+
+    @Override
+    public void onTick(long nowNanos) {
+        feed.proposeAgain();
+        proceed();
+        SourceWatch watched = watch;
+        if (watched == null || feed.end().isPresent()) {
+            return;
+        }
+        SourceClient.Heard heard = link.source().heard();
+        boolean isBehind = heard != null && heard.newest().revision() > feed.last();
+        if (!awaitsAnswer || !isBehind || watched.receivedBytes() != movedBytes) {
+            movedBytes = watched.receivedBytes();
+            movedNanos = nowNanos;
+        } else if (nowNanos - movedNanos > STUCK_NANOS) {
+            if (heard != null && isTooLong(heard.newest(), 0)) {
+                // The etcd may be silent because it is still reading its history. A new watch would make it start over,
+                // so copy the keys instead.
+                feed.endFor(
+                        new WatchToCommandPipeline.End.TooMany(heard.newest().revision() - feed.last()));
+            }
+            interrupt("a member of the source sends nothing, although there are newer revisions");
+            watched.leave();
+        }
+    }
+
+    @Override
+    public void stop() {
+        stopped = true;
+        if (early != null) {
+            early.close();
+        }
+        SourceWatch watched = watch;
+        if (watched != null) {
+            if (feed.end()
+                    .filter(WatchToCommandPipeline.End.OutOfOrder.class::isInstance)
+                    .isPresent()) {
+                watched.leave(); // another member may have the skipped revisions
+            } else {
+                watched.close();
+            }
+        }
+    }
+
+    @Override
+    public boolean isOver() {
+        return stopped || feed.isOver();
+    }
+
+    /** Whether the source is being watched, and this site has made progress or is up to date. */
+    boolean isConnected() {
+        SourceClient.Heard heard = link.source().heard();
+        return watch != null
+                && accepted
+                && feed.end().isEmpty()
+                && (hasMoved() || (heard != null && heard.newest().revision() <= firstRevision));
+    }
+
+    /** Whether this site's revision has advanced since the attempt began. */
+    boolean hasMoved() {
+        return link.local().revision() > firstRevision;
+    }
+
+    /** Returns why the watch can't continue. Empty if it can, or if a command failed: see {@link #failure}. */
+    Optional<WatchToCommandPipeline.End> end() {
+        return feed.end();
+    }
+
+    /**
+     * Returns why a command failed, or null. Refusals for overload or for an out-of-order revision don't count.
+     */
+    @Nullable
+    String failure() {
+        return failure;
+    }
+}

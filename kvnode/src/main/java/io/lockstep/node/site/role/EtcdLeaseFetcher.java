@@ -1,0 +1,83 @@
+package io.lockstep.node.site.role;
+
+import io.lockstep.api.LeaseGrpc;
+import io.lockstep.api.LeaseLeasesRequest;
+import io.lockstep.api.LeaseStatus;
+import io.lockstep.api.LeaseTimeToLiveRequest;
+import io.lockstep.node.base.loops.DaemonThreads;
+import io.lockstep.node.site.source.SourceClient;
+import io.lockstep.node.state.lease.Lease;
+import io.lockstep.node.state.mvcc.ReadView;
+import io.lockstep.proto.log.SourceLease;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * Fetches a plain etcd's leases that have no keys; this site already knows those with keys. Each lease's TTL needs a
+ * separate call.
+ */
+final class EtcdLeaseFetcher {
+    private static final Duration ANSWER = Duration.ofSeconds(3);
+    private static final int QUESTIONS_AT_ONCE = 200;
+
+    /**
+     * Returns the leases without keys. The future fails with {@link io.grpc.StatusRuntimeException} if a call fails.
+     */
+    CompletableFuture<List<SourceLease>> of(SourceClient etcd, LocalSiteContext self) {
+        return etcd.call(LeaseGrpc.getLeaseLeasesMethod(), LeaseLeasesRequest.getDefaultInstance(), ANSWER)
+                .thenApplyAsync(
+                        answer -> {
+                            Set<Long> known = withKeys(self);
+                            return answer.getLeasesList().stream()
+                                    .map(LeaseStatus::getID)
+                                    .filter(id -> !known.contains(id))
+                                    .toList();
+                        },
+                        task -> DaemonThreads.newThread(task, "lockstep-site-leases")
+                                .start())
+                .thenCompose(unknown -> ask(etcd, unknown, new ArrayList<>()));
+    }
+
+    private static Set<Long> withKeys(LocalSiteContext self) {
+        try (ReadView view = self.views().get()) {
+            return view.leases(table -> {
+                Set<Long> ids = new HashSet<>();
+                table.all().forEach(lease -> ids.add(lease.id()));
+                table.withoutKeys().stream().map(Lease::id).forEach(ids::remove);
+                return ids;
+            });
+        }
+    }
+
+    private static CompletableFuture<List<SourceLease>> ask(
+            SourceClient etcd, List<Long> ids, List<SourceLease> found) {
+        if (ids.isEmpty()) {
+            return CompletableFuture.completedFuture(found);
+        }
+        int count = Math.min(QUESTIONS_AT_ONCE, ids.size());
+        List<CompletableFuture<SourceLease>> questions =
+                ids.subList(0, count).stream().map(id -> ask(etcd, id)).toList();
+        return CompletableFuture.allOf(questions.toArray(CompletableFuture[]::new))
+                .thenCompose(all -> {
+                    questions.stream()
+                            .map(CompletableFuture::join)
+                            .filter(lease -> lease.getTtl() > 0) // A TTL of 0 means that the lease has ended.
+                            .forEach(found::add);
+                    return ask(etcd, ids.subList(count, ids.size()), found);
+                });
+    }
+
+    private static CompletableFuture<SourceLease> ask(SourceClient etcd, long id) {
+        LeaseTimeToLiveRequest request =
+                LeaseTimeToLiveRequest.newBuilder().setID(id).build();
+        return etcd.call(LeaseGrpc.getLeaseTimeToLiveMethod(), request, ANSWER)
+                .thenApply(answer -> SourceLease.newBuilder()
+                        .setId(id)
+                        .setTtl(answer.getTTL() < 0 ? 0 : answer.getGrantedTTL())
+                        .build());
+    }
+}

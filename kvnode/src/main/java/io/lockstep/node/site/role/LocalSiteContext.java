@@ -1,0 +1,193 @@
+package io.lockstep.node.site.role;
+
+import io.lockstep.node.base.clock.MaintenanceClock;
+import io.lockstep.node.error.KvError;
+import io.lockstep.node.error.KvException;
+import io.lockstep.node.site.rules.RemoteSiteDescriptions;
+import io.lockstep.node.site.rules.SiteState;
+import io.lockstep.node.site.rules.SiteState.Software;
+import io.lockstep.node.state.apply.ClusterFeatureLevel;
+import io.lockstep.node.state.apply.CommandResult;
+import io.lockstep.node.state.apply.FeatureLevel;
+import io.lockstep.node.state.apply.MembershipQuorumChecks;
+import io.lockstep.node.state.mvcc.ReadView;
+import io.lockstep.proto.log.Command;
+import io.lockstep.proto.log.MemberRecord;
+import io.lockstep.proto.log.Place;
+import io.lockstep.proto.log.SetSite;
+import io.lockstep.proto.site.Site;
+import io.lockstep.proto.site.SiteFitness;
+import io.lockstep.proto.site.SiteRecord;
+import io.lockstep.proto.site.Timeline;
+import java.security.SecureRandom;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import java.util.function.Supplier;
+
+/**
+ * Gives the classes that decide this site's role access to its state and log. Any thread may use it.
+ *
+ * @param views supplies the newest view, which the caller closes
+ * @param timers supplies executors for delayed tasks, which must not block
+ */
+public record LocalSiteContext(
+        LocalSiteContext.Setup setup,
+        Supplier<ReadView> views,
+        CommandProposer log,
+        Supplier<ScheduledExecutorService> timers) {
+    /** An unfinished copy is undone this many changes at a time, so that other commands can run in between. */
+    private static final int UNDONE_AT_ONCE = 10_000;
+
+    private static final long PROPOSAL_NANOS = TimeUnit.SECONDS.toNanos(5);
+    private static final SecureRandom RANDOM = new SecureRandom();
+
+    /**
+     * @param lease the setting {@code site-lease}; zero if it is off
+     * @param bootstrapRevision the revision at which this member bootstrapped its cluster; 0 if the member joined a
+     *     running cluster, or if an older release bootstrapped the cluster
+     * @param bootstrapLevel the highest feature level of the software with which it did so; 0 if that is not known
+     */
+    public record Setup(
+            long clusterId,
+            Duration lease,
+            long bootstrapRevision,
+            int bootstrapLevel,
+            Supplier<ClusterFeatureLevel> level,
+            MaintenanceClock clock) {}
+
+    /** Proposes a command. The future completes once this node has applied it. */
+    @FunctionalInterface
+    public interface CommandProposer {
+        CompletableFuture<CommandResult> propose(Command.Builder command, long deadlineNanos);
+    }
+
+    SiteState state() {
+        try (ReadView view = views.get()) {
+            return stateIn(view);
+        }
+    }
+
+    SiteState stateIn(ReadView view) {
+        Site site = Site.newBuilder()
+                .setClusterId(setup.clusterId())
+                .addAllEndpoints(MembershipQuorumChecks.staying(view.members())
+                        .map(MemberRecord::getClientUrlsList)
+                        .flatMap(List::stream)
+                        .toList())
+                .build();
+        SiteFitness fitness = SiteFitness.newBuilder()
+                .setAuthEnabled(view.permissions().enabled())
+                .setAlarm(
+                        view.alarms().isEmpty()
+                                ? ""
+                                : view.alarms().get(0).getAlarm().name())
+                .setLeaseMillis(setup.lease().toMillis())
+                .setSharedPrefixes((int) view.shares().stream()
+                        .filter(share -> !share.hasInheritance()
+                                || share.getInheritance().getWhole())
+                        .count())
+                .setFeatureLevel(setup.level().get().inUse())
+                .build();
+        return new SiteState(site, view.revision(), view.site(), fitness, software());
+    }
+
+    Software software() {
+        ClusterFeatureLevel level = setup.level().get();
+        if (!level.allows(FeatureLevel.TIMELINES)) {
+            return Software.OLD;
+        }
+        return level.inUse() >= FeatureLevel.TIMELINES || setup.bootstrapRevision() > 0
+                ? Software.CURRENT
+                : Software.UPGRADED;
+    }
+
+    /** Whether this cluster is new, and some of its members have yet to publish their version. */
+    boolean awaitsVersions() {
+        ClusterFeatureLevel level = setup.level().get();
+        int wanted = Math.max(FeatureLevel.TIMELINES, setup.bootstrapLevel());
+        return setup.bootstrapRevision() > 0 && !level.allows(wanted) && !level.hasStartedWithout(wanted);
+    }
+
+    /**
+     * Returns the feature level that this cluster should adopt by itself, because no older release has run it; or 0.
+     */
+    int dueLevel() {
+        ClusterFeatureLevel level = setup.level().get();
+        int wanted = Math.min(setup.bootstrapLevel(), FeatureLevel.SUPPORTED);
+        return level.inUse() < wanted && level.allows(wanted) ? wanted : 0;
+    }
+
+    public boolean hasFinishedUpgrade() {
+        return software() == Software.CURRENT;
+    }
+
+    /** Returns a new timeline with a random id and the current time. */
+    Timeline freshTimeline() {
+        return Timeline.newBuilder()
+                .setId(RANDOM.nextLong() | 1) // never 0, which means "no timeline"
+                .setStartedMillis(setup.clock().wallMillis())
+                .build();
+    }
+
+    /**
+     * Returns the change that starts a leading site's first timeline, or gives an id to a timeline without one. It also
+     * raises the cluster to this feature level.
+     */
+    SetSite begin(int level) {
+        return state().change()
+                .setFeatureLevel(level)
+                .setBegin(freshTimeline().toBuilder().setParentRevision(setup.bootstrapRevision()))
+                .build();
+    }
+
+    /** Proposes a change on the cluster's own behalf, without a user. The future fails if the change is rejected. */
+    CompletableFuture<?> propose(SetSite change) {
+        return change.equals(SiteState.NO_CHANGE)
+                ? CompletableFuture.completedFuture(null)
+                : propose(Command.newBuilder().setSetSite(change));
+    }
+
+    CompletableFuture<?> propose(Command.Builder command) {
+        return log.propose(command.setByCluster(true), System.nanoTime() + PROPOSAL_NANOS)
+                .thenAccept(CommandResult::requireAccepted);
+    }
+
+    /** Rolls back an incomplete copy, if there is one. If the future fails, the copy may be partly undone. */
+    CompletableFuture<?> undoCopy(SiteRecord site, long deadlineNanos) {
+        if (site.getCopiedRevision() == 0) {
+            return CompletableFuture.completedFuture(null);
+        }
+        if (deadlineNanos - System.nanoTime() < 0) {
+            return CompletableFuture.failedFuture(new KvException.Failed(
+                    KvError.SITE_NOT_READY, "the incomplete copy is being undone: repeat the request to continue"));
+        }
+        Place undo = Place.newBuilder()
+                .setEpoch(site.getEpoch())
+                .setCopiedRevision(site.getCopiedRevision())
+                .setUndoChanges(UNDONE_AT_ONCE)
+                .build();
+        return log.propose(Command.newBuilder().setByCluster(true).setPlace(undo), deadlineNanos)
+                .thenCompose(done -> done.response() instanceof SiteRecord after
+                        ? undoCopy(after, deadlineNanos)
+                        : RemoteSiteDescriptions.refused("this site has changed meanwhile: repeat the request"));
+    }
+
+    /** Tries again after a short pause, or fails with SITE_NOT_READY if the deadline would pass. */
+    <T> CompletableFuture<T> retryLater(long deadlineNanos, String missing, Supplier<CompletableFuture<T>> next) {
+        long pauseMillis = 20;
+        if (deadlineNanos - System.nanoTime() < TimeUnit.MILLISECONDS.toNanos(pauseMillis)) {
+            return CompletableFuture.failedFuture(new KvException.Failed(KvError.SITE_NOT_READY, missing));
+        }
+        return CompletableFuture.supplyAsync(next, after(pauseMillis)).thenCompose(Function.identity());
+    }
+
+    /** Returns an executor that runs each task after the given delay. */
+    Executor after(long millis) {
+        return task -> timers.get().schedule(task, millis, TimeUnit.MILLISECONDS);
+    }
+}

@@ -1,0 +1,183 @@
+package io.lockstep.node.site.role;
+
+import io.grpc.Status;
+import io.lockstep.node.error.KvError;
+import io.lockstep.node.error.KvException;
+import io.lockstep.node.site.follow.FollowException;
+import io.lockstep.node.site.rules.RemoteSiteDescriptions;
+import io.lockstep.node.site.rules.SiteState;
+import io.lockstep.node.site.rules.SiteState.Software;
+import io.lockstep.node.site.rules.SuggestedCliCommands;
+import io.lockstep.node.site.rules.SwitchoverRules;
+import io.lockstep.node.site.source.CallFailureMessages;
+import io.lockstep.node.site.source.RemoteSiteClients;
+import io.lockstep.node.site.source.SourceClient;
+import io.lockstep.proto.log.SetSite;
+import io.lockstep.proto.log.SourceLease;
+import io.lockstep.proto.site.Site;
+import io.lockstep.proto.site.SiteFitness;
+import io.lockstep.proto.site.SiteLeasesRequest;
+import io.lockstep.proto.site.SiteLeasesResponse;
+import io.lockstep.proto.site.SiteRecord.Role;
+import io.lockstep.proto.site.SitesGrpc;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+
+/**
+ * Prepares the successor's half of a planned switch: see {@link SwitchoverRules}. Any member can do that, and several may
+ * do so at once: the first command wins, and the others are rejected.
+ */
+public final class PlannedSwitchover {
+    private static final Duration ANSWER = Duration.ofSeconds(3);
+
+    private final LocalSiteContext self;
+    private final RemoteSiteClients others;
+    private final EtcdQuiescenceWaiter etcd;
+
+    public PlannedSwitchover(LocalSiteContext self, RemoteSiteClients others) {
+        this.self = self;
+        this.others = others;
+        this.etcd = new EtcdQuiescenceWaiter(self);
+    }
+
+    /**
+     * The final state of a source that has stopped writing.
+     *
+     * @param leases the source's leases that have no keys
+     */
+    record Yielded(SiteState source, List<SourceLease> leases) {}
+
+    /**
+     * Waits until this site has all of the source's changes.
+     *
+     * @return the change to propose; fails with {@link KvException.Rejected} SITE_REFUSED if the source has not yielded
+     *     to this site, or with {@link KvException.Failed} if the source is unreachable or the deadline passes
+     */
+    public CompletableFuture<SetSite> prepare(long deadlineNanos) {
+        SiteState here = self.state();
+        if (here.leads()) {
+            return CompletableFuture.completedFuture(SiteState.NO_CHANGE);
+        }
+        if (here.record().getRole() == Role.SUPERSEDED) {
+            Site leader = here.record().getSource();
+            return RemoteSiteDescriptions.refused(
+                    RemoteSiteDescriptions.name(leader) + " has taken over from this site: make it a standby first,"
+                            + " with " + SuggestedCliCommands.follow(here.site(), leader, true));
+        }
+        return others.client()
+                .map(source -> ask(source, here, deadlineNanos))
+                .orElseGet(() -> CompletableFuture.failedFuture(new KvException.Failed(KvError.SOURCE_UNREACHABLE)));
+    }
+
+    private CompletableFuture<SetSite> ask(SourceClient source, SiteState here, long deadlineNanos) {
+        return source.call(SitesGrpc.getLeasesMethod(), SiteLeasesRequest.getDefaultInstance(), ANSWER)
+                .handle((answer, failure) -> {
+                    if (failure == null) {
+                        return decide(source, here, yielded(answer, here), deadlineNanos);
+                    }
+                    if (!isSame(self.state(), here)) {
+                        return prepare(deadlineNanos); // another call changed the role: start over
+                    }
+                    return SourceClient.codeOf(failure) == Status.Code.UNIMPLEMENTED
+                            ? fromEtcd(source, here, deadlineNanos)
+                            : CompletableFuture.<SetSite>failedFuture(unreachable(failure));
+                })
+                .thenCompose(Function.identity());
+    }
+
+    private CompletableFuture<SetSite> fromEtcd(SourceClient source, SiteState here, long deadlineNanos) {
+        return etcd.awaitQuiescence(source, deadlineNanos)
+                .thenCompose(last -> here.follows(last.source())
+                        ? complete(last, here, deadlineNanos)
+                        : RemoteSiteDescriptions.refused(
+                                "the etcd that answers is not the one whose changes this site has"));
+    }
+
+    static KvException unreachable(Throwable failure) {
+        return new KvException.Failed(KvError.SOURCE_UNREACHABLE, CallFailureMessages.reason(failure));
+    }
+
+    private static Yielded yielded(SiteLeasesResponse answer, SiteState here) {
+        Site site = here.record().getSource().toBuilder()
+                .setClusterId(answer.getHeader().getClusterId())
+                .build();
+        return new Yielded(
+                new SiteState(
+                        site,
+                        answer.getHeader().getRevision(),
+                        answer.getRecord(),
+                        SiteFitness.getDefaultInstance(),
+                        Software.OLD),
+                answer.getLeasesList().stream()
+                        .map(lease -> SourceLease.newBuilder()
+                                .setId(lease.getId())
+                                .setTtl(lease.getTtl())
+                                .build())
+                        .toList());
+    }
+
+    private CompletableFuture<SetSite> decide(SourceClient client, SiteState here, Yielded last, long deadlineNanos) {
+        SiteState source = last.source();
+        if (source.hasYieldedTo(here)) {
+            if (source.record().getDeclined()) {
+                return complete(last, here, deadlineNanos);
+            }
+            // Copy the source's users one last time. If that fails, continue with those from the last poll: slightly
+            // old users are better than no leading site.
+            return SourceUserCopier.copy(self, client)
+                    .thenCompose(copied -> complete(last, here, deadlineNanos))
+                    .thenCompose(lead -> lead.hasLead()
+                            ? afterLastRows(client, lead, deadlineNanos)
+                            : CompletableFuture.completedFuture(lead));
+        }
+        if (!source.leads() && !source.follows(here)) {
+            return RemoteSiteDescriptions.refused(
+                    "the site that this one follows does not lead: " + RemoteSiteDescriptions.whoLeads(source));
+        }
+        if (here.hasYieldedTo(source)) {
+            return RemoteSiteDescriptions.refused(
+                    "this site has yielded to " + source.name() + ", or has aborted the switch");
+        }
+        // The source reports that it still leads, but the member that answered may lag. Check with a linearizable call.
+        return client.newest(ANSWER)
+                .handle((newest, notLeading) -> newest != null
+                        ? RemoteSiteDescriptions.<SetSite>refused(
+                                "the site that this one follows still accepts writes: make it"
+                                        + " yield first, as \"kv site switch\" does")
+                        : self.retryLater(
+                                deadlineNanos, "the source is changing its role", () -> prepare(deadlineNanos)))
+                .thenCompose(Function.identity());
+    }
+
+    /** This site continues to number the rows of shared prefixes where the source has stopped, so it needs all of them. */
+    private CompletableFuture<SetSite> afterLastRows(SourceClient client, SetSite lead, long deadlineNanos) {
+        return new SourceShareCopier(self, client)
+                .copy()
+                .thenApply(copied -> lead)
+                .exceptionallyCompose(failure -> self.retryLater(
+                        deadlineNanos,
+                        "the last rows of the shared prefixes have not arrived yet: "
+                                + FollowException.describe(failure),
+                        () -> prepare(deadlineNanos)));
+    }
+
+    private static boolean isSame(SiteState now, SiteState before) {
+        return now.record().getRole() == before.record().getRole() && now.epoch() == before.epoch();
+    }
+
+    /** Waits for the source's last revision to be applied here, then returns the change that makes this site lead. */
+    private CompletableFuture<SetSite> complete(Yielded last, SiteState before, long deadlineNanos) {
+        SiteState here = self.state();
+        if (!isSame(here, before)) {
+            return prepare(deadlineNanos);
+        }
+        return SwitchoverRules.takeOver(here, last.source(), last.leases(), self.freshTimeline())
+                .map(CompletableFuture::completedFuture)
+                .orElseGet(() -> self.retryLater(
+                        deadlineNanos,
+                        (last.source().revision() - here.revision()) + " revisions of the source have not arrived yet",
+                        () -> complete(last, before, deadlineNanos)));
+    }
+}

@@ -1,0 +1,134 @@
+package io.lockstep.node.site.rules;
+
+import io.lockstep.node.site.rules.SiteState.Software;
+import io.lockstep.proto.log.FollowSource;
+import io.lockstep.proto.log.FollowTerms;
+import io.lockstep.proto.log.SetSite;
+import io.lockstep.proto.site.FollowSiteRequest;
+import io.lockstep.proto.site.SiteRecord.Role;
+import io.lockstep.proto.timeline.SiteHistoryRelation;
+
+/**
+ * Decides whether this site may follow the site that an operator names, and whether it must first copy that site's
+ * keys. Pure.
+ */
+public final class FollowRequestRules {
+    private FollowRequestRules() {}
+
+    /**
+     * Checks an operator's request to follow a site.
+     *
+     * @throws KvException.Rejected SITE_REFUSED
+     */
+    public static SetSite follow(SiteState here, SiteState source, FollowSiteRequest request, boolean hasKeys) {
+        requirePossible(here, source, request);
+        boolean force = request.getForce() || request.getKeepChanges();
+        boolean copyFirst = needsCopy(here, source, force);
+        boolean isOrdered = copyFirst && (force || !continuesOrderedCopy(here, source));
+        if (isOrdered) {
+            requireCopyIsPossible(here, source, force, hasKeys);
+        }
+        if (request.getKeepChanges()) {
+            return copyFirst && here.leads() ? stopWrites(here, source) : SiteState.NO_CHANGE;
+        }
+        FollowSource.Builder follow = FollowSource.newBuilder()
+                .setSource(source.site())
+                .setEpoch(Math.max(here.epoch(), source.epoch()))
+                .setCopyFirst(copyFirst)
+                .setHandsOverShares(here.keepsTermIds() && !here.leads() && here.sharesTimelineWith(source));
+        if (here.software() == Software.CURRENT || request.getWithUsers()) {
+            FollowTerms.Builder terms = here.terms();
+            if (request.hasWithUsers()) {
+                terms.setCopiesUsers(request.getWithUsers());
+            }
+            follow.setTerms(isOrdered ? terms.setOrderedCopy(here.storable(source)) : terms);
+        }
+        return here.change().setFollow(follow).build();
+    }
+
+    /** A site must not stop its writes for a request to follow that its shared prefixes would then refuse. */
+    private static SetSite stopWrites(SiteState here, SiteState source) {
+        SetSite.Builder change = CompetingLeaderRules.stepDown(here, source.site(), source.epoch()).toBuilder();
+        change.getSupersededBuilder().setWillDropShares(here.keepsTermIds() && !here.sharesTimelineWith(source));
+        return change.build();
+    }
+
+    private static void requirePossible(SiteState here, SiteState source, FollowSiteRequest request) {
+        if (source.clusterId() == here.clusterId()) {
+            throw RemoteSiteDescriptions.refusal(source.name() + " is this site itself");
+        }
+        if (!source.leads()) {
+            throw RemoteSiteDescriptions.refusal(
+                    source.name() + " does not lead: " + RemoteSiteDescriptions.whoLeads(source));
+        }
+        if (request.getWithUsers() && !source.software().knowsTimelines()) {
+            throw RemoteSiteDescriptions.refusal("users can be copied only from Lockstep 0.3.0 or newer, which "
+                    + source.name() + " is not: follow it without --with-users, and create the users at this site");
+        }
+    }
+
+    private static boolean needsCopy(SiteState here, SiteState source, boolean force) {
+        boolean isKnown = isSource(here, source);
+        if (isKnown && force && source.revision() > here.revision()) {
+            return true; // only a copy may fix stalled replication
+        }
+        if (continuesOrderedCopy(here, source)) {
+            return true;
+        }
+        SiteHistoryRelation.Kind kind = here.relationTo(source).kind();
+        if (kind == SiteHistoryRelation.Kind.BEHIND) {
+            // The keys of an unfinished copy may come from another store. They can be kept only if they are known to
+            // belong to this source's history.
+            boolean areDescribed = !here.record().getCopyFirst() && (isKnown || here.sharesTimelineWith(source));
+            return here.record().getCopiedRevision() > 0 && !areDescribed;
+        }
+        return kind != SiteHistoryRelation.Kind.UNKNOWN
+                || !isKnown
+                || here.record().getCopyFirst()
+                || source.revision() < here.revision();
+    }
+
+    private static boolean isSource(SiteState here, SiteState source) {
+        return here.record().getRole() == Role.FOLLOWS
+                && here.record().getSource().getClusterId() == source.clusterId();
+    }
+
+    private static boolean continuesOrderedCopy(SiteState here, SiteState source) {
+        return here.record().getCopyFirst()
+                && isSource(here, source)
+                && source.revision() > here.revision()
+                && !SiteHistoryRelation.of(here.record().getOrderedCopy(), source.history())
+                        .hasOwnChanges();
+    }
+
+    private static void requireCopyIsPossible(SiteState here, SiteState source, boolean force, boolean hasKeys) {
+        SiteHistoryRelation relation = here.relationTo(source);
+        boolean hasOwn = relation.sharedRevision() > 0 ? relation.hasOwnChanges() : hasKeys;
+        if (hasOwn && !force) {
+            throw RemoteSiteDescriptions.refusal("this site has keys of its own" + afterWhich(relation)
+                    + "; with --force it saves them in a file, and becomes a copy of " + source.name());
+        }
+        if (source.revision() == here.revision()) {
+            throw RemoteSiteDescriptions.refusal("both sites are at revision " + here.revision()
+                    + ", and a copy needs a newer one: write any key at " + source.name() + " first");
+        }
+        if (source.revision() < here.revision()) {
+            throw RemoteSiteDescriptions.refusal("revisions can't go back: this site is at " + here.revision()
+                    + ", the other one" + " only at " + source.revision() + "; " + wayAbove(here, source));
+        }
+    }
+
+    /** A site that was replaced may be billions of revisions ahead, so waiting helps only after a drill. */
+    private static String wayAbove(SiteState here, SiteState source) {
+        boolean isReplaced =
+                here.record().getRole() == Role.SUPERSEDED || (here.leads() && source.epoch() > here.epoch());
+        return isReplaced && here.sharesTimelineWith(source)
+                ? SuggestedCliCommands.recover(here.site(), source.site()) + " makes that one skip revisions first"
+                : "wait until that one is ahead, or save this site's data with \"kv snapshot save\", and start it"
+                        + " again with empty data directories";
+    }
+
+    private static String afterWhich(SiteHistoryRelation relation) {
+        return relation.sharedRevision() == 0 ? "" : ", which changed after revision " + relation.sharedRevision();
+    }
+}

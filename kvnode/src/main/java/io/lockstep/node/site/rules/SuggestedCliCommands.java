@@ -1,0 +1,60 @@
+package io.lockstep.node.site.rules;
+
+import io.lockstep.proto.site.Site;
+
+/**
+ * Builds the {@code kv} commands that messages recommend. Each has {@code --endpoints}, because it would otherwise go
+ * to whichever site the operator's environment names.
+ */
+public final class SuggestedCliCommands {
+    private SuggestedCliCommands() {}
+
+    static String promote(Site at, boolean force) {
+        return command("promote" + (force ? " --force" : ""), at);
+    }
+
+    public static String follow(Site at, Site source, boolean force) {
+        return command("follow " + RemoteSiteDescriptions.name(source) + (force ? " --force" : ""), at);
+    }
+
+    static String followWithUsers(Site at, Site source) {
+        return command("follow " + RemoteSiteDescriptions.name(source) + " --with-users", at);
+    }
+
+    static String switchTo(Site at) {
+        return command("switch", at);
+    }
+
+    static String abort(Site at) {
+        return command("switch --abort", at);
+    }
+
+    static String lost(Site at) {
+        return command("lost", at);
+    }
+
+    public static String forget(Site at, Site other) {
+        return command("forget " + other.getEndpoints(0), at);
+    }
+
+    static String status(Site at) {
+        return command("status", at);
+    }
+
+    static String recover(Site at) {
+        return "\"kv recover --endpoints " + RemoteSiteDescriptions.name(at) + "\"";
+    }
+
+    static String recover(Site at, Site leader) {
+        return "\"kv recover --endpoints " + RemoteSiteDescriptions.name(at) + " --other-endpoints "
+                + RemoteSiteDescriptions.name(leader) + "\"";
+    }
+
+    static String finishUpgrade(Site at) {
+        return "\"kv upgrade finish --endpoints " + RemoteSiteDescriptions.name(at) + "\"";
+    }
+
+    private static String command(String words, Site at) {
+        return "\"kv site " + words + " --endpoints " + RemoteSiteDescriptions.name(at) + "\"";
+    }
+}

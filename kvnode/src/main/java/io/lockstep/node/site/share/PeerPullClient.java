@@ -1,0 +1,82 @@
+package io.lockstep.node.site.share;
+
+import io.lockstep.node.site.source.SourceClient;
+import io.lockstep.proto.share.Page;
+import io.lockstep.proto.share.PullRequest;
+import io.lockstep.proto.share.PullResponse;
+import io.lockstep.proto.share.SharesGrpc;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.function.BiFunction;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Pulls pages from the members of one peer. The share thread calls it, with one pull at a time.
+ *
+ * <p>The timeout is short, so that the link soon moves from a frozen member to the next one. On a slow network a large
+ * page needs more time. So the timeout doubles whenever a pull fails after a part of its page has arrived, until the
+ * link has caught up.
+ */
+final class PeerPullClient implements AutoCloseable {
+    private static final Duration TIMEOUT = Duration.ofSeconds(4);
+    private static final Duration LONGEST_TIMEOUT = Duration.ofSeconds(256);
+
+    private final BiFunction<List<String>, LongAdder, SourceClient> clients;
+
+    /** Incremented by event loops, read by any thread. */
+    private final LongAdder received = new LongAdder();
+
+    private List<String> endpoints = List.of();
+    private @Nullable SourceClient client;
+
+    /** Written by the event loop that ends a pull, read by the share thread before the next one. */
+    private volatile Duration timeout = TIMEOUT;
+
+    PeerPullClient(BiFunction<List<String>, LongAdder, SourceClient> clients) {
+        this.clients = clients;
+    }
+
+    /** Closes the connection if the peer's endpoints have changed. A pull in flight then fails. */
+    void use(List<String> newEndpoints) {
+        if (!newEndpoints.equals(endpoints)) {
+            close();
+            endpoints = List.copyOf(newEndpoints);
+        }
+    }
+
+    /** @return fails with an {@link IllegalArgumentException} if an endpoint is invalid, otherwise with gRPC's status */
+    CompletableFuture<Page> pull(PullRequest request) {
+        if (client == null) {
+            try {
+                client = clients.apply(endpoints, received);
+            } catch (IllegalArgumentException e) {
+                return CompletableFuture.failedFuture(e);
+            }
+        }
+        long bytesBefore = received.sum();
+        Duration allowed = timeout;
+        return client.call(SharesGrpc.getPullMethod(), request, allowed)
+                .thenApply(PullResponse::getPage)
+                .whenComplete((page, failure) -> {
+                    if (failure == null && page.getComplete()) {
+                        timeout = TIMEOUT;
+                    } else if (failure != null && received.sum() > bytesBefore && !allowed.equals(LONGEST_TIMEOUT)) {
+                        timeout = allowed.multipliedBy(2);
+                    }
+                });
+    }
+
+    long receivedBytes() {
+        return received.sum();
+    }
+
+    @Override
+    public void close() {
+        if (client != null) {
+            client.close();
+            client = null;
+        }
+    }
+}

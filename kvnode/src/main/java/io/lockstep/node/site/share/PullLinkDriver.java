@@ -1,0 +1,165 @@
+package io.lockstep.node.site.share;
+
+import io.lockstep.node.serve.read.StalenessBound;
+import io.lockstep.node.state.share.PeerRelocationRules;
+import io.lockstep.proto.log.Command;
+import io.lockstep.proto.share.Page;
+import io.lockstep.proto.share.Peer;
+import io.lockstep.proto.share.PeerLink;
+import io.lockstep.proto.share.PullRequest;
+import io.lockstep.proto.share.Share;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.Executor;
+import java.util.function.LongConsumer;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Carries out what {@link PullLinkStateMachine} decides for one prefix and one peer. It runs on the share thread. */
+final class PullLinkDriver implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(PullLinkDriver.class);
+
+    private final Setup setup;
+    private final PeerPullClient connection;
+    private final LinkHealth health;
+    private final PullLinkStateMachine core;
+
+    private final PeerEndpointFallback fallback = new PeerEndpointFallback();
+
+    /** The last failure at the recorded endpoints. */
+    private @Nullable LinkFailure atHome;
+
+    private Share share;
+    private Peer peer;
+    private boolean closed;
+
+    /** Written by the share thread, read by any other. */
+    private volatile LinkStatusSnapshot report;
+
+    /** @param clock measures the age of a request, which becomes the link's staleness bound */
+    record Setup(LocalSharingNode site, Executor thread, StalenessBound clock) {}
+
+    PullLinkDriver(Setup setup, PeerPullClient connection, Share share, Peer peer) {
+        long nowNanos = System.nanoTime();
+        this.setup = setup;
+        this.connection = connection;
+        this.share = share;
+        this.peer = peer;
+        this.health = new LinkHealth(nowNanos);
+        this.core = new PullLinkStateMachine(share, peer, health, nowNanos);
+        this.report = core.report(nowNanos);
+    }
+
+    void onTick() {
+        handle(nowNanos -> {});
+    }
+
+    /** Any thread may call. */
+    void onAnnounced(List<String> endpoints) {
+        fallback.onAnnounced(endpoints);
+    }
+
+    /** Passes the newest record and then the event to the core, and starts whatever is due after that. */
+    private void handle(LongConsumer event) {
+        if (closed) {
+            return;
+        }
+        long nowNanos = System.nanoTime();
+        boolean isListed = readRecord();
+        core.onRecord(share, peer, nowNanos);
+        event.accept(nowNanos);
+        if (isListed && setup.site().leads()) {
+            connection.use(fallback.current().isEmpty() ? peer.getEndpointsList() : fallback.current());
+            core.nextMerge(nowNanos, setup.site().clock().wallMillis()).ifPresent(this::merge);
+            core.nextPull(nowNanos, setup.clock().timestamp()::ageMillis).ifPresent(this::pull);
+        }
+        health.nextLogLine(nowNanos).ifPresent(this::log);
+        report = core.report(nowNanos);
+    }
+
+    /** @return false if the prefix or the peer is gone, so that the next tick closes this link */
+    private boolean readRecord() {
+        for (Share each : setup.site().shares()) {
+            if (each.getPrefix().equals(share.getPrefix())) {
+                for (Peer listed : each.getPeersList()) {
+                    if (listed.getSite().equals(peer.getSite())) {
+                        share = each;
+                        peer = listed;
+                        return true;
+                    }
+                }
+            }
+        }
+        return false;
+    }
+
+    private void pull(PullRequest request) {
+        List<String> detour = fallback.current();
+        var unused = connection
+                .pull(setup.site().introduced(request))
+                .whenComplete((page, failure) -> later(nowNanos -> {
+                    if (failure == null) {
+                        fallback.onPage();
+                        core.onPage(
+                                page.toBuilder()
+                                        .clearFoundAt()
+                                        .addAllFoundAt(detour)
+                                        .build(),
+                                nowNanos);
+                    } else {
+                        core.onPullFailed(troubleOf(failure, nowNanos), nowNanos);
+                    }
+                }));
+    }
+
+    /** If a fallback endpoint fails too, the operator needs the failure at the recorded endpoints instead. */
+    private LinkFailure troubleOf(Throwable failure, long nowNanos) {
+        LinkFailure trouble = LinkFailureClassifier.ofPull(peer, failure);
+        if (!fallback.current().isEmpty()) {
+            fallback.onFallbackFailed();
+            return LinkFailureClassifier.isPeersRefusal(failure) ? trouble : Objects.requireNonNull(atHome);
+        }
+        atHome = trouble;
+        if (PeerRelocationRules.arePossible(share) && (trouble.stops() || health.hasLasted(nowNanos))) {
+            fallback.onPeerGone(peer, LinkFailureClassifier.leadingSite(failure));
+        }
+        return trouble;
+    }
+
+    private void merge(Page page) {
+        var unused = setup.site()
+                .propose(Command.newBuilder().setMergePage(page))
+                .whenComplete((done, failure) -> later(nowNanos -> {
+                    if (failure == null) {
+                        core.onMerged();
+                    } else {
+                        core.onMergeFailed(LinkFailureClassifier.ofMerge(peer, failure), nowNanos);
+                    }
+                }));
+    }
+
+    private void later(LongConsumer event) {
+        setup.thread().execute(() -> handle(event));
+    }
+
+    private void log(LinkHealth.LogLine line) {
+        String prefix = PrefixFormatter.of(share.getPrefix());
+        if (line.warns()) {
+            LOG.warn("shared prefix \"{}\" gets no changes from site {}: {}", prefix, peer.getSite(), line.text());
+        } else {
+            LOG.info("shared prefix \"{}\" gets changes from site {}: {}", prefix, peer.getSite(), line.text());
+        }
+    }
+
+    /** Any thread may call. */
+    PeerLink status() {
+        return report.read(connection.receivedBytes());
+    }
+
+    @Override
+    public void close() {
+        closed = true;
+        connection.close();
+    }
+}

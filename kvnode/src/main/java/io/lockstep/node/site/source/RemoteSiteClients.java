@@ -1,0 +1,164 @@
+package io.lockstep.node.site.source;
+
+import io.lockstep.node.base.loops.EventLoops;
+import io.lockstep.node.config.SiteAccess;
+import io.lockstep.node.site.rules.RemoteSiteDescriptions;
+import io.lockstep.node.site.rules.SiteLeaseFence;
+import io.lockstep.node.site.rules.SiteProbeResult;
+import io.lockstep.proto.site.Site;
+import io.lockstep.proto.site.SiteRecord;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Provides the clients for other sites. It holds one for the source that the replicated record names, and creates
+ * others on demand. The source is the site that this one follows, or that has superseded it.
+ */
+public final class RemoteSiteClients implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(RemoteSiteClients.class);
+
+    private final SiteAccess access;
+    private final EventLoops loops;
+    private final LongAdder receivedBytes = new LongAdder();
+    private final StandbyRegistration registration = new StandbyRegistration();
+
+    /** Written by the apply thread, read by any other. */
+    private volatile SiteRecord record = SiteRecord.getDefaultInstance();
+
+    /** Written by the apply thread, read by any other. */
+    private volatile @Nullable SourceClient client;
+
+    /** When this member first saw a pending promotion. Written by the apply thread, read by any other. */
+    private volatile long promotingNanos;
+
+    public RemoteSiteClients(SiteAccess access, EventLoops loops) {
+        this.access = access;
+        this.loops = loops;
+    }
+
+    /**
+     * Updates the record, and replaces the client if the source has changed. Called once at startup, then by the apply
+     * thread for each new view.
+     */
+    public void onRecord(SiteRecord now) {
+        if (now == record) {
+            return;
+        }
+        boolean sameSource =
+                now.getSource().getEndpointsList().equals(record.getSource().getEndpointsList());
+        if (now.getPromoting() && !record.getPromoting()) {
+            promotingNanos = System.nanoTime();
+        }
+        record = now;
+        if (!sameSource) {
+            SourceClient old = client;
+            client = now.getSource().getEndpointsCount() == 0
+                    ? null
+                    : connect(now.getSource().getEndpointsList());
+            closeLater(old);
+        }
+    }
+
+    private @Nullable SourceClient connect(List<String> endpoints) {
+        try {
+            return clientOf(endpoints);
+        } catch (IllegalArgumentException e) {
+            LOG.error("the other site can't be asked: {}", e.getMessage());
+            return null;
+        }
+    }
+
+    /**
+     * Closes the client on an event loop. Closing fails open calls, whose callbacks must not run on the apply thread.
+     */
+    private void closeLater(@Nullable SourceClient old) {
+        if (old != null) {
+            loops.any().execute(old::close);
+        }
+    }
+
+    public StandbyRegistration registration() {
+        return registration;
+    }
+
+    /** Creates a client for any other site. The caller closes it. */
+    public SourceClient clientOf(List<String> endpoints) {
+        return new SourceClient(endpoints, access, loops, receivedBytes);
+    }
+
+    /** Asks the source for its state. */
+    public CompletableFuture<SiteProbeResult> probeSource(SiteRecord known, Duration timeout) {
+        return client().map(source ->
+                        SiteStatusProbe.probe(source, known.getSource().getEndpointsList(), timeout))
+                .orElseGet(() -> CompletableFuture.completedFuture(SiteProbeResult.NOBODY));
+    }
+
+    /** Asks any other site for its state. Fails as {@link #withClient} does. */
+    public CompletableFuture<SiteProbeResult> probe(List<String> endpoints, Duration timeout) {
+        return withClient(endpoints, other -> SiteStatusProbe.probe(other, endpoints, timeout));
+    }
+
+    /** Asks all these sites at once. The future never fails. */
+    public CompletableFuture<List<SiteProbeResult>> probeAll(List<Site> sites, Duration timeout) {
+        List<CompletableFuture<SiteProbeResult>> looks = sites.stream()
+                .map(site -> probe(site.getEndpointsList(), timeout).exceptionally(invalid -> SiteProbeResult.NOBODY))
+                .toList();
+        return CompletableFuture.allOf(looks.toArray(CompletableFuture[]::new))
+                .thenApply(done -> looks.stream().map(CompletableFuture::join).toList());
+    }
+
+    /**
+     * Makes calls to any other site, and closes the connection afterwards.
+     *
+     * @return fails with SITE_REFUSED if an endpoint is invalid
+     */
+    public <T> CompletableFuture<T> withClient(
+            List<String> endpoints, Function<SourceClient, CompletableFuture<T>> calls) {
+        SourceClient other;
+        try {
+            other = clientOf(endpoints);
+        } catch (IllegalArgumentException e) {
+            return RemoteSiteDescriptions.refused(String.valueOf(e.getMessage()));
+        }
+        return calls.apply(other).whenComplete((answer, failure) -> other.close());
+    }
+
+    /** Whether a promotion is pending, and has waited long enough for the source's site lease to expire. */
+    public boolean hasWaitedForLease() {
+        SiteRecord now = record;
+        return now.getPromoting() && System.nanoTime() - promotingNanos >= SiteLeaseFence.waitNanos(now);
+    }
+
+    /** Returns this site's record as of the newest view. */
+    public SiteRecord record() {
+        return record;
+    }
+
+    /**
+     * Returns the client for the source, or empty if the record names no usable source. Don't keep the client: it is
+     * replaced when the source changes.
+     */
+    public Optional<SourceClient> client() {
+        return Optional.ofNullable(client);
+    }
+
+    /** Returns the bytes received from other sites since this node started. */
+    public long receivedBytes() {
+        return receivedBytes.sum();
+    }
+
+    @Override
+    public void close() {
+        SourceClient last = client;
+        if (last != null) {
+            last.close();
+        }
+    }
+}

@@ -1,0 +1,59 @@
+package io.lockstep.node.state.apply;
+
+import io.lockstep.proto.log.MemberRecord;
+import java.util.List;
+import java.util.stream.Collectors;
+
+/**
+ * Decides which commands may be proposed: only those that every member can execute. See {@link FeatureLevel}.
+ *
+ * @param inUse the highest level that a command in the log has needed so far. It never falls. While it is 1, members
+ * can be downgraded to the first release
+ * @param members all members, each with the level that it has published
+ */
+public record ClusterFeatureLevel(int inUse, List<MemberRecord> members) {
+    public ClusterFeatureLevel {
+        members = List.copyOf(members);
+    }
+
+    /**
+     * Whether a command that needs this level may be proposed. The level in use is always allowed, because a member
+     * that can't execute it can't join.
+     */
+    public boolean allows(int level) {
+        return level <= inUse || members.stream().allMatch(member -> executes(member, level));
+    }
+
+    private static boolean executes(MemberRecord member, int level) {
+        return Integer.compareUnsigned(member.getMaxFeatureLevel(), level) >= 0;
+    }
+
+    /** Whether any started member is too old to execute this level. */
+    public boolean hasStartedWithout(int level) {
+        return members.stream().anyMatch(member -> member.getMaxFeatureLevel() != 0 && !executes(member, level));
+    }
+
+    /** The highest level that {@link #allows} accepts and this software knows. */
+    public int known() {
+        int level = FeatureLevel.SUPPORTED;
+        while (level > inUse && !allows(level)) {
+            level--;
+        }
+        return level;
+    }
+
+    /** Names the members that can't execute this level, for an error message. */
+    public String missing(int level) {
+        return members.stream()
+                .filter(member -> !executes(member, level))
+                .map(ClusterFeatureLevel::describe)
+                .collect(Collectors.joining(", "));
+    }
+
+    private static String describe(MemberRecord member) {
+        String id = Long.toHexString(member.getMemberId());
+        return member.getName().isEmpty()
+                ? id + " (has not started)"
+                : member.getName() + " (" + id + ", runs " + member.getProductVersion() + ")";
+    }
+}

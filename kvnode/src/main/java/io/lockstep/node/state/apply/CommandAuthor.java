@@ -1,0 +1,22 @@
+package io.lockstep.node.state.apply;
+
+import io.lockstep.proto.log.Command;
+
+/** Names the author of a command, for history and for the archive's audit trail. */
+public final class CommandAuthor {
+    private CommandAuthor() {}
+
+    /** Returns a text such as "user ada"; empty if the command came through a member of an older release. */
+    public static String of(Command command) {
+        if (!command.getUser().isEmpty()) {
+            return "user " + command.getUser();
+        }
+        if (command.hasExpireLease()) {
+            return "lease";
+        }
+        if (command.hasMergePage()) {
+            return "site " + command.getMergePage().getSite();
+        }
+        return command.getByCluster() ? "cluster" : command.getCaller();
+    }
+}

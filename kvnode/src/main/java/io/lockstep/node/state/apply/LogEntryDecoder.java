@@ -1,0 +1,49 @@
+package io.lockstep.node.state.apply;
+
+import com.google.protobuf.CodedInputStream;
+import io.lockstep.proto.log.CommandBatch;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+
+/** Decodes a log entry: a format byte, then a {@link CommandBatch}. A member that can't read an entry must stop. */
+public final class LogEntryDecoder {
+    private static final byte FORMAT = 0x01;
+
+    /**
+     * How deeply messages may be nested. No entry reaches this limit, because {@code RequestValidator} enforces a far
+     * lower one on requests.
+     */
+    private static final int MAX_NESTED_MESSAGES = 1_000;
+
+    private LogEntryDecoder() {}
+
+    /** @throws ApplyException this software can't execute the entry */
+    public static CommandBatch decode(ByteBuffer entry) {
+        if (!entry.hasRemaining()) {
+            throw new ApplyException("the entry is empty");
+        }
+        ByteBuffer body = entry.duplicate();
+        byte format = body.get();
+        if (format != FORMAT) {
+            throw new ApplyException("the entry has format " + format + ", this software reads format " + FORMAT
+                    + ": update this node's software");
+        }
+        CommandBatch batch = parse(body);
+        if (Integer.compareUnsigned(batch.getFeatureLevel(), FeatureLevel.SUPPORTED) > 0) {
+            throw new ApplyException("the entry needs feature level "
+                    + Integer.toUnsignedString(batch.getFeatureLevel()) + ", this software executes up to level "
+                    + FeatureLevel.SUPPORTED + ": update this node's software");
+        }
+        return batch;
+    }
+
+    private static CommandBatch parse(ByteBuffer body) {
+        try {
+            CodedInputStream in = CodedInputStream.newInstance(body);
+            in.setRecursionLimit(MAX_NESTED_MESSAGES);
+            return CommandBatch.parseFrom(in);
+        } catch (IOException e) {
+            throw new ApplyException("the entry does not parse", e);
+        }
+    }
+}

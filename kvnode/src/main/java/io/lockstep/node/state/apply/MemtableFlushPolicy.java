@@ -1,0 +1,93 @@
+package io.lockstep.node.state.apply;
+
+import java.util.SplittableRandom;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Decides when memtables are flushed to disk. The log has the writes, so a flush only shortens the replay after a crash
+ * and frees memory. Each flush also adds an SST file to every changed column family. So a few writes may stay unflushed
+ * for an hour; they are flushed within seconds only if their replay would be noticeably slow.
+ *
+ * <p>All members apply the same writes. With fixed limits they would all flush at the same moment, and every write
+ * would wait for a flushing member. So each flush starts early, at a random fraction of the limits that differs between
+ * members.
+ *
+ * <p>Synchronized: the apply thread counts writes, and the housekeeping thread flushes.
+ */
+final class MemtableFlushPolicy {
+    private static final double MIN_SHARE = 0.7;
+
+    /**
+     * A replay counts as slow from this fraction of the limits on, or if its commands first took this long to apply.
+     */
+    private static final double SLOW_REPLAY_SHARE = 0.125;
+
+    private static final long SLOW_REPLAY_NANOS = TimeUnit.SECONDS.toNanos(2);
+    private static final long MAX_AGE_NANOS = TimeUnit.HOURS.toNanos(1);
+
+    /**
+     * A batch that the apply thread has written.
+     *
+     * @param nanos how long it took to execute
+     * @param changesCluster whether it changed the members, the feature level, auth or the leading site. These changes
+     * must be on disk soon, because they are read before the replay, and also without one: by an older release, or if
+     * the log is lost
+     */
+    record Batch(long bytes, long commands, long nanos, boolean changesCluster) {}
+
+    private final StateLimits.Flush limits;
+    private final SplittableRandom random;
+    /** The next flush is due at this share of the limits. */
+    private double share;
+
+    private long bytes;
+    private long commands;
+    private long nanos;
+    private boolean changesCluster;
+    private boolean dirty;
+    private long firstWriteNanos;
+
+    /** @param seed must differ between members, so that they flush at different times */
+    MemtableFlushPolicy(StateLimits.Flush limits, long seed) {
+        this.limits = limits;
+        this.random = new SplittableRandom(seed);
+        this.share = nextShare();
+    }
+
+    private double nextShare() {
+        return MIN_SHARE + (1 - MIN_SHARE) * random.nextDouble();
+    }
+
+    synchronized void written(Batch batch, long nowNanos) {
+        if (!dirty) {
+            dirty = true;
+            firstWriteNanos = nowNanos;
+        }
+        bytes += batch.bytes();
+        commands += batch.commands();
+        nanos += batch.nanos();
+        changesCluster |= batch.changesCluster();
+    }
+
+    synchronized boolean isDue(long nowNanos) {
+        boolean isUrgent = changesCluster || nanos >= SLOW_REPLAY_NANOS || reaches(share * SLOW_REPLAY_SHARE);
+        long maxAgeNanos = isUrgent ? limits.interval().toNanos() : MAX_AGE_NANOS;
+        return dirty && (reaches(share) || nowNanos - firstWriteNanos >= share * maxAgeNanos);
+    }
+
+    private boolean reaches(double part) {
+        return bytes >= part * limits.bytes() || commands >= part * limits.commands();
+    }
+
+    /** Notes that a flush is starting, and returns its size. Later writes count towards the next flush. */
+    synchronized long flushing() {
+        long flushed = bytes;
+        dirty = false;
+        bytes = 0;
+        commands = 0;
+        nanos = 0;
+        changesCluster = false;
+        share = nextShare();
+        return flushed;
+    }
+}

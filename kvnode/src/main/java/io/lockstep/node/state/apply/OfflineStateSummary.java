@@ -1,0 +1,81 @@
+package io.lockstep.node.state.apply;
+
+import io.lockstep.node.state.mvcc.RevisionBounds;
+import io.lockstep.node.state.storage.Database;
+import io.lockstep.node.state.storage.SstVerifier;
+import io.lockstep.node.state.storage.StorageMemory;
+import io.lockstep.proto.log.MemberRecord;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * The cluster id and members of a state on disk, read before a node opens it. The log may be ahead of the state.
+ *
+ * @param isEmpty whether the state has no applied entry and no keys from a backup
+ */
+public record OfflineStateSummary(long clusterId, List<MemberRecord> members, boolean isEmpty) {
+    private static final long CACHE_BYTES = 32L << 20;
+
+    public OfflineStateSummary {
+        members = List.copyOf(members);
+    }
+
+    /**
+     * Reads the state in a directory; empty if there is none.
+     *
+     * @throws StateOpenException with a one-line message for a person
+     */
+    public static Optional<OfflineStateSummary> in(Path directory) {
+        return current(directory).map(OfflineStateSummary::read);
+    }
+
+    private static Optional<Path> current(Path directory) {
+        return Files.isDirectory(directory) ? StateDirectory.open(directory).current() : Optional.empty();
+    }
+
+    private static OfflineStateSummary read(Path path) {
+        try (StorageMemory memory = new StorageMemory(CACHE_BYTES, CACHE_BYTES)) {
+            Database database = Database.open(path, memory);
+            try {
+                long clusterId = StateDatabaseOpener.identity(database).clusterId();
+                StateMetadataRows.Position position = StateMetadataRows.position(database);
+                boolean isEmpty = position.applied().begunIndex() == 0
+                        && position.revisions().equals(RevisionBounds.NEW_STORE);
+                return new OfflineStateSummary(clusterId, StateMetadataRows.members(database), isEmpty);
+            } finally {
+                database.close();
+            }
+        }
+    }
+
+    /**
+     * Verifies a state that nobody has open, and copies it by hard links where it can. Copies nothing if there is no
+     * state.
+     *
+     * @throws StateOpenException with a one-line message for a person
+     */
+    public static void copy(Path directory, Path target) {
+        current(directory).ifPresent(database -> {
+            try {
+                SstVerifier.verify(database);
+            } catch (IOException e) {
+                throw new StateOpenException(
+                        "the state in " + directory + " is damaged or unreadable (" + e.getMessage()
+                                + "): use another member's directory, or restore a backup",
+                        e);
+            }
+            StateDirectory copy = StateDirectory.open(target);
+            copy.makeCurrent(copy.importCheckpoint(database));
+        });
+    }
+
+    /** Deletes a state, so that a crash leaves either all of it or none. */
+    public static void delete(Path directory) throws IOException {
+        if (Files.isDirectory(directory)) {
+            StateDirectory.open(directory).clear();
+        }
+    }
+}

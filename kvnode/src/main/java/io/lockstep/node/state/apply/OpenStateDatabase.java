@@ -1,0 +1,197 @@
+package io.lockstep.node.state.apply;
+
+import io.lockstep.node.state.auth.AuthEvent;
+import io.lockstep.node.state.auth.Permissions;
+import io.lockstep.node.state.lease.Lease;
+import io.lockstep.node.state.lease.LeaseReader;
+import io.lockstep.node.state.mvcc.ClusterMetadata;
+import io.lockstep.node.state.mvcc.Compactor;
+import io.lockstep.node.state.mvcc.KeyChange;
+import io.lockstep.node.state.mvcc.LargeDeletion;
+import io.lockstep.node.state.mvcc.MvccWriter;
+import io.lockstep.node.state.mvcc.RevisionBounds;
+import io.lockstep.node.state.mvcc.SnapshotReadView;
+import io.lockstep.node.state.mvcc.StatePosition;
+import io.lockstep.node.state.storage.ApplyBatch;
+import io.lockstep.node.state.storage.Database;
+import io.lockstep.node.state.writer.DeduplicationSummary;
+import io.lockstep.proto.log.Command;
+import java.util.List;
+
+/**
+ * The open database of the state, with its unwritten changes and everything that is derived from it. Installing a
+ * snapshot replaces the whole object. Apply thread only, except for {@link #use}, {@link #database},
+ * {@link #compactor}, {@link #writers} and {@link #level}.
+ */
+final class OpenStateDatabase {
+    private final StateDependencies setup;
+    private final Database database;
+    /** The unwritten changes. They overlay the database, so that each command sees the changes of earlier ones. */
+    private final ApplyBatch batch;
+
+    private final MvccWriter writer;
+    private final CommandExecutor executor;
+    private final Compactor compactor;
+
+    /** How much of the log the database contains. This field and the next two exclude the unwritten batch. */
+    private AppliedPosition position;
+
+    private ClusterMetadata cluster;
+    private Permissions permissions;
+    /** Whether a command in the batch may have changed the member list, the alarms, the site record or the level. */
+    private boolean clusterChanged;
+    /** Written by the apply thread, read by threads that propose commands. */
+    private volatile ClusterFeatureLevel level;
+
+    /** Written by the apply thread, read by the threads that issue tickets and by the clock thread. */
+    private volatile DeduplicationSummary writers;
+
+    OpenStateDatabase(Database database, StateDependencies setup) {
+        StateMetadataRows.Position stored = StateMetadataRows.position(database);
+        this.setup = setup;
+        this.database = database;
+        LargeDeletion.removeUnfinished(database, stored.revisions());
+        this.batch = new ApplyBatch(database);
+        this.writer =
+                new MvccWriter(batch, stored.revisions(), setup.limits().batch().commandChangeBytes());
+        this.executor = new CommandExecutor(setup, batch, writer);
+        this.compactor = new Compactor(database, setup.limits().maintenance().compactionStepChanges());
+        this.position = stored.applied();
+        this.permissions = executor.auth().permissions();
+        this.cluster = readCluster();
+        this.level = readLevel();
+        this.writers = executor.writers().summary();
+    }
+
+    private ClusterMetadata readCluster() {
+        return new ClusterMetadata(
+                setup.config().clusterId(),
+                StateMetadataRows.members(database),
+                StateMetadataRows.gone(database),
+                executor.alarms().raised(),
+                executor.sites().record(),
+                executor.shares().shares());
+    }
+
+    private ClusterFeatureLevel readLevel() {
+        return new ClusterFeatureLevel(StateMetadataRows.levelInUse(database), cluster.members());
+    }
+
+    /**
+     * Called before commands that need this feature level. The cluster's level rises with the first such command, and
+     * not as soon as all members support it, so that members can be downgraded until then. The level follows from the
+     * log alone, so all members agree on it.
+     */
+    void raiseLevel(int featureLevel) {
+        if (featureLevel > level.inUse() && featureLevel > StateMetadataRows.levelInUse(batch)) {
+            int format = StateFormatVersion.of(featureLevel);
+            // Write the FORMAT file first: after a crash, older software must not open a state with newer commands.
+            setup.directory().writeFormat(format);
+            StateMetadataRows.putIdentity(
+                    batch, new StateMetadataRows.Identity(format, setup.config().clusterId()));
+            batch.commitCommand();
+            executor.useLevel(featureLevel);
+            clusterChanged = true;
+        }
+    }
+
+    /** @param millis the leader's time in the log entry whose commands follow */
+    void beginEntry(long millis) {
+        executor.beginEntry(millis);
+    }
+
+    CommandExecutor.Outcome execute(Command command, long term, boolean wantsAnswer) {
+        clusterChanged |= CommandKind.of(command).effect() == CommandKind.Effect.CLUSTER;
+        return executor.execute(command, term, wantsAnswer);
+    }
+
+    long batchBytes() {
+        return batch.sizeBytes();
+    }
+
+    /** Whether the batch must be written before the next command. */
+    boolean isBatchFull() {
+        return batch.sizeBytes() >= setup.limits().batch().bytes() || batch.mustBeWritten();
+    }
+
+    /** The revisions after the last executed command, even if its batch is not written yet. */
+    RevisionBounds revisions() {
+        return writer.revisions();
+    }
+
+    List<AuthEvent> takeAuthEvents() {
+        return executor.auth().takeEvents();
+    }
+
+    /** Writes the batch and the position that it reaches, in one write (invariant I3). Returns which keys changed. */
+    List<KeyChange> write(AppliedPosition reached) {
+        List<KeyChange> changes = writer.endBatch();
+        executor.shares().endBatch();
+        StateMetadataRows.putPosition(batch, reached, writer.revisions());
+        batch.write();
+        position = reached;
+        writers = executor.writers().summary();
+        permissions = executor.auth().permissions();
+        if (clusterChanged || !cluster.site().equals(executor.sites().record())) {
+            clusterChanged = false;
+            cluster = readCluster();
+            level = readLevel();
+        } else if (cluster.shares() != executor.shares().shares()) {
+            cluster = cluster.withShares(executor.shares().shares());
+        }
+        return changes;
+    }
+
+    /** Returns a view of the database without the unwritten batch. The caller must close it. */
+    SnapshotReadView newView() {
+        return new SnapshotReadView(
+                database.snapshot(),
+                writer.revisions(),
+                new StatePosition(position.index(), position.term(), position.begunIndex()),
+                cluster,
+                permissions,
+                writer.counts(),
+                writer.stamps());
+    }
+
+    /**
+     * Runs the work while holding the database open. Returns false and does nothing if the database is already closed,
+     * for example after a snapshot replaced it. Any thread.
+     */
+    boolean use(Runnable work) {
+        if (!database.tryAcquire()) {
+            return false;
+        }
+        try {
+            work.run();
+            return true;
+        } finally {
+            database.release();
+        }
+    }
+
+    AppliedPosition position() {
+        return position;
+    }
+
+    Database database() {
+        return database;
+    }
+
+    Compactor compactor() {
+        return compactor;
+    }
+
+    DeduplicationSummary writers() {
+        return writers;
+    }
+
+    ClusterFeatureLevel level() {
+        return level;
+    }
+
+    /** All leases in the database, ignoring the unwritten batch. */
+    List<Lease> leases() {
+        return new LeaseReader(database).all();
+    }
+}

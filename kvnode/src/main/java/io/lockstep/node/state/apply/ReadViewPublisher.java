@@ -1,0 +1,143 @@
+package io.lockstep.node.state.apply;
+
+import io.lockstep.node.state.mvcc.KeyChange;
+import io.lockstep.node.state.mvcc.ReadView;
+import io.lockstep.node.state.mvcc.SnapshotReadView;
+import java.nio.file.Path;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Publishes the newest view of the state to readers, and tracks the older views that they still hold. A view pins its
+ * RocksDB snapshot, and with it everything that a compaction would remove from disk. So a view is invalidated if it is
+ * held for too long after a newer one replaced it.
+ *
+ * <p>Locking: between a write and the publication of its view, the database is ahead of every view, and no thread may
+ * take a snapshot or a checkpoint. So the apply thread writes and publishes under this object's lock, which
+ * housekeeping and backups take as well.
+ */
+final class ReadViewPublisher {
+    private record Superseded(SnapshotReadView view, long atNanos) {}
+
+    /** @param view a view of the checkpoint's contents, which the caller must close */
+    record Checkpoint(ReadView view, int format) {}
+
+    private final StateDependencies setup;
+    /** Written by the apply thread when it installs a snapshot; read by housekeeping, and for sizes and levels by any thread. */
+    private volatile OpenStateDatabase live;
+    /**
+     * The newest view, or null after closing. Written under the lock by the apply thread and by callers of
+     * {@link #refresh} and {@link #close}; read by any thread.
+     */
+    private volatile @Nullable SnapshotReadView newest;
+    /** Replaced views that readers may still hold, oldest first. Guarded by this object's lock. */
+    private final Deque<Superseded> superseded = new ArrayDeque<>();
+
+    ReadViewPublisher(StateDependencies setup, OpenStateDatabase live) {
+        this.setup = setup;
+        this.live = live;
+        this.newest = live.newView();
+    }
+
+    /** The state that the views show. */
+    OpenStateDatabase live() {
+        return live;
+    }
+
+    /** Writes the batch of the live state, up to this position, and publishes a view of it. Returns which keys changed. */
+    synchronized List<KeyChange> writeAndPublish(AppliedPosition reached) {
+        List<KeyChange> changes = live.write(reached);
+        replaceNewest(live.newView());
+        return changes;
+    }
+
+    /** Switches readers to a state that was installed from a snapshot. */
+    synchronized void replaceState(OpenStateDatabase installed) {
+        live = installed;
+        replaceNewest(installed.newView());
+    }
+
+    /**
+     * Replaces the newest view with one on a fresh RocksDB snapshot of the same state. Otherwise the old snapshot would
+     * keep compacted rows on disk until the next write, which may never come.
+     */
+    synchronized void refresh() {
+        SnapshotReadView view = newest;
+        if (view != null) {
+            replaceNewest(view.withSnapshot(live.database().snapshot()));
+        }
+    }
+
+    /** Publishes the view and takes ownership of it: the caller must not close it. */
+    private void replaceNewest(SnapshotReadView view) {
+        SnapshotReadView before = newest;
+        newest = view;
+        if (before != null) {
+            before.close();
+            if (!before.isEnded()) {
+                superseded.addLast(new Superseded(before, setup.nanoTime().getAsLong()));
+            }
+        }
+        while (!superseded.isEmpty() && superseded.peekFirst().view().isEnded()) {
+            superseded.removeFirst();
+        }
+    }
+
+    /**
+     * Hard-links the database into a directory that does not exist yet, exactly as the newest view shows it. The apply thread waits
+     * meanwhile.
+     */
+    synchronized Checkpoint checkpoint(Path target) {
+        live.database().checkpoint(target);
+        return new Checkpoint(acquire(), StateFormatVersion.of(live.level().inUse()));
+    }
+
+    /**
+     * Returns the newest view without acquiring it. It may be released at any moment, so read only its in-memory
+     * fields.
+     */
+    ReadView newest() {
+        SnapshotReadView view = newest;
+        if (view == null) {
+            throw new IllegalStateException("the state is closed");
+        }
+        return view;
+    }
+
+    ReadView acquire() {
+        while (true) {
+            ReadView view = newest();
+            // Acquiring fails only if the view was replaced or closed in the meantime.
+            if (view.tryAcquire()) {
+                return view;
+            }
+        }
+    }
+
+    /** Invalidates views that readers still hold too long after they were replaced. */
+    synchronized void cutOffOld() {
+        long now = setup.nanoTime().getAsLong();
+        long maxAgeNanos = setup.limits().maintenance().viewAge().toNanos();
+        while (!superseded.isEmpty()) {
+            Superseded oldest = superseded.peekFirst();
+            if (!oldest.view().isEnded() && now - oldest.atNanos() <= maxAgeNanos) {
+                return;
+            }
+            oldest.view().cutOff();
+            superseded.removeFirst();
+        }
+    }
+
+    synchronized void close() {
+        SnapshotReadView last = newest;
+        newest = null;
+        if (last != null) {
+            last.cutOff();
+            last.close();
+        }
+        superseded.forEach(old -> old.view().cutOff());
+        superseded.clear();
+    }
+}

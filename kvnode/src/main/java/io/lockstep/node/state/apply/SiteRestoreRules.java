@@ -1,0 +1,105 @@
+package io.lockstep.node.state.apply;
+
+import io.lockstep.proto.site.Site;
+import io.lockstep.proto.site.SiteRecord;
+import io.lockstep.proto.site.SiteRecord.Role;
+import io.lockstep.proto.site.Timeline;
+import java.util.List;
+
+/**
+ * Decides which site record and revision a state gets after a restore or a forced new cluster.
+ *
+ * @param now the record in the backup, or in the state of the member that continues alone
+ * @param revision the newest revision of that state
+ */
+public record SiteRestoreRules(SiteRecord now, long clusterId, long revision) {
+    /** How far each epoch moves the revisions ahead of the clock: see {@link #startAbove}. */
+    public static final long REVISIONS_PER_EPOCH = 1_000_000_000;
+
+    /**
+     * The minimum number of revisions to skip. The lost members can't have used that many since the last skip, unless
+     * the clock has overtaken their revision. It is far less than {@link #REVISIONS_PER_EPOCH}, so that a promotion
+     * starts above a recovery even without knowing of it.
+     */
+    private static final long MIN_SKIPPED = 100_000_000;
+
+    /** A clock beyond this time, the year 2112, is wrong, and must not use up the revisions below 2^53. */
+    private static final long MAX_MICROS = 1L << 52;
+
+    /**
+     * Returns how many revisions a forced new cluster skips, because clients may have seen revisions that it lacks. As
+     * with promotions, a cluster that is forced later starts above every revision that this one has written.
+     */
+    public static long skippedByForce(long revision, long epoch, long nowMicros) {
+        return startAbove(revision, MIN_SKIPPED, epoch, nowMicros) - revision;
+    }
+
+    /**
+     * Returns the revision at which a recovery or a promotion continues: the time in microseconds, plus
+     * {@link #REVISIONS_PER_EPOCH} for each epoch. If that is less than {@code margin} above the current revision, or
+     * absurdly high, a clock is or was wrong. Then only the margin is skipped, and the time just keeps two such skips
+     * apart.
+     */
+    public static long startAbove(long revision, long margin, long epoch, long nowMicros) {
+        long byClock = nowMicros + epoch * REVISIONS_PER_EPOCH;
+        return byClock >= revision + margin && byClock <= MAX_MICROS
+                ? byClock
+                : revision + margin + Math.floorMod(nowMicros, margin);
+    }
+
+    /**
+     * Whether a forced cluster may skip revisions. A site that does not lead must keep its source's. And a standby
+     * accepts a gap only if a timeline explains it, so a site that has standbys but no timelines skips none either.
+     */
+    public static boolean maySkip(SiteRecord now) {
+        return now.getRole() == Role.LEADS && (now.getTimelinesCount() > 0 || now.getStandbysCount() == 0);
+    }
+
+    /**
+     * Returns the record of a leading cluster that is restored from a backup of this site. All members must compute the
+     * same record, so the new timeline has no id yet.
+     */
+    public SiteRecord restored(long skippedRevisions) {
+        List<Timeline> timelines = now.getTimelinesList();
+        if (timelines.isEmpty()) {
+            return SiteRecord.getDefaultInstance();
+        }
+        long epoch = timelines.get(timelines.size() - 1).getEpoch();
+        return SiteRecord.newBuilder()
+                .setEpoch(epoch)
+                .addAllMarks(now.getMarksList())
+                .addAllTimelines(SiteRecords.newest(timelines))
+                .addTimelines(Timeline.newBuilder()
+                        .setCause(Timeline.Cause.RESTORE)
+                        .setEpoch(epoch)
+                        .setParentRevision(revision)
+                        .setFirstRevision(revision + skippedRevisions + 1))
+                .build();
+    }
+
+    /**
+     * Returns the record after one member of this site has become a cluster of its own. It may lack the newest writes,
+     * so a leading site begins a timeline, as after a restore. It keeps its role, and the sites that it knows.
+     */
+    public SiteRecord forced(long skippedRevisions) {
+        return now.getRole() == Role.LEADS
+                ? now.toBuilder()
+                        .clearMarkedTerm()
+                        .clearTimelines()
+                        .addAllTimelines(restored(skippedRevisions).getTimelinesList())
+                        .build()
+                : now;
+    }
+
+    /** Returns the record of a cluster that is restored from a backup of this site, and follows these endpoints. */
+    public SiteRecord restoredToFollow(List<String> endpoints) {
+        // A standby has its source's revisions, so a backup of either one will do. If the backup is a standby's, the
+        // source's id is left unknown (0) for now.
+        long sourceId = now.getRole() == Role.LEADS ? clusterId : 0;
+        return SiteRecords.roleIndependentFields(now)
+                .setRole(Role.FOLLOWS)
+                .setEpoch(now.getEpoch())
+                .setSource(Site.newBuilder().setClusterId(sourceId).addAllEndpoints(endpoints))
+                .build();
+    }
+}

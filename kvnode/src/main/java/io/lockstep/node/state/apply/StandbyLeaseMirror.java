@@ -1,0 +1,126 @@
+package io.lockstep.node.state.apply;
+
+import com.google.protobuf.ByteString;
+import io.lockstep.node.state.lease.Lease;
+import io.lockstep.node.state.lease.LeaseLimits;
+import io.lockstep.node.state.lease.LeaseListener;
+import io.lockstep.node.state.lease.LeaseTable;
+import io.lockstep.node.state.mvcc.StoredKeyValue;
+import io.lockstep.node.state.storage.ApplyBatch;
+import io.lockstep.proto.log.SourceLease;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Mirrors the leases of the site that this one follows. The source's events name leases, but don't report grants or
+ * revocations. So a lease is created here with its first key, and removed with its last. This site's limits on a
+ * lease's keys don't apply.
+ */
+@ApplyThread
+final class StandbyLeaseMirror {
+    /**
+     * The TTL of a lease for which the source reported none. No lease expires until this site leads, and then a live
+     * client renews its lease.
+     */
+    private static final long UNKNOWN_TTL_SECONDS = 60;
+
+    private final LeaseTable table;
+    private final LeaseListener events;
+    /** The TTLs that came with the current command, in seconds, by lease id. */
+    private final Map<Long, Long> ttls = new TreeMap<>();
+    /** The leases that have lost a key in the current command. */
+    private final SortedSet<Long> left = new TreeSet<>();
+
+    StandbyLeaseMirror(ApplyBatch batch, LeaseListener events) {
+        this.table = new LeaseTable(batch, LeaseLimits.NONE);
+        this.events = events;
+    }
+
+    /** Starts a command with the TTLs that it carries. The command must not be rejected after this call. */
+    void begin(List<SourceLease> known) {
+        ttls.clear();
+        left.clear();
+        for (SourceLease lease : known) {
+            ttls.put(lease.getId(), lease.getTtl());
+            if (lease.getReplaces() && table.has(lease.getId())) {
+                table.grantOrChange(lease.getId(), Math.min(lease.getTtl(), LeaseTable.MAX_TTL_SECONDS));
+            }
+        }
+    }
+
+    /**
+     * Moves a key that was put from its old lease to its new one, which is granted if it is unknown.
+     *
+     * @param lease the key's new lease, or 0 for none
+     * @param storedBytes the stored size of the key-value pair
+     */
+    void moved(ByteString key, @Nullable StoredKeyValue old, long lease, int storedBytes) {
+        if (lease != 0 && !table.has(lease)) {
+            grant(lease, ttls.getOrDefault(lease, UNKNOWN_TTL_SECONDS));
+        }
+        table.moved(key, KeyCommands.load(old), new LeaseTable.Attachment(lease, storedBytes));
+        if (old != null && old.lease() != 0 && old.lease() != lease) {
+            left.add(old.lease());
+        }
+    }
+
+    /** Detaches a deleted key from its lease. */
+    void detach(ByteString key, @Nullable StoredKeyValue old) {
+        moved(key, old, 0, 0);
+    }
+
+    private void grant(long id, long ttlSeconds) {
+        Lease lease = table.grant(id, Math.min(ttlSeconds, LeaseTable.MAX_TTL_SECONDS));
+        events.begins(lease);
+    }
+
+    /** Ends the leases that have lost their last key in the command. */
+    void endAbandoned() {
+        left.stream().filter(table::isWithoutKeys).forEach(this::end);
+    }
+
+    /**
+     * Removes all leases without keys. Called once a copy is complete or rolled back, because until then a lease may
+     * get keys again.
+     */
+    void endAllWithoutKeys() {
+        table.reader().all().stream()
+                .map(Lease::id)
+                .filter(table::isWithoutKeys)
+                .forEach(this::end);
+    }
+
+    /**
+     * Restarts every lease with its full TTL when this site starts to lead, because the ages of the leases are unknown.
+     *
+     * @param known the former source's leases; this site learns of those without keys only from this list
+     * @param all whether the list is complete; if so, other leases without keys are removed
+     */
+    void takeOver(List<SourceLease> known, boolean all) {
+        Set<Long> ids = new TreeSet<>();
+        for (SourceLease lease : known) {
+            ids.add(lease.getId());
+            table.grantOrChange(lease.getId(), Math.min(lease.getTtl(), LeaseTable.MAX_TTL_SECONDS));
+        }
+        if (all) {
+            table.reader().all().stream()
+                    .map(Lease::id)
+                    .filter(id -> !ids.contains(id) && table.isWithoutKeys(id))
+                    .forEach(table::remove);
+        }
+        List<Lease> leases = table.reader().all();
+        events.loaded(leases);
+        // Restart each lease, or those that this member already tracks would keep their age.
+        leases.forEach(events::begins);
+    }
+
+    private void end(long id) {
+        table.remove(id);
+        events.ended(id);
+    }
+}

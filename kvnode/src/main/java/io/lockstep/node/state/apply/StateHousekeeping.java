@@ -1,0 +1,118 @@
+package io.lockstep.node.state.apply;
+
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The background work of a state: flushing, removing compacted history, and invalidating views that are held for too
+ * long. Each task on the background thread is short, so that a flush never waits long.
+ */
+final class StateHousekeeping implements AutoCloseable {
+    private final LongSupplier nanoTime;
+    private final ReadViewPublisher views;
+    private final Executor background;
+    private final MemtableFlushPolicy flushPolicy;
+    private final HistoryCompactionScheduler history;
+    private final RocksDbCompactionScheduler merges;
+    /** Merges have their own thread: they take longer the more history is kept, and flushes must not wait for them. */
+    private final HousekeepingThread mergeThread = new HousekeepingThread("lockstep-merge");
+
+    /**
+     * Ensures that at most one flush is queued. Set by the apply thread or the caller of {@link #tick}, cleared by the
+     * background thread.
+     */
+    private final AtomicBoolean flushQueued = new AtomicBoolean();
+
+    /** Incremented by the background thread before and after each of its flushes, and read by the watchdog. */
+    private final AtomicLong flushCounter = new AtomicLong();
+
+    private @Nullable HousekeepingThread ownThread;
+    /** Set by the thread that closes the state. The background and merge threads then drop their queued tasks. */
+    private volatile boolean closed;
+
+    StateHousekeeping(StateDependencies setup, ReadViewPublisher views, Executor background) {
+        this.nanoTime = setup.nanoTime();
+        this.views = views;
+        this.background = untilClosed(background);
+        this.flushPolicy =
+                new MemtableFlushPolicy(setup.limits().flush(), setup.config().memberId());
+        this.merges = new RocksDbCompactionScheduler(views, untilClosed(mergeThread), nanoTime);
+        this.history = new HistoryCompactionScheduler(setup, views, this.background, merges::request);
+    }
+
+    private Executor untilClosed(Executor executor) {
+        return task -> executor.execute(() -> {
+            if (!closed) {
+                task.run();
+            }
+        });
+    }
+
+    /** Takes ownership of the thread, so that {@link #close} stops it. */
+    void ownThread(HousekeepingThread thread) {
+        ownThread = thread;
+    }
+
+    /** Counts a batch that the apply thread has written, and schedules a flush if one is due. */
+    void written(MemtableFlushPolicy.Batch batch) {
+        flushPolicy.written(batch, nanoTime.getAsLong());
+        flushIfDue();
+    }
+
+    void tick() {
+        flushIfDue();
+        views.cutOffOld();
+        merges.tick();
+    }
+
+    private void flushIfDue() {
+        if (flushPolicy.isDue(nanoTime.getAsLong()) && flushQueued.compareAndSet(false, true)) {
+            background.execute(() -> {
+                flushQueued.set(false);
+                flushCounter.incrementAndGet();
+                try {
+                    flush();
+                } finally {
+                    flushCounter.incrementAndGet();
+                }
+            });
+        }
+    }
+
+    long flushCounter() {
+        return flushCounter.get();
+    }
+
+    void flush() {
+        long bytes = flushPolicy.flushing();
+        OpenStateDatabase state = views.live();
+        state.use(() -> {
+            state.database().flush();
+            state.database().adaptMerges(bytes);
+            merges.flushed();
+        });
+    }
+
+    /** See {@link HistoryCompactionScheduler#removeUpTo}. */
+    void compactTo(OpenStateDatabase state, long revision) {
+        history.removeUpTo(state, revision);
+    }
+
+    CompletableFuture<Void> compacted(long revision) {
+        return history.removed(revision);
+    }
+
+    @Override
+    public void close() {
+        closed = true;
+        views.live().database().cancelCompaction();
+        mergeThread.close();
+        if (ownThread != null) {
+            ownThread.close();
+        }
+    }
+}

@@ -1,0 +1,94 @@
+package io.lockstep.node.state.apply;
+
+import io.lockstep.api.RangeResponse;
+import io.lockstep.api.RequestOp;
+import io.lockstep.api.ResponseHeader;
+import io.lockstep.api.ResponseOp;
+import io.lockstep.api.TxnRequest;
+import io.lockstep.api.TxnResponse;
+import io.lockstep.node.error.KvError;
+import io.lockstep.node.error.KvException;
+import io.lockstep.node.state.mvcc.MvccWriter;
+import io.lockstep.node.state.mvcc.TxnPlan;
+import io.lockstep.node.state.mvcc.WriteTxnRangeReader;
+
+/**
+ * Executes one transaction in etcd's order. First the comparisons choose the branches. Then all puts in the chosen
+ * branches are checked, and then all ranges. Finally the steps run, and each sees the changes of earlier ones. The
+ * other branches are ignored.
+ */
+@ApplyThread
+final class TxnExecutor {
+    private final MvccWriter writer;
+    private final KeyCommands keys;
+    private final WriteTxnRangeReader reads;
+    private final boolean answer;
+
+    TxnExecutor(MvccWriter writer, KeyCommands keys, WriteTxnRangeReader reads, boolean answer) {
+        this.writer = writer;
+        this.keys = keys;
+        this.reads = reads;
+        this.answer = answer;
+    }
+
+    /** The response lacks some ranges if the transaction has read too much: see {@link WriteTxnRangeReader#shortage}. */
+    TxnResponse execute(TxnRequest txn) {
+        TxnPlan plan = writer.plan(txn);
+        checkPuts(plan);
+        plan.requireReadable(writer.revisions());
+        return run(plan).build();
+    }
+
+    private void checkPuts(TxnPlan plan) {
+        int nestedPlan = 0;
+        for (RequestOp op : plan.ops()) {
+            if (op.hasRequestPut()) {
+                keys.check(op.getRequestPut());
+            } else if (op.hasRequestTxn()) {
+                checkPuts(plan.nested().get(nestedPlan++));
+            }
+        }
+    }
+
+    private TxnResponse.Builder run(TxnPlan plan) {
+        TxnResponse.Builder response = TxnResponse.newBuilder().setSucceeded(plan.succeeded());
+        int nestedPlan = 0;
+        for (RequestOp op : plan.ops()) {
+            if (op.hasRequestTxn()) {
+                TxnResponse.Builder nested = run(plan.nested().get(nestedPlan++));
+                // As in etcd, the header of a nested transaction is empty.
+                response.addResponsesBuilder().setResponseTxn(nested.setHeader(ResponseHeader.getDefaultInstance()));
+            } else if (!answer && op.hasRequestPut()) {
+                keys.checkedPut(op.getRequestPut(), false);
+            } else {
+                response.addResponses(step(op));
+            }
+        }
+        return response;
+    }
+
+    private ResponseOp.Builder step(RequestOp op) {
+        ResponseOp.Builder response = ResponseOp.newBuilder();
+        switch (op.getRequestCase()) {
+            case REQUEST_RANGE -> {
+                // A checked range can't fail, so only the member that answers the client has to read it.
+                RangeResponse.Builder read = answer ? reads.read(op.getRequestRange()) : null;
+                if (read != null) {
+                    response.setResponseRange(read);
+                }
+            }
+            case REQUEST_PUT ->
+                response.setResponsePut(
+                        keys.checkedPut(op.getRequestPut(), answer).setHeader(revisionHeader()));
+            case REQUEST_DELETE_RANGE ->
+                response.setResponseDeleteRange(
+                        keys.deleteRange(op.getRequestDeleteRange(), answer).setHeader(revisionHeader()));
+            case REQUEST_TXN, REQUEST_NOT_SET -> throw new KvException.Rejected(KvError.KEY_NOT_FOUND);
+        }
+        return response;
+    }
+
+    private ResponseHeader.Builder revisionHeader() {
+        return ResponseHeader.newBuilder().setRevision(writer.revisionsWithin().current());
+    }
+}

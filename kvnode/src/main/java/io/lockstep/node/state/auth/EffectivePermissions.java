@@ -1,0 +1,29 @@
+package io.lockstep.node.state.auth;
+
+import io.lockstep.api.auth.Permission;
+import java.util.List;
+
+/**
+ * The combined permissions of all of a user's roles.
+ *
+ * @param root whether the user has the root role, which permits everything
+ */
+record EffectivePermissions(boolean root, KeyIntervals read, KeyIntervals write) {
+    static EffectivePermissions of(boolean root, List<Permission> permissions) {
+        KeyIntervals.Builder read = new KeyIntervals.Builder();
+        KeyIntervals.Builder write = new KeyIntervals.Builder();
+        for (Permission permission : permissions) {
+            switch (permission.getPermType()) {
+                case READ -> read.add(permission.getKey(), permission.getRangeEnd());
+                case WRITE -> write.add(permission.getKey(), permission.getRangeEnd());
+                case READWRITE -> {
+                    read.add(permission.getKey(), permission.getRangeEnd());
+                    write.add(permission.getKey(), permission.getRangeEnd());
+                }
+                // As in etcd, a permission of an unknown type is stored but grants nothing.
+                case UNRECOGNIZED -> {}
+            }
+        }
+        return new EffectivePermissions(root, read.build(), write.build());
+    }
+}

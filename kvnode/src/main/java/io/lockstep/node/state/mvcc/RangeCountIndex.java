@@ -1,0 +1,263 @@
+package io.lockstep.node.state.mvcc;
+
+import com.google.common.primitives.Ints;
+import io.lockstep.node.state.storage.ApplyBatch;
+import io.lockstep.node.state.storage.ColumnFamily;
+import io.lockstep.node.state.storage.Cursor;
+import io.lockstep.node.state.storage.RowReader;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.BitSet;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.function.IntUnaryOperator;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Counts the keys of a range without scanning all of it. The key space is divided into pieces of a few hundred keys;
+ * the first key of a piece is its fence. A count adds up the pieces that the range covers completely, and scans only
+ * the two at its ends.
+ *
+ * <p>Instances are immutable, so each view has the counts of its own revision. The counts are stored together with the
+ * keys, and loaded at the next start. The fences are local to this member and affect no response.
+ */
+public final class RangeCountIndex {
+    private static final int PIECE_KEYS = 256;
+    /** The approximate limit for the number of pieces. Beyond it, the pieces grow instead. */
+    private static final int PIECES = 4096;
+
+    private static final byte[] FIRST_KEY = new byte[0];
+
+    /** The first key of each piece, in ascending order. The first fence sorts before every key. */
+    private final byte[][] fences;
+    /** The number of keys in each piece. */
+    private final int[] keys;
+
+    private final int smallest;
+    /** A piece with more keys is split. Neighbours that together have at most a quarter as many are merged. */
+    private final int largest;
+
+    private RangeCountIndex(byte[][] fences, int[] keys, int smallest, int largest) {
+        this.fences = fences;
+        this.keys = keys;
+        this.smallest = smallest;
+        this.largest = largest;
+    }
+
+    /** Loads the stored counts. If there are none, it scans all keys once to compute them. */
+    static RangeCountIndex read(ApplyBatch batch) {
+        return read(batch, PIECE_KEYS);
+    }
+
+    /**
+     * @param smallest the number of keys up to which a piece is never split
+     */
+    static RangeCountIndex read(ApplyBatch batch, int smallest) {
+        Pieces pieces = new Pieces();
+        try (Cursor rows = batch.cursor(ColumnFamily.KEY_COUNTS, FIRST_KEY, null)) {
+            for (; rows.valid(); rows.next()) {
+                pieces.add(rows.key(), ByteBuffer.wrap(rows.value()).getInt());
+            }
+        }
+        if (!pieces.fences.isEmpty()) {
+            return pieces.counts(smallest);
+        }
+        RangeCountIndex unknown =
+                new RangeCountIndex(new byte[][] {FIRST_KEY}, new int[] {Integer.MAX_VALUE}, smallest, smallest);
+        return unknown.reshaped(batch);
+    }
+
+    /** Returns the effect of a change on the number of keys: 1, 0 or -1. */
+    static int added(KeyChange change) {
+        return (change.put() == null ? 0 : 1) - (change.previous() == null ? 0 : 1);
+    }
+
+    /** Counts the keys of a range. The reader must show the state that these counts describe. */
+    long count(KeyRange range, RowReader reader) {
+        int first = pieceOf(range.start());
+        int last = range.end() == null ? fences.length : pieceOf(range.end());
+        if (first == last) {
+            return walk(reader, range.start(), range.end());
+        }
+        long count =
+                Arrays.equals(fences[first], range.start()) ? keys[first] : walk(reader, range.start(), end(first));
+        for (int piece = first + 1; piece < last; piece++) {
+            count += keys[piece];
+        }
+        return last == fences.length ? count : count + walk(reader, fences[last], range.end());
+    }
+
+    /** Returns the most keys that one count scans: the pieces at both ends of its range. */
+    int mostWalked() {
+        return 2 * largest;
+    }
+
+    private int pieceOf(byte[] key) {
+        int place = Arrays.binarySearch(fences, key, Arrays::compareUnsigned);
+        return place >= 0 ? place : -place - 2;
+    }
+
+    private byte @Nullable [] end(int piece) {
+        return piece + 1 < fences.length ? fences[piece + 1] : null;
+    }
+
+    private static long walk(RowReader reader, byte[] from, byte @Nullable [] to) {
+        if (Arrays.equals(from, to)) {
+            return 0;
+        }
+        long count = 0;
+        try (Cursor rows = reader.cursor(ColumnFamily.CURRENT, from, to)) {
+            for (; rows.valid(); rows.next()) {
+                count++;
+            }
+        }
+        return count;
+    }
+
+    /** Returns the counts after the given changes, which the batch holds, and adds the changed counts to the batch. */
+    RangeCountIndex after(List<KeyChange> changes, ApplyBatch batch) {
+        BitSet touched = new BitSet();
+        int[] changed = keys;
+        for (KeyChange change : changes) {
+            int added = added(change);
+            if (added != 0) {
+                changed = changed == keys ? keys.clone() : changed;
+                int piece = pieceOf(change.key().toByteArray());
+                changed[piece] += added;
+                touched.set(piece);
+            }
+        }
+        if (touched.isEmpty()) {
+            return this;
+        }
+        RangeCountIndex next = new RangeCountIndex(fences, changed, smallest, largest);
+        touched.stream().forEach(piece -> putRow(batch, fences[piece], next.keys[piece]));
+        return touched.stream().anyMatch(next::isOutOfShape) ? next.reshaped(batch) : next;
+    }
+
+    /**
+     * Returns the counts after the deletion of a range, and adds the changed counts to the batch.
+     *
+     * @param written the state before the deletion
+     */
+    RangeCountIndex without(KeyRange range, RowReader written, ApplyBatch batch) {
+        int first = pieceOf(range.start());
+        int last = range.end() == null ? fences.length - 1 : pieceOf(range.end());
+        return without(piece -> piece >= first && piece <= last ? inside(piece, range, written) : 0, batch);
+    }
+
+    /** Like the deletion of a range, for the keys that {@code deletion} passes to its argument. */
+    RangeCountIndex withoutEach(Consumer<Consumer<byte[]>> deletion, ApplyBatch batch) {
+        int[] deleted = new int[fences.length];
+        deletion.accept(key -> deleted[pieceOf(key)]++);
+        return without(piece -> deleted[piece], batch);
+    }
+
+    private RangeCountIndex without(IntUnaryOperator deletedInPiece, ApplyBatch batch) {
+        Pieces pieces = new Pieces();
+        for (int piece = 0; piece < fences.length; piece++) {
+            int left = keys[piece] - deletedInPiece.applyAsInt(piece);
+            if (left == 0 && piece > 0) {
+                batch.delete(ColumnFamily.KEY_COUNTS, fences[piece]);
+            } else {
+                if (left != keys[piece]) {
+                    putRow(batch, fences[piece], left);
+                }
+                pieces.add(fences[piece], left);
+            }
+        }
+        return pieces.counts(smallest);
+    }
+
+    private int inside(int piece, KeyRange range, RowReader written) {
+        byte[] from = Arrays.compareUnsigned(fences[piece], range.start()) < 0 ? range.start() : fences[piece];
+        byte[] end = end(piece);
+        byte[] rangeEnd = range.end();
+        boolean toEndOfPiece = rangeEnd == null || (end != null && Arrays.compareUnsigned(end, rangeEnd) <= 0);
+        if (from == fences[piece] && toEndOfPiece) {
+            return keys[piece];
+        }
+        return (int) walk(written, from, toEndOfPiece ? end : rangeEnd);
+    }
+
+    private boolean isOutOfShape(int piece) {
+        return keys[piece] > largest
+                || (piece > 0 && belongTogether(keys[piece - 1], keys[piece]))
+                || (piece + 1 < keys.length && belongTogether(keys[piece], keys[piece + 1]));
+    }
+
+    private boolean belongTogether(int left, int right) {
+        return left + right <= largest / 4;
+    }
+
+    private RangeCountIndex reshaped(ApplyBatch batch) {
+        Pieces pieces = new Pieces();
+        for (int piece = 0; piece < fences.length; piece++) {
+            if (keys[piece] > largest) {
+                cut(piece, batch, pieces);
+            } else if (piece > 0 && belongTogether(pieces.lastKeys(), keys[piece])) {
+                batch.delete(ColumnFamily.KEY_COUNTS, fences[piece]);
+                pieces.addToLast(keys[piece]);
+                putRow(batch, pieces.lastFence(), pieces.lastKeys());
+            } else {
+                pieces.add(fences[piece], keys[piece]);
+            }
+        }
+        return pieces.counts(smallest);
+    }
+
+    private void cut(int piece, ApplyBatch batch, Pieces pieces) {
+        byte[] fence = fences[piece];
+        int inPiece = 0;
+        try (Cursor rows = batch.cursor(ColumnFamily.CURRENT, fence, end(piece))) {
+            for (; rows.valid(); rows.next()) {
+                if (inPiece == largest / 2) {
+                    pieces.add(fence, inPiece);
+                    putRow(batch, fence, inPiece);
+                    fence = rows.key();
+                    inPiece = 0;
+                }
+                inPiece++;
+            }
+        }
+        pieces.add(fence, inPiece);
+        putRow(batch, fence, inPiece);
+    }
+
+    private static void putRow(ApplyBatch batch, byte[] fence, int keys) {
+        batch.put(ColumnFamily.KEY_COUNTS, fence, Ints.toByteArray(keys));
+    }
+
+    /** A builder of counts. */
+    private static final class Pieces {
+        private final List<byte[]> fences = new ArrayList<>();
+        private final List<Integer> keys = new ArrayList<>();
+
+        void add(byte[] fence, int count) {
+            fences.add(fence);
+            keys.add(count);
+        }
+
+        void addToLast(int count) {
+            keys.set(keys.size() - 1, lastKeys() + count);
+        }
+
+        byte[] lastFence() {
+            return fences.get(fences.size() - 1);
+        }
+
+        int lastKeys() {
+            return keys.get(keys.size() - 1);
+        }
+
+        RangeCountIndex counts(int smallest) {
+            long all = keys.stream().mapToLong(Integer::longValue).sum();
+            return new RangeCountIndex(
+                    fences.toArray(byte[][]::new),
+                    keys.stream().mapToInt(Integer::intValue).toArray(),
+                    smallest,
+                    (int) Math.max(smallest, all / PIECES));
+        }
+    }
+}

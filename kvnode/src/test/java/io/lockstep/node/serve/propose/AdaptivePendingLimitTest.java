@@ -1,0 +1,56 @@
+package io.lockstep.node.serve.propose;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import org.junit.jupiter.api.Test;
+
+class AdaptivePendingLimitTest {
+    private static final int MAX = 16_384;
+
+    private final AdaptivePendingLimit limit = new AdaptivePendingLimit(MAX, 0);
+    private AdaptivePendingLimit.Results results = AdaptivePendingLimit.Results.NONE;
+    private long refused;
+    private long nowNanos;
+
+    private void windows(int count, long waitedNanos, boolean refusing) {
+        for (int i = 0; i < count; i++) {
+            nowNanos += AdaptivePendingLimit.WINDOW_NANOS;
+            refused += refusing ? 1 : 0;
+            results = results.plus(10, 10 * waitedNanos);
+            limit.onTick(results, refused, nowNanos);
+        }
+    }
+
+    @Test
+    void limit_resultsTakeTooLong_shrinksToTheLeast() {
+        int before = limit.limit();
+        windows(1, 2 * AdaptivePendingLimit.TARGET_NANOS, true);
+        assertThat(limit.limit()).isLessThan(before);
+        windows(50, 2 * AdaptivePendingLimit.TARGET_NANOS, true);
+        assertThat(limit.limit()).isEqualTo(AdaptivePendingLimit.MIN);
+    }
+
+    @Test
+    void limit_quickResultsWhileCallsAreRefused_growsToTheMost() {
+        windows(50, AdaptivePendingLimit.TARGET_NANOS / 10, true);
+        assertThat(limit.limit()).isEqualTo(MAX);
+    }
+
+    @Test
+    void limit_quickResultsAndNothingRefused_staysAsItIs() {
+        int before = limit.limit();
+        windows(50, AdaptivePendingLimit.TARGET_NANOS / 10, false);
+        assertThat(limit.limit()).isEqualTo(before);
+    }
+
+    @Test
+    void limit_withoutResults_staysAsItIs() {
+        int before = limit.limit();
+        for (int i = 0; i < 50; i++) {
+            nowNanos += AdaptivePendingLimit.WINDOW_NANOS;
+            refused++;
+            limit.onTick(results, refused, nowNanos);
+        }
+        assertThat(limit.limit()).isEqualTo(before);
+    }
+}
