@@ -8,6 +8,8 @@
     <artifactId>lockstep</artifactId>
     <version>0.6.0-SNAPSHOT</version>
   </parent>
+  <!-- Not lockstep-kvnode, as the folder suggests: the first release gave that name to the server together with its JUnit extension.
+       Projects depend on it for both, so it belongs to kvnode/testing. This is the server alone. -->
   <artifactId>lockstep-server</artifactId>
   <name>Lockstep server</name>
   <description>The server, which an application can embed.</description>

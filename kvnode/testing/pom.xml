@@ -9,7 +9,8 @@
     <version>0.6.0-SNAPSHOT</version>
     <relativePath>../../pom.xml</relativePath>
   </parent>
-  <!-- The first release's name for the server with the extension: who depends on it gets both. -->
+  <!-- The first release's name for the server together with the JUnit extension. Projects that depend on it still get both, since
+       this module depends on lockstep-server, which the folder kvnode builds. -->
   <artifactId>lockstep-kvnode</artifactId>
   <name>Lockstep server for tests</name>
   <description>The server, and the JUnit extension that gives a test a cluster.</description>
