@@ -7,6 +7,7 @@ import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.tngtech.archunit.base.DescribedPredicate;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
@@ -152,6 +153,28 @@ class ImportRulesTest {
     @Test
     void packages_haveNoCycles() {
         slices().matching(BASE + ".(*)..").should().beFreeOfCycles().check(classes);
+    }
+
+    @Test
+    void subpackages_haveNoCycles_exceptWithinRaft() {
+        DescribedPredicate<JavaClass> ofRaft = resideInAPackage(BASE + ".raft..");
+        slices().matching(BASE + ".(**)")
+                .should()
+                .beFreeOfCycles()
+                .ignoreDependency(ofRaft, ofRaft)
+                .check(classes);
+    }
+
+    @Test
+    void topLevelPackages_areThoseOfTheDiagram() throws IOException {
+        String diagram = Files.readString(PAGE.resolveSibling("packages.svg"));
+        assertThat(classes.stream()
+                        .map(JavaClass::getPackageName)
+                        .filter(name -> !name.equals(BASE))
+                        .map(name -> name.substring(BASE.length() + 1).replaceAll("\\..*", ""))
+                        .distinct())
+                .hasSize(12)
+                .allSatisfy(name -> assertThat(diagram).contains(">" + name + "<"));
     }
 
     /** JRaft takes the options of its log as RocksDB's own types: one class of raft hands them through. */
