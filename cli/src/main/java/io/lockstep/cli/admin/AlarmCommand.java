@@ -5,7 +5,7 @@ import io.lockstep.api.AlarmResponse;
 import io.lockstep.cli.command.ClientCommand;
 import io.lockstep.cli.command.Console;
 import io.lockstep.cli.command.InterruptibleWait;
-import io.lockstep.cli.command.MemberLookup;
+import io.lockstep.cli.command.MemberNamesAndEndpoints;
 import io.lockstep.cli.output.OutputBuffer;
 import io.lockstep.cli.usage.CommandFailed;
 import io.lockstep.client.KvClient;
@@ -33,7 +33,7 @@ abstract sealed class AlarmCommand extends ClientCommand {
             output.printer().alarms(out, alarms);
             if (console().terminal()) { // The output is etcdctl's, which has only ids.
                 for (AlarmMember alarm : alarms.getAlarmsList()) {
-                    MemberLookup.names(client, List.of(alarm.getMemberID()))
+                    MemberNamesAndEndpoints.names(client, List.of(alarm.getMemberID()))
                             .forEach(name -> console().note("kv: " + name + " has the alarm " + alarm.getAlarm()));
                 }
             }

@@ -4,7 +4,7 @@ import io.lockstep.api.RangeRequest;
 import io.lockstep.api.StatusResponse;
 import io.lockstep.cli.command.ClientCommand;
 import io.lockstep.cli.command.Console;
-import io.lockstep.cli.command.MemberLookup;
+import io.lockstep.cli.command.MemberNamesAndEndpoints;
 import io.lockstep.cli.command.ProgressIndicator;
 import io.lockstep.cli.output.Format;
 import io.lockstep.cli.output.OutputBuffer;
@@ -64,7 +64,7 @@ public abstract sealed class EndpointCommand extends ClientCommand {
     }
 
     private Map<String, Endpoint> targets(KvClient client) {
-        return wholeCluster ? MemberLookup.of(client) : connection.endpoints(console());
+        return wholeCluster ? MemberNamesAndEndpoints.of(client) : connection.endpoints(console());
     }
 
     private <A, R> List<R> known(List<Answer<A>> answers, BiFunction<String, A, R> row) {

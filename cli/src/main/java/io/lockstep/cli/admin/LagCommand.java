@@ -4,7 +4,7 @@ import io.lockstep.api.StatusResponse;
 import io.lockstep.cli.command.ConnectionOptions;
 import io.lockstep.cli.command.Console;
 import io.lockstep.cli.command.ErrorExplainer;
-import io.lockstep.cli.command.MemberLookup;
+import io.lockstep.cli.command.MemberNamesAndEndpoints;
 import io.lockstep.cli.output.ControlCharEscaper;
 import io.lockstep.cli.output.OutputBuffer;
 import io.lockstep.cli.output.SharedPrefixPrinter;
@@ -116,7 +116,7 @@ final class LagCommand implements Callable<Integer> {
     private Map<String, Endpoint> members(KvClient client) {
         Map<String, Endpoint> found = new LinkedHashMap<>();
         try {
-            MemberLookup.of(client).values().forEach(endpoint -> found.put(endpoint.toString(), endpoint));
+            MemberNamesAndEndpoints.of(client).values().forEach(endpoint -> found.put(endpoint.toString(), endpoint));
         } catch (ClientException failed) {
             if (ErrorExplainer.isAuthFailure(failed)) {
                 throw new CommandFailed(ErrorExplainer.failure(

@@ -6,7 +6,7 @@ import io.lockstep.cli.command.CliVersion;
 import io.lockstep.cli.command.ClientCommand;
 import io.lockstep.cli.command.Console;
 import io.lockstep.cli.command.InterruptibleWait;
-import io.lockstep.cli.command.MemberLookup;
+import io.lockstep.cli.command.MemberNamesAndEndpoints;
 import io.lockstep.cli.output.OutputBuffer;
 import io.lockstep.cli.usage.CommandFailed;
 import io.lockstep.client.ClientException;
@@ -51,7 +51,7 @@ final class UpgradeFinishCommand extends ClientCommand {
     }
 
     private static List<Optional<StatusResponse>> statuses(KvClient client) {
-        List<CompletableFuture<Optional<StatusResponse>>> asked = MemberLookup.of(client).values().stream()
+        List<CompletableFuture<Optional<StatusResponse>>> asked = MemberNamesAndEndpoints.of(client).values().stream()
                 .map(member ->
                         client.maintenance().status(member).handle((status, failure) -> Optional.ofNullable(status)))
                 .toList();

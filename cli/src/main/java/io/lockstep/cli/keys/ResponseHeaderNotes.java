@@ -1,7 +1,7 @@
 package io.lockstep.cli.keys;
 
 import io.lockstep.api.ResponseHeader;
-import io.lockstep.cli.command.MemberLookup;
+import io.lockstep.cli.command.MemberNamesAndEndpoints;
 import io.lockstep.client.KvClient;
 import java.util.List;
 import java.util.Locale;
@@ -18,7 +18,7 @@ final class ResponseHeaderNotes {
 
     /** Describes how stale a read may be, and how it was served. */
     static String staleness(ResponseHeader header, KvClient client) {
-        List<String> names = MemberLookup.names(client, List.of(header.getMemberId()));
+        List<String> names = MemberNamesAndEndpoints.names(client, List.of(header.getMemberId()));
         String served = header.getServed().name().replace(PREFIX, "").toLowerCase(Locale.ROOT);
         String bound = !header.hasStalenessMillis()
                 ? "staleness unknown: the member has not yet confirmed how current it is"
@@ -35,7 +35,7 @@ final class ResponseHeaderNotes {
         if (members.isEmpty()) {
             return "";
         }
-        List<String> names = MemberLookup.names(client, members);
+        List<String> names = MemberNamesAndEndpoints.names(client, members);
         return (names.isEmpty() ? "" : "no answer from " + String.join(", ", names) + ": ")
                 + "the write is committed, but these members have not reported it: "
                 + members.stream().map(Long::toHexString).collect(Collectors.joining(", "));

@@ -7,7 +7,7 @@ import io.lockstep.api.mvcc.Event;
 import io.lockstep.api.mvcc.Event.EventType;
 import io.lockstep.api.mvcc.KeyValue;
 import io.lockstep.cli.command.InterruptibleWait;
-import io.lockstep.cli.command.MemberLookup;
+import io.lockstep.cli.command.MemberNamesAndEndpoints;
 import io.lockstep.cli.output.LostChange;
 import io.lockstep.cli.output.LostChange.Revision;
 import io.lockstep.cli.output.LostChange.Value;
@@ -105,7 +105,7 @@ final class LostChangesExporter {
                 .toList();
         if (answers.stream().noneMatch(header -> header.getMemberId() == current)) {
             InterruptibleWait.await(site.raw().range(any)); // Throws if the user lacks read permission.
-            String name = MemberLookup.names(site, List.of(current)).stream()
+            String name = MemberNamesAndEndpoints.names(site, List.of(current)).stream()
                     .findAny()
                     .orElse(Long.toHexString(current));
             throw new CommandFailed("the newest revision is unknown: member " + name

@@ -6,7 +6,7 @@ import io.lockstep.cli.command.Console;
 import io.lockstep.cli.command.ErrorExplainer;
 import io.lockstep.cli.command.InterruptibleWait;
 import io.lockstep.cli.command.LocalSite;
-import io.lockstep.cli.command.MemberLookup;
+import io.lockstep.cli.command.MemberNamesAndEndpoints;
 import io.lockstep.cli.command.OtherSiteOptions;
 import io.lockstep.cli.output.SiteView;
 import io.lockstep.client.ClientException;
@@ -60,7 +60,7 @@ public final class SiteStatusReader {
         KvClient quick = client.withTimeout(TIMEOUT);
         Set<Endpoint> members = new LinkedHashSet<>(client.endpoints());
         try {
-            members.addAll(MemberLookup.of(quick).values());
+            members.addAll(MemberNamesAndEndpoints.of(quick).values());
         } catch (ClientException | IllegalArgumentException unknown) {
             // If the member list is unavailable, ask only the given endpoints.
         }

@@ -34,7 +34,7 @@ import org.jspecify.annotations.Nullable;
  * an empty string on success, and otherwise describes the problem.
  *
  * <p>Closing the cluster ends every process and removes every namespace, interface, mount and file. A shutdown hook
- * does the same if the JVM exits first. If the JVM is killed, a {@link OrphanedRunCleaner} does.
+ * does the same if the JVM exits first. If the JVM is killed, an {@link OrphanedRunCleaner} does.
  */
 public final class Cluster implements AutoCloseable {
     /** The client port, which is the same on every node. */

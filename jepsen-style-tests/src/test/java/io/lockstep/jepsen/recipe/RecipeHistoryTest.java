@@ -46,7 +46,7 @@ final class RecipeHistoryTest {
 
     @Test
     void check_somethingElseThanAFailedCall_isInvalid() {
-        assertThat(history("HoldUser got a surprise").check(LOG, ttl -> ttl))
+        assertThat(history("a user failed unexpectedly").check(LOG, ttl -> ttl))
                 .filteredOn(result -> result.verdict() == Verdict.INVALID)
                 .extracting(CheckResult::checker)
                 .containsExactly("recipes");

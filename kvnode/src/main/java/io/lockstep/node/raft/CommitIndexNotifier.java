@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * resent, because entries and heartbeats carry the commit index too.
  *
  * <p><b>Why it is safe.</b> The message names the leader's term, and JRaft handles it like a heartbeat of that term:
- * {@link JRaftRequestInjector#learnCommitted}. So an old message can't commit anything.
+ * {@link SelfAddressedRaftRequests#learnCommitted}. So an old message can't commit anything.
  */
 final class CommitIndexNotifier {
     static final String KIND = "committed";

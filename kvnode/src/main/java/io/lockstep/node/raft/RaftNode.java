@@ -25,7 +25,7 @@ final class RaftNode {
     private final GuardedLogStorage log;
     private final GuardedStorageFactory storages;
     private final VoterConfiguration configuration;
-    private final JRaftRequestInjector requests;
+    private final SelfAddressedRaftRequests requests;
     private final InlineLogAppender appends;
 
     /** Guarded by the lock of {@link GroupLifecycle}, under which nodes start and stop. */
@@ -42,7 +42,7 @@ final class RaftNode {
         this.log = log;
         this.storages = storages;
         this.configuration = new VoterConfiguration(jraft, config.me().address(), storages::term);
-        this.requests = new JRaftRequestInjector(config, jraft, storages, fromPeers::heardNanos);
+        this.requests = new SelfAddressedRaftRequests(config, jraft, storages, fromPeers::heardNanos);
         this.appends = new InlineLogAppender(jraft, new JRaftLock(jraft, storages.voteWrites()));
         fromPeers.leaveLoopIf(term -> term > storages.term()
                 || StepTracker.isBusy(storages.voteWrites().stepCounter()));
@@ -60,7 +60,7 @@ final class RaftNode {
         return configuration;
     }
 
-    JRaftRequestInjector requests() {
+    SelfAddressedRaftRequests requests() {
         return requests;
     }
 

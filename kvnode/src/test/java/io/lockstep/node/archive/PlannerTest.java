@@ -59,7 +59,7 @@ final class PlannerTest {
 
         assertThat(restore(planner, RestoreTarget.LATEST)).isEqualTo(6);
         assertThat(restore(planner, hour(6))).isEqualTo(5);
-        assertThat(notes).singleElement().asString().contains("passed over");
+        assertThat(notes).singleElement().asString().contains("were ignored");
         assertThat(planner.warnings()).singleElement().asString().contains("the time falls");
     }
 

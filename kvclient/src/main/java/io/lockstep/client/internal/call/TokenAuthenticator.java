@@ -60,7 +60,7 @@ public final class TokenAuthenticator implements ClientInterceptor {
     }
 
     /**
-     * Adds the token to streams; see {@link EndpointBalancer#whenLoggedIn}. An {@link CallAttempt} adds the token itself, because
+     * Adds the token to streams; see {@link EndpointBalancer#whenLoggedIn}. A {@link CallAttempt} adds the token itself, because
      * it must know which token it has sent.
      */
     @Override

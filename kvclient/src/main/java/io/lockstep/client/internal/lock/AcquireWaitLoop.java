@@ -27,7 +27,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Waits for a {@link AcquireRule}: reads the queue, waits until a blocking key changes, and reads again. Each request is
+ * Waits for an {@link AcquireRule}: reads the queue, waits until a blocking key changes, and reads again. Each request is
  * idempotent, so it is retried when a member or a leader is lost.
  *
  * <p>The timeout ends only the waiting for other participants. If a read is in flight at the timeout, its answer still

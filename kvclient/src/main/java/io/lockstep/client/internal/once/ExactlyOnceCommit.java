@@ -16,7 +16,7 @@ import io.lockstep.client.internal.call.RpcCaller;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Runs a user's transaction exactly once. The transaction is nested in a {@link ExactlyOnceTxn}, and each of its branches
+ * Runs a user's transaction exactly once. The transaction is nested in an {@link ExactlyOnceTxn}, and each of its branches
  * writes a different value into the {@link IdempotencyKey}. So if the answer is lost, that key still shows which branch has run
  * and at which revision, and the {@link RepeatableTxnReads} are repeated as of that revision.
  */

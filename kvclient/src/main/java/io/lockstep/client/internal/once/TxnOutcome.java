@@ -4,7 +4,7 @@ import com.google.protobuf.ByteString;
 import io.lockstep.api.TxnResponse;
 
 /**
- * The outcome of a {@link ExactlyOnceTxn}.
+ * The outcome of an {@link ExactlyOnceTxn}.
  *
  * @param note what the transaction wrote into its idempotency key
  * @param revision the revision of its changes, or 0 if a condition did not hold, so that nothing has happened or will

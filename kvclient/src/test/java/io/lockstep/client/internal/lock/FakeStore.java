@@ -17,7 +17,7 @@ import java.util.NavigableMap;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
-/** The keys of one revision after the other, with as much of the server's transactions as a {@link AcquireRule} needs. */
+/** The keys of one revision after the other, with as much of the server's transactions as an {@link AcquireRule} needs. */
 final class FakeStore {
     private final NavigableMap<ByteString, KeyValue> keys =
             new TreeMap<>(ByteString.unsignedLexicographicalComparator());

@@ -191,7 +191,7 @@ final class TimestampSearch implements DistinctBranches.Match {
     void explain(Consumer<String> notes) {
         if (byNames.passedOver() != null) {
             notes.accept("a leader's clock was ahead, so times in the future, such as "
-                    + TimestampFormat.of(byNames.passedOver().millis()) + ", were passed over");
+                    + TimestampFormat.of(byNames.passedOver().millis()) + ", were ignored");
         }
         if (hasTakenEarliest || byNames.verdict() == Verdict.EARLIEST) {
             notes.accept(

@@ -11,7 +11,7 @@ import java.util.ServiceLoader;
 import java.util.SortedMap;
 
 /**
- * The {@link Store} that a URL names. It wraps each object in a {@link ObjectEnvelope}, which adds a checksum, and encrypts it if
+ * The {@link Store} that a URL names. It wraps each object in an {@link ObjectEnvelope}, which adds a checksum, and encrypts it if
  * there is a key.
  */
 public final class EncryptingStore implements Closeable {

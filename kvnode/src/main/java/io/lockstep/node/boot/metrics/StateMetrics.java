@@ -16,7 +16,7 @@ import io.prometheus.metrics.model.snapshots.Unit;
 /** Metrics of the replicated state, with etcd's names. The apply thread reports, any thread scrapes. */
 public final class StateMetrics {
     /**
-     * A request that counts all keys. It starts at the empty key, so {@code mvcc.RangeCountIndex} answers it from its sums
+     * A request that counts all keys. It starts at the empty key, so {@code state.mvcc.RangeCountIndex} answers it from its sums
      * without reading a row.
      */
     private static final RangeRequest COUNT_ALL = RangeRequest.newBuilder()

@@ -1,6 +1,6 @@
 package io.lockstep.node.boot.ports;
 
-import io.lockstep.node.base.tls.TrustedCaOverlap;
+import io.lockstep.node.base.tls.CommonCaFinder;
 import io.lockstep.node.boot.ports.ListenAddresses.Listener;
 import io.lockstep.node.config.HostPort;
 import io.lockstep.node.config.NodeConfig;
@@ -93,7 +93,7 @@ public final class PortSecurityWarnings {
         String who = config.ports().tls().peerOutgoing().isPresent()
                 ? "every client"
                 : "a client whose certificate is not limited to clients (extended key usage)";
-        return TrustedCaOverlap.common(ofClients.get(), ofPeers.get())
+        return CommonCaFinder.common(ofClients.get(), ofPeers.get())
                 .map(authority -> "both ports trust the same CA, \"" + authority + "\": " + who
                         + " is treated as a member, and may read and change everything; give --peer-trusted-ca-file a CA"
                         + " of its own");

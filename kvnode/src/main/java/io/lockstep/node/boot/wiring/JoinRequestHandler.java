@@ -32,7 +32,7 @@ final class JoinRequestHandler {
 
     /**
      * The highest possible feature level: -1 read as unsigned. Members that run the first release reject a node's claim
-     * to a membership if its level is too low: see {@code apply.MemberCommands}.
+     * to a membership if its level is too low: see {@code state.apply.MemberCommands}.
      */
     private static final int ANY_LEVEL = -1;
 

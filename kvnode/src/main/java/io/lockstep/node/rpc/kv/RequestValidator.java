@@ -21,7 +21,7 @@ import io.lockstep.proto.range.RangeChunkingRules;
  * errors gets the same answer as from etcd. The checks don't look at any state.
  */
 public final class RequestValidator {
-    /** The deepest nesting of transactions. {@code apply.LogEntryDecoder} must be able to parse that depth from the log. */
+    /** The deepest nesting of transactions. {@code state.apply.LogEntryDecoder} must be able to parse that depth from the log. */
     private static final int MAX_NESTED_TXNS = 100;
 
     private final RpcLimits limits;

@@ -18,8 +18,8 @@ import org.slf4j.LoggerFactory;
  * Injects requests into this member's own JRaft node as if a peer had sent them. That triggers actions for which JRaft
  * has no method.
  */
-final class JRaftRequestInjector {
-    private static final Logger LOG = LoggerFactory.getLogger(JRaftRequestInjector.class);
+final class SelfAddressedRaftRequests {
+    private static final Logger LOG = LoggerFactory.getLogger(SelfAddressedRaftRequests.class);
 
     private final RaftConfig config;
     private final NodeImpl jraft;
@@ -34,7 +34,7 @@ final class JRaftRequestInjector {
     private int silentChecks;
 
     /** @param heardNanos supplies the time of the last message from a leader */
-    JRaftRequestInjector(RaftConfig config, NodeImpl jraft, GuardedStorageFactory storages, LongSupplier heardNanos) {
+    SelfAddressedRaftRequests(RaftConfig config, NodeImpl jraft, GuardedStorageFactory storages, LongSupplier heardNanos) {
         this.config = config;
         this.jraft = jraft;
         this.self = PeerIds.of(config.me().address());

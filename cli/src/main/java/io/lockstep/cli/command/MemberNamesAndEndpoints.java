@@ -11,8 +11,8 @@ import java.util.List;
 import java.util.Map;
 
 /** Finds the names and client addresses of the members of a cluster. */
-public final class MemberLookup {
-    private MemberLookup() {}
+public final class MemberNamesAndEndpoints {
+    private MemberNamesAndEndpoints() {}
 
     /** Returns the names of these members, for a note. It leaves out those that the cluster can't name now. */
     public static List<String> names(KvClient client, List<Long> ids) {

@@ -8,8 +8,8 @@ import java.util.List;
 import java.util.Optional;
 
 /** Finds a CA that two files of trusted CAs have in common. */
-public final class TrustedCaOverlap {
-    private TrustedCaOverlap() {}
+public final class CommonCaFinder {
+    private CommonCaFinder() {}
 
     /**
      * Returns the name of a CA that is in both files, if there is one.
