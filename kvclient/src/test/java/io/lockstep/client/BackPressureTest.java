@@ -23,6 +23,7 @@ import org.junit.jupiter.api.Timeout;
 
 /** What happens when a caller is faster than the cluster. */
 @Timeout(60)
+@Tag("timing")
 final class BackPressureTest {
     private static final ByteString KEY = ByteString.copyFromUtf8("k");
     private static final Status TOO_MANY = Status.UNKNOWN.withDescription("etcdserver: too many requests");
@@ -191,7 +192,6 @@ final class BackPressureTest {
     }
 
     @Test
-    @Tag("timing")
     void write_alwaysTooManyRequests_failsDefinitelyBeforeTheDeadline() {
         try (FakeMember member = new FakeMember();
                 KvClient client = builder(member, CallLimits.DEFAULT).build()) {

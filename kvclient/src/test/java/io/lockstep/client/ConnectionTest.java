@@ -16,11 +16,13 @@ import java.util.Deque;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedDeque;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Where a client connects, how often, and what it reports of that. */
 @Timeout(180)
+@Tag("timing")
 final class ConnectionTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
 

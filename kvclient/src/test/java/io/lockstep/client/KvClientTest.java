@@ -33,6 +33,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 @Timeout(60)
+@Tag("timing")
 final class KvClientTest {
     private static final ByteString KEY = ByteString.copyFromUtf8("k");
     private static final Status NO_LEADER = Status.UNAVAILABLE.withDescription("etcdserver: no leader");
@@ -131,7 +132,6 @@ final class KvClientTest {
     }
 
     @Test
-    @Tag("timing")
     void write_neverALeader_failsDefinitelyBeforeTheDeadline() {
         try (FakeMember one = new FakeMember();
                 KvClient client =

@@ -43,6 +43,7 @@ import org.junit.jupiter.api.Timeout;
 
 /** The steps of a planned switch from site 1 to site 2, and what each failure means. */
 @Timeout(60)
+@Tag("timing")
 final class SiteSwitchTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
@@ -242,7 +243,6 @@ final class SiteSwitchTest {
     }
 
     @Test
-    @Tag("timing")
     void takeOver_thisSiteStaysBehind_failsDefinitelyAndTheOtherOneLeads() {
         a.revision = 100 + PlannedSwitchover.MAX_BEHIND + 1;
 
@@ -253,7 +253,6 @@ final class SiteSwitchTest {
     }
 
     @Test
-    @Tag("timing")
     void takeOver_thisSiteDoesNotReachTheOther_failsDefinitelyAndTheOtherOneLeads() {
         b.link = SourceLink.newBuilder().setFollows(true).build();
 
@@ -274,7 +273,6 @@ final class SiteSwitchTest {
     }
 
     @Test
-    @Tag("timing")
     void takeOver_secondHalfTakesTooLong_isUnknownAndSaysWhatFollows() {
         b.notYet = Status.UNAVAILABLE.withDescription("lockstep: still catching up");
 

@@ -34,7 +34,8 @@ final class SelfAddressedRaftRequests {
     private int silentChecks;
 
     /** @param heardNanos supplies the time of the last message from a leader */
-    SelfAddressedRaftRequests(RaftConfig config, NodeImpl jraft, GuardedStorageFactory storages, LongSupplier heardNanos) {
+    SelfAddressedRaftRequests(
+            RaftConfig config, NodeImpl jraft, GuardedStorageFactory storages, LongSupplier heardNanos) {
         this.config = config;
         this.jraft = jraft;
         this.self = PeerIds.of(config.me().address());

@@ -57,6 +57,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@Tag("timing")
 class PeerTransportTest {
     private static final int MAX_FRAME_BYTES = (2 << 20) + RaftLimits.DEFAULTS.maxEntryBytes();
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
@@ -223,7 +224,6 @@ class PeerTransportTest {
     }
 
     @Test
-    @Tag("timing")
     void call_toAPeerThatIsNotThere_failsAtOnce() throws Exception {
         PeerTransport caller = start(one);
         long start = System.nanoTime();
@@ -313,7 +313,6 @@ class PeerTransportTest {
     }
 
     @Test
-    @Tag("timing")
     void busyThreadsOfClients_costTheConsensusNoConnection() throws Exception {
         CountDownLatch until = new CountDownLatch(1);
         AtomicInteger connected = new AtomicInteger();

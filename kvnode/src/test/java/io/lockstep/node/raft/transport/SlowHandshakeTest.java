@@ -23,8 +23,10 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("timing")
 class SlowHandshakeTest {
     private static final InetAddress LOOPBACK = InetAddress.getLoopbackAddress();
     private static final Executor THREADS =

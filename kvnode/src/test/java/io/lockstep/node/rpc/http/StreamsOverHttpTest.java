@@ -15,9 +15,11 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Streams over the JSON gateway, byte for byte where etcd's answers are known. */
+@Tag("timing")
 class StreamsOverHttpTest {
     private final EchoStream echo = new EchoStream();
     private TestPort port;

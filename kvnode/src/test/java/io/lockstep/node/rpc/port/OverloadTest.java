@@ -40,6 +40,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What the port does with more than it can serve, stage by stage. */
+@Tag("timing")
 class OverloadTest {
     private static final PutRequest PUT =
             PutRequest.newBuilder().setKey(ByteString.copyFromUtf8("k")).build();
@@ -75,7 +76,6 @@ class OverloadTest {
     }
 
     @Test
-    @Tag("timing")
     void callWhoseRequestNeverComes_givesItsPlaceBack() throws Exception {
         start(100, 3, 1 << 20, Duration.ofSeconds(1));
         List<Status> ends = new CopyOnWriteArrayList<>();

@@ -33,12 +33,14 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import javax.net.ssl.SSLSocket;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** TLS of the client port, on real sockets. */
+@Tag("timing")
 class TlsTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final String OK = "HTTP/1.1 200 OK";
