@@ -79,6 +79,9 @@ public final class Cluster implements AutoCloseable {
     private volatile Set<PartitionableNetwork.Link> cut = Set.of();
     private final Thread hook = new Thread(this::removeQuietly, "jepsen-cleanup");
 
+    /** Twice what the first start took. It is set before any other thread uses the cluster. */
+    private Duration startAllowance = Duration.ZERO;
+
     private Cluster(RunResources run, Spec spec) throws IOException {
         this.run = run;
         this.spec = spec;
@@ -242,7 +245,9 @@ public final class Cluster implements AutoCloseable {
 
     /** Waits until every node knows a leader and the sites are connected. Returns an empty string, or the problem. */
     public String awaitStart(Duration timeout) {
+        long began = System.nanoTime();
         String missing = health.awaitReady(timeout);
+        startAllowance = Duration.ofNanos(System.nanoTime() - began).multipliedBy(2);
         if (!missing.isEmpty() || standby == null) {
             return missing;
         }
@@ -251,10 +256,10 @@ public final class Cluster implements AutoCloseable {
 
     /**
      * Waits until every node acknowledges a write and the sites have caught up. Returns an empty string, or the
-     * problem.
+     * problem. A restarted node needs time to start in addition to the timeout, so the nodes get that too.
      */
     public String awaitService(Duration timeout) {
-        String missing = health.awaitWrites(timeout);
+        String missing = health.awaitWrites(timeout.plus(startAllowance));
         if (!missing.isEmpty() || standby == null) {
             return missing;
         }

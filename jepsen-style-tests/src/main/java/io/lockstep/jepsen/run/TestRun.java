@@ -46,7 +46,7 @@ import java.util.function.Consumer;
 /** Runs one test, from the start of its cluster to its report. */
 public final class TestRun {
     /** The timeout for the start. It allows for three JVMs that start at once on a busy machine with two cores. */
-    private static final Duration START = Duration.ofSeconds(120);
+    private static final Duration START = Duration.ofMinutes(3);
 
     private static final Duration PROGRESS = Duration.ofSeconds(5);
     private static final Duration LAST_CHANCE = Duration.ofSeconds(3);
@@ -404,7 +404,7 @@ public final class TestRun {
         results.add(new CheckResult(
                 "liveness",
                 livenessProblems.isEmpty() ? Verdict.VALID : Verdict.INVALID,
-                "writes through every node within " + Nemesis.RECOVERY.toSeconds() + " s",
+                "writes through every node within " + Nemesis.RECOVERY.toSeconds() + " s, plus the time for a start",
                 livenessProblems));
         results.add(AvailabilityChecker.check(faults));
         results.add(OperationStatsChecker.check(history, faults, plan.steps().size()));
