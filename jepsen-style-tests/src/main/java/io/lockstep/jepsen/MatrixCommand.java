@@ -44,7 +44,7 @@ final class MatrixCommand implements Callable<Integer> {
     @Nullable
     CommandSpec spec;
 
-    @ArgGroup(multiplicity = "1")
+    @ArgGroup
     @Nullable
     Mode what;
 
@@ -77,12 +77,15 @@ final class MatrixCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException {
-        if (spec == null || what == null) {
+        if (spec == null) {
             throw new IllegalStateException("run through picocli");
         }
         PrintWriter out = spec.commandLine().getOut();
-        if (groupNames != null && what.soak == null) {
+        if (groupNames != null && (what == null || what.soak == null)) {
             throw new ParameterException(spec.commandLine(), "--groups works only with --soak");
+        }
+        if (what == null) {
+            throw new ParameterException(spec.commandLine(), "say what to run: --smoke, --soak TIME or --sum");
         }
         Set<Group> groups;
         try {
@@ -155,6 +158,8 @@ final class MatrixCommand implements Callable<Integer> {
     private int soak(MatrixRunner run, Duration time, Set<Group> groups, PrintWriter out) throws IOException {
         long endNanos = System.nanoTime() + time.toNanos();
         boolean allValid = true;
+        JepsenCommand.print(
+                out, "Most tests take 30 to 60 s, and each prints a line when it ends. Results: " + run.results());
         while (System.nanoTime() - endNanos < 0) {
             allValid &= run.run(FaultMatrix.nextAfter(CellResult.read(MatrixRunner.fileIn(run.results())), groups))
                     .asExpected();

@@ -32,6 +32,8 @@ final class MatrixCommandTest {
             --soak 1m --groups kill-leader | --groups: "kill-leader" is not a group of faults
             --soak 1m --groups ,           | --groups: "" is not a group of faults
             --smoke --groups disk          | --groups works only with --soak
+            --groups disk                  | --groups works only with --soak
+            --results soak                 | say what to run: --smoke, --soak TIME or --sum
             --sum --groups disk            | --groups works only with --soak
             """)
     void groups_wrong_isAUsageError(String arguments, String message) {
