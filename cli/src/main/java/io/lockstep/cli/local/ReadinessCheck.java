@@ -26,6 +26,8 @@ public final class ReadinessCheck implements AutoCloseable {
     private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
     private static final String NO_USER = "etcdserver: user name is empty";
     private static final String WRONG_PASSWORD = "etcdserver: authentication failed";
+    /** What a node with a lost disk advises. It does not know that it is local, and so has no settings file. */
+    private static final String REPLACE_MEMBER = "\"kv recover --config-file FILE --endpoints HOST:PORT\"";
 
     private final LocalCluster cluster;
     private final UnaryOperator<KvClientBuilder> who;
@@ -76,7 +78,9 @@ public final class ReadinessCheck implements AutoCloseable {
 
     void requireRunning(LocalNode node) {
         if (node.pid().isEmpty()) {
-            throw new CommandFailed(node.name() + " ended: " + node.lastLogLine() + " (more: "
+            String reason =
+                    node.lastLogLine().replace(REPLACE_MEMBER, cluster.site().command("recover --lost " + node.name()));
+            throw new CommandFailed(node.name() + " ended: " + reason + " (more: "
                     + cluster.site().command("logs " + node.number()) + ")");
         }
     }

@@ -6,6 +6,7 @@ import io.lockstep.cli.command.InterruptibleWait;
 import io.lockstep.cli.command.OtherSiteOptions;
 import io.lockstep.cli.command.ProgressIndicator;
 import io.lockstep.cli.output.OutputBuffer;
+import io.lockstep.cli.output.SharedPrefixPrinter;
 import io.lockstep.cli.output.SitePrinter;
 import io.lockstep.cli.output.SiteView;
 import io.lockstep.cli.usage.CommandFailed;
@@ -133,7 +134,7 @@ final class ListLostChangesCommand extends ClientCommand {
                     "history up to revision " + SitePrinter.number(list.compacted())
                             + " is compacted: up to there, only the last change of each key is listed; from there on the list is complete");
         }
-        note(SitePrinter.number(list.changes()) + " changes after revision " + SitePrinter.number(shared));
+        note(SharedPrefixPrinter.count(list.changes(), "change") + " after revision " + SitePrinter.number(shared));
         return CommandFailed.DONE;
     }
 

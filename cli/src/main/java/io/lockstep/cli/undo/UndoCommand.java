@@ -231,7 +231,7 @@ final class UndoCommand extends ClientCommand {
                                     ? "the cluster compacted its history while it was read; run the command again"
                                     : "revision " + before
                                             + " has been compacted, so only a backup or an archive has its values:"
-                                            + " with an archive, run \"kv undo KEY --to TIME --archive URL\""
+                                            + " with an archive, repeat the command with --archive URL"
                             : ErrorExplainer.afterEarlierSuccess(
                                     failed, connection.logInUser(console()).isPresent())));
         }
