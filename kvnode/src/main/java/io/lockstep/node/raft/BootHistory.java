@@ -27,7 +27,7 @@ import java.util.stream.Stream;
  * @param starts what the disk held at each of the latest boots, oldest first
  */
 public record BootHistory(List<Progress> starts) {
-    /** A peer that has missed more boots than this proves nothing. */
+    /** The number of boots kept. If a peer remembers an older boot than these, its report proves nothing. */
     static final int MAX_BOOTS = 100;
 
     /** Returns this history with one more boot. */
@@ -48,7 +48,7 @@ public record BootHistory(List<Progress> starts) {
     }
 
     /**
-     * Says what this disk lacks of the progress that a peer remembers; empty if nothing.
+     * Describes what this disk lacks, compared with the progress that a peer remembers; empty if it lacks nothing.
      *
      * @param now the progress of the current boot, which is the newest
      */

@@ -154,7 +154,7 @@ final class DiskRollbackDetector implements HandshakeVerifier {
         }
     }
 
-    /** Notes a peer's report. Called by an event loop. */
+    /** Records a peer's report. Called by an event loop. */
     CompletableFuture<ByteString> onReport(long memberId, ByteString payload) {
         try {
             peers.put(memberId, Progress.parseFrom(payload));
@@ -212,7 +212,7 @@ final class DiskRollbackDetector implements HandshakeVerifier {
         sent.remove(peer.memberId()); // the peer may have restarted before it had saved the last report
         BootHistory own = boots;
         if (own == null) {
-            // If the disk is empty, Bootstrap finds that out, and the member may be replaced automatically.
+            // If the disk is empty, BootstrapProtocol detects that, and the member may be replaced automatically.
             if (testimony.getRemembered().getRun() > 0) {
                 rememberingPeer = peer;
             }

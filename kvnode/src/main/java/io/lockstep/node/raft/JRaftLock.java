@@ -7,9 +7,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Lock;
 
 /**
- * JRaft's lock, for event loops. JRaft holds it while it syncs a term or a vote, which takes as long as the disk does.
- * So a caller waits in short turns, and gives up once such a write has begun. The lock is reentrant: while the caller
- * holds it, its calls of JRaft do not wait.
+ * Lets event loops use JRaft's lock without waiting for the disk. JRaft holds the lock while it syncs a term or a vote,
+ * which takes as long as the disk does. So a caller tries to lock with a short timeout, repeatedly, and gives up once
+ * such a write has begun. The lock is reentrant: while the caller holds it, its calls to JRaft do not wait.
  */
 final class JRaftLock {
     private static final long TURN_MILLIS = 5;

@@ -130,6 +130,6 @@ final class JRaftStateMachineAdapter extends StateMachineAdapter {
 
     @Override
     public void onShutdown() {
-        // Lifecycle started the shutdown, so there is nothing to report.
+        // GroupLifecycle started the shutdown, so there is nothing to report.
     }
 }

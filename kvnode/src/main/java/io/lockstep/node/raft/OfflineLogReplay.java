@@ -100,7 +100,8 @@ public final class OfflineLogReplay {
      *
      * @param appliedTerm the term of the state's last entry
      * @param scratch an empty directory. It gets a copy of the log, because opening a log writes to it
-     * @param atCommitted runs when the state has the last entry that the member had applied, if it lacked that before
+     * @param atCommitted runs right after the replay has applied the last entry that the member itself had applied; not
+     *     at all if the state already covered that entry
      * @throws IOException if the log is damaged
      */
     public void replay(long covered, long appliedTerm, Path scratch, Runnable atCommitted) throws IOException {
@@ -178,7 +179,7 @@ public final class OfflineLogReplay {
         }
     }
 
-    /** Like {@link #replay}, for what is intact of a log that was set aside as damaged, if there is one. */
+    /** Like {@link #replay}, but applies the intact part of a log that was set aside as damaged, if there is one. */
     public void salvage(long covered, long appliedTerm) throws IOException {
         if (LogSalvage.canRead(DataDirEntry.DAMAGED_LOG.in(directory))) {
             long term = covered == snapshotIndex ? Math.max(end.term(), appliedTerm) : appliedTerm;

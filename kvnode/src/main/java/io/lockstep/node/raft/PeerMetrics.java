@@ -8,10 +8,10 @@ public interface PeerMetrics {
 
     default void received(int bytes) {}
 
-    /** Requests got no answer in time, or attempts to connect have failed. */
+    /** Counts requests that timed out, or connection attempts that failed. */
     default void failed(int count) {}
 
-    /** The peer has answered a heartbeat after this time. */
+    /** Records the round-trip time of a heartbeat. */
     default void roundTrip(long nanos) {}
 
     /** The peer has left the member list. */

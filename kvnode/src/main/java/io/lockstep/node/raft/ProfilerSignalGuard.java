@@ -7,7 +7,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps SIGUSR2 for the handler that it had before JRaft was loaded.
+ * Keeps JRaft from taking over SIGUSR2, by restoring the handler that the signal had before JRaft was loaded.
  *
  * <p><b>Problem.</b> JRaft's NodeImpl takes SIGUSR2 when its class is initialised, to write metrics into files. But
  * HotSpot suspends threads by that signal, for instance to take the samples of JFR. Once JRaft has it, a profile

@@ -12,7 +12,7 @@ package io.lockstep.node.raft;
 final class ProgressMonitor {
     static final long TICK_MILLIS = 100;
 
-    /** How much longer than its timeout a step waits until it counts as hung. */
+    /** A step counts as hung once it has waited this much longer than its timeout. */
     static final long HUNG_TICKS = 8_000 / TICK_MILLIS;
 
     /** A step that computes for longer than this counts as an endless loop. */
@@ -36,7 +36,7 @@ final class ProgressMonitor {
 
     private long waited;
 
-    /** The ticks for which slow steps have waited since the last quick one, without the step in progress. */
+    /** The total wait, in ticks, of the slow steps since the last quick one. Excludes the step in progress. */
     private long streak;
 
     private long sinceSlow;

@@ -9,7 +9,7 @@ package io.lockstep.node.raft;
  * @param snapshotLogBytes a snapshot is saved after this many bytes of log
  * @param snapshotEntries a snapshot is saved after this many entries, unless the byte limit is reached first
  * @param truncationLagEntries how many entries the log keeps although a snapshot holds them
- * @param truncationLagBytes the most that those entries may take
+ * @param truncationLagBytes the limit on the total size of those entries
  * @param maxPendingCalls how many requests may be in flight to one peer on one lane; more are refused at once
  */
 public record RaftLimits(

@@ -2,7 +2,7 @@ package io.lockstep.node.raft;
 
 import java.util.Set;
 
-/** The Raft configuration: who votes, and who only gets the log. */
+/** The Raft configuration: the voters, and the learners, which only receive the log. */
 public record RaftMembers(Set<PeerAddress> voters, Set<PeerAddress> learners) {
     public RaftMembers {
         voters = Set.copyOf(voters);

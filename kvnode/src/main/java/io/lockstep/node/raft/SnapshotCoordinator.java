@@ -53,7 +53,7 @@ public final class SnapshotCoordinator {
         return files;
     }
 
-    /** Saves a snapshot now; completes when it is in place and the log may be cut. */
+    /** Saves a snapshot now. Completes when it is stored and the log may be truncated. */
     public CompletableFuture<Void> save() {
         CompletableFuture<Void> result = new CompletableFuture<>();
         context.background().execute(() -> save(result));
@@ -84,10 +84,10 @@ public final class SnapshotCoordinator {
     }
 
     /**
-     * Makes the leader send a snapshot to the next member that needs the first entry of the log. A member that joins
+     * Makes the leader send a snapshot to the next member that needs the first entry of the log. A joining member
      * refuses that entry, because the founders may have started from a state that it doesn't have, such as a restored
-     * backup. A first snapshot cuts the log only up to the snapshot before it. A second one, even without new entries,
-     * cuts it up to the first.
+     * backup. This method saves two snapshots, because a snapshot truncates the log only up to the previous one. The
+     * second truncates it up to the first, even without new entries.
      */
     public CompletableFuture<Void> offer() {
         return save().thenCompose(first ->
@@ -123,7 +123,7 @@ public final class SnapshotCoordinator {
                                 context.state().appliedIndex());
     }
 
-    /** Saves a snapshot once the next entry is applied, unless a member still catches up to the newest one. */
+    /** Saves a snapshot once the next entry is applied, unless a member is still catching up to the newest one. */
     public void saveEarly() {
         trigger.makeDue();
     }

@@ -6,9 +6,9 @@ import java.util.function.LongPredicate;
  * Requests a snapshot once enough log has been applied since the last one. The apply thread counts the entries and
  * their bytes.
  *
- * <p><b>Problem.</b> A snapshot cuts the log up to the snapshot before it. A member that has just installed that older
- * one could not continue from there and would need the next one, and so on forever, if installing takes longer than
- * writing the log between two snapshots.
+ * <p><b>Problem.</b> A snapshot truncates the log up to the previous snapshot. A member that has just installed that
+ * older one could not continue from there, and would need the next one. This repeats forever if installing takes longer
+ * than writing the log between two snapshots.
  *
  * <p><b>Rule.</b> The next snapshot is delayed while a member is catching up to the newest one, but only until the log
  * has grown to {@link #MAX_DELAY_FACTOR} times its usual length.

@@ -16,13 +16,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Looks at this member's work on each tick, and acts on the verdict of {@link StallRules}. Its thread never takes
- * JRaft's lock, which is held while a vote is written.
+ * Checks the progress of this member's work on each tick, and acts on the verdict of {@link StallRules}. Its thread
+ * never takes JRaft's lock, which is held while a vote is written.
  */
 final class StallWatchdog {
     private static final Logger LOG = LoggerFactory.getLogger(StallWatchdog.class);
 
-    /** The CPU time in a tick from which a thread counts as computing. A thread that uses less is only polling. */
+    /** A thread counts as computing if it uses at least this much CPU time in a tick. With less, it is only polling. */
     private static final long COMPUTING_NANOS = 1_000_000;
 
     private final GroupContext context;

@@ -37,7 +37,9 @@ public interface StateMachine {
     /** Throws if the contents of a checkpoint are damaged. Reads all of it. Any thread except the apply thread. */
     default void verify(Path checkpoint) throws IOException {}
 
-    /** The same for the state itself, which then {@link #isDamaged}. One background thread at a time. */
+    /**
+     * Verifies the state itself in the same way. Damage makes {@link #isDamaged} true. One background thread at a time.
+     */
     default void verify() throws IOException {}
 
     /** Whether the state is known to be damaged, so that another member should lead. Any thread may call this. */
@@ -50,7 +52,7 @@ public interface StateMachine {
         return Long.MAX_VALUE;
     }
 
-    /** Whether no release before 0.4.0 can open this member's data any more. Any thread may call this. */
+    /** Whether this member's data has become unreadable for releases before 0.4.0. Any thread may call this. */
     default boolean excludesOldReleases() {
         return false;
     }

@@ -1,6 +1,6 @@
 package io.lockstep.node.base.clock;
 
-/** Gives deadlines to the calls of jobs that may read only the {@link MaintenanceClock}. */
+/** Computes real-time deadlines for jobs that may otherwise read only the {@link MaintenanceClock}. */
 public final class Deadlines {
     private Deadlines() {}
 

@@ -66,7 +66,7 @@ public enum DataDirEntry {
         OF_THE_LOG
     }
 
-    /** Begins the name of a folder into which {@code kv recover} has moved old data. */
+    /** The name prefix of a folder into which {@code kv recover} has moved old data. */
     public static final String BEFORE_RECOVERY = "before-recovery-";
 
     /** The only folder in a data directory of etcd. */
@@ -80,7 +80,7 @@ public enum DataDirEntry {
         this.traits = Set.of(traits);
     }
 
-    /** Returns the entry of the top level that has this name, or will have it once it is written. */
+    /** Returns the top-level entry that this file is, or will become once it is completely written. */
     public static Optional<DataDirEntry> named(Path file) {
         return Stream.of(values())
                 .filter(entry -> !entry.path.contains("/") && entry.isNameOf(file))

@@ -10,7 +10,7 @@ import java.util.stream.Stream;
  * So "is there a member?" has several answers, and each caller needs one of them.
  */
 public record DataDirState(Path directory) {
-    /** Whether a node or a restore has begun to use the directory, however far it came. */
+    /** Whether a node or a restore has begun to use the directory, even if it did not finish. */
     public boolean wasUsed() {
         return hasAny(DataDirEntry.FORMAT, DataDirEntry.RAFT, DataDirEntry.STATE);
     }

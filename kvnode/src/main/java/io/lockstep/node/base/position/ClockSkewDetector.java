@@ -10,10 +10,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * Decides whether this member's clock is wrong, so that an operator is warned before the stamps are needed.
  *
- * <p>The best evidence is the other members' clocks. This clock is compared with the median of all, so of three members
- * only the wrong one warns, and of two both do. If that shows nothing, there are two more signs: a stamp in this
- * member's future, and a jump of the clock of a member that reaches no other. The next write erases those two signs, so
- * they are kept for a while. An old stamp proves nothing, because the store may be idle.
+ * <p>The best evidence is the other members' clocks. This clock is compared with the median of all. So with three
+ * members only the wrong one warns, and with two members both do. If that shows no skew, there are two more signs: a
+ * stamp in this member's future, and a clock jump while this member reaches no other. The next write erases those two
+ * signs, so they are remembered for a while. An old stamp proves nothing, because the store may be idle.
  */
 public final class ClockSkewDetector {
     static final long KEPT_NANOS = Duration.ofMinutes(10).toNanos();

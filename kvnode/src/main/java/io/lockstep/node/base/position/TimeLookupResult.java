@@ -17,13 +17,15 @@ public record TimeLookupResult(
     public enum Verdict {
         /** There is one candidate. */
         CERTAIN,
-        /** Two leaders' clocks differed as little as clocks usually do. Take the first candidate, and say so. */
+        /** Two leaders' clocks differed, but only by the usual skew. Use the first candidate, and report that. */
         EARLIEST,
-        /** A clock was wrong. The true place is a candidate, or lies between two. Refuse, and list them. */
+        /**
+         * A clock was wrong. The true position is a candidate, or lies between two. Refuse the lookup, and list them.
+         */
         AMBIGUOUS
     }
 
-    /** A place in a log, such as a revision, and its stamp. */
+    /** A position in a log, such as a revision, and its stamp. */
     public record Stamped(long place, long millis) {}
 
     /**
@@ -35,7 +37,7 @@ public record TimeLookupResult(
     public record Candidate(
             @Nullable Stamped last, @Nullable Stamped next) {}
 
-    /** Returns the candidate to take, unless the verdict is {@link Verdict#AMBIGUOUS}. */
+    /** Returns the candidate to use, unless the verdict is {@link Verdict#AMBIGUOUS}. */
     public Candidate first() {
         return candidates.get(0);
     }

@@ -53,10 +53,13 @@ public final class TimeToLogPosition {
     /** The stamp with which the log last passed the time, or a later one that contradicts it. */
     private long passingMillis;
 
-    /** The point after the last stamp that was neither wrong nor far below an earlier one, if others have followed it. */
+    /**
+     * The start of the current stretch of doubtful stamps: those that are wrong, missing or far below an earlier one.
+     * Null if the last stamp was not doubtful.
+     */
     private @Nullable Candidate doubtfulFrom;
 
-    /** @param nowMillis the reader's clock. It is ignored if the time itself lies in its future */
+    /** @param nowMillis the reader's clock. It is ignored if the requested time lies in the reader's future */
     public TimeToLogPosition(long millis, long nowMillis) {
         this.millis = millis;
         this.horizonMillis = isFuture(millis, nowMillis) ? Long.MAX_VALUE : nowMillis + FUTURE_MILLIS;
@@ -67,9 +70,10 @@ public final class TimeToLogPosition {
     }
 
     /**
-     * Takes the next place of the log.
+     * Accepts the next position of the log.
      *
-     * @param stampMillis 0 if it has no stamp. That counts as early before the first stamp, and as unknown after it
+     * @param stampMillis 0 if the position has no stamp. Before the first stamp that counts as early, and after it as
+     *     unknown
      */
     public void see(long place, long stampMillis) {
         Stamped stamped = new Stamped(place, stampMillis);
@@ -159,7 +163,7 @@ public final class TimeToLogPosition {
         candidates.add(candidate);
     }
 
-    /** Ends the log. */
+    /** Treats the last position as the end of the log, and returns the result. */
     public TimeLookupResult result() {
         if (!isPast) {
             pass(new Candidate(previous, null));

@@ -27,7 +27,7 @@ final class SelfSignedCertificateEncoder {
     private static final byte[] ECDSA_WITH_SHA256 = HexFormat.of().parseHex("300a06082a8648ce3d040302");
     private static final byte[] ALTERNATIVE_NAMES = HexFormat.of().parseHex("0603551d11");
 
-    /** The subject has no common name, which auth would take for the name of a user. */
+    /** The subject has no common name, because authentication would treat it as a user name. */
     private static final X500Principal NAME = new X500Principal("O=Lockstep");
 
     private static final int EXTENSIONS = 0xa3;

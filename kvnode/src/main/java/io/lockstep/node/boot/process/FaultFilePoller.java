@@ -104,7 +104,10 @@ final class FaultFilePoller {
         }
     }
 
-    /** Returns none while the node closes, since a warning would hide the reason in the log's last line. */
+    /**
+     * Returns no members while the node closes. A warning would displace the reason for the stop from the log's last
+     * line.
+     */
     private static List<MemberRecord> membersOf(Node node) {
         try {
             return node.members();

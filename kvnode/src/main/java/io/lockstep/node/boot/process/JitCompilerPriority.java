@@ -24,12 +24,12 @@ final class JitCompilerPriority {
     private static final int NICER_BY = 10;
     private static final int NICEST = 19;
 
-    /** The place of the nice value in a thread's file {@code stat}, counted from the field after its name. */
+    /** The index of the nice value in a thread's {@code stat} file, counted from the field after its name. */
     private static final int NICE_FIELD = 16;
 
     private JitCompilerPriority() {}
 
-    /** Does not block. {@code node.jvm} makes Java start all compiler threads at once, so one look finds them all. */
+    /** Does not block. {@code node.jvm} makes Java start all compiler threads at once, so one scan finds them all. */
     static void lower() {
         if (Files.isDirectory(THREADS)) {
             DaemonThreads.newThread(JitCompilerPriority::renice, "lockstep-compiler-priority")

@@ -11,8 +11,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Tells systemd when the member serves, for services of {@code Type=notify}. So {@code systemctl restart} returns when
- * it is safe to restart the next member.
+ * Notifies systemd once the member is serving, for services of {@code Type=notify}. So {@code systemctl restart}
+ * returns when it is safe to restart the next member.
  *
  * <p>A member without a majority keeps asking systemd for more time. Otherwise systemd would restart it, which
  * does not help and interrupts its stale reads.

@@ -46,7 +46,10 @@ final class BackupCheckpoints implements AutoCloseable {
     private final AtomicInteger open = new AtomicInteger();
     /** Numbers the checkpoint directories. Incremented by the threads that make backups. */
     private final AtomicInteger made = new AtomicInteger();
-    /** Added to by the threads that make backups. The thread of a stream, or the one that closes the node, removes. */
+    /**
+     * The threads that make backups add to this set. A stream's thread, or the one that closes the node, removes from
+     * it.
+     */
     private final Set<Open> ready = ConcurrentHashMap.newKeySet();
 
     private final ExecutorService threads =

@@ -251,7 +251,9 @@ public final class Node implements AutoCloseable {
         }
     }
 
-    /** Runs on a thread of its own, since an interrupt would end the waits for the parts' threads, and their writes. */
+    /**
+     * Closes on a separate thread, because an interrupt would abort the waits for the parts' threads, and their writes.
+     */
     private static void uninterrupted(Runnable closing) {
         CompletableFuture.runAsync(
                         closing,

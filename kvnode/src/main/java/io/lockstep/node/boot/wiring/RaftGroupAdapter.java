@@ -41,7 +41,7 @@ final class RaftGroupAdapter implements ReplicatedLog, CommitIndexQuery.Group {
     /** The latest members, kept so that the Raft group gets them once it has started. Guarded by this. */
     private @Nullable GroupMembers members;
 
-    /** Written once, when the Raft group has started. Until then, this link reports that no leader is known. */
+    /** Written once, when the Raft group has started. Until then, this adapter reports that no leader is known. */
     private volatile @Nullable RaftGroup group;
 
     RaftGroupAdapter(long memberId, MaintenanceClock clock) {

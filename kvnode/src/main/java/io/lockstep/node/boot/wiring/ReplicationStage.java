@@ -167,8 +167,8 @@ final class ReplicationStage {
     }
 
     /**
-     * Tells whether this node may expire leases and compact history. Only the leader of a leading site may; a standby
-     * gets both from its source.
+     * Returns the leadership that decides whether this node may expire leases and compact history. Only the leader of a
+     * leading site may; a standby gets both from its source.
      */
     private ReplicatedLog.Leadership leadershipOfAllSites() {
         return site.record().getRole() == SiteRecord.Role.LEADS ? link.leadership() : ReplicatedLog.Leadership.NONE;

@@ -36,7 +36,7 @@ public final class SimulatedPeerFaults implements LinkFaultInjector {
         delays = Map.copyOf(byMemberId);
     }
 
-    /** Returns the same faults for the node's next start, without the cut of {@link #fromAll}. */
+    /** Returns the same faults for the node's next start, without the partition of {@link #fromAll}. */
     public SimulatedPeerFaults forRestart() {
         SimulatedPeerFaults next = new SimulatedPeerFaults();
         next.members = members;

@@ -13,7 +13,7 @@ import java.util.concurrent.Executor;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Measures the state's size. Near the quota, it warns and has the files rewritten without dead data. */
+/** Measures the state's size. Near the quota, it warns and starts a rewrite of the files to drop dead data. */
 final class StateSizeMonitor {
     private static final Logger LOG = LoggerFactory.getLogger(StateSizeMonitor.class);
 

@@ -50,7 +50,9 @@ final class LegacyLargeEntryFiles {
         return directory.resolve(part.number() + "-" + part.firstIndex() + ".entries");
     }
 
-    /** Returns the entry for what RocksDB has stored. The caller verifies its checksum. */
+    /**
+     * Returns the full entry for one that RocksDB has stored, which may be a stub. The caller verifies its checksum.
+     */
     LogEntry load(LogEntry stored) throws IOException {
         if (stored.getType() != STUB) {
             return stored;
@@ -80,7 +82,7 @@ final class LegacyLargeEntryFiles {
                 : entry.getData().remaining();
     }
 
-    /** Deletes the files that have only earlier entries, except the newest. The log must have been cut already. */
+    /** Deletes the files that hold only earlier entries, but never the newest file. Truncate the log first. */
     void dropBefore(long firstIndexKept) throws IOException {
         while (parts.size() > 1 && parts.get(1).firstIndex() <= firstIndexKept) {
             Files.deleteIfExists(path(parts.remove(0)));

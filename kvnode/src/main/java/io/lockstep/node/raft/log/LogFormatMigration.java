@@ -22,7 +22,7 @@ import org.slf4j.LoggerFactory;
 final class LogFormatMigration {
     private static final Logger LOG = LoggerFactory.getLogger(LogFormatMigration.class);
 
-    /** A step may copy this much more than was just appended, so the copy catches up. */
+    /** A step may copy this many more entries than were just appended, so that the copy catches up. */
     static final int STEP_ENTRIES = 256;
 
     private static final int STEP_BYTES = 1 << 20;
@@ -30,7 +30,7 @@ final class LogFormatMigration {
     private final Path directory;
     private @Nullable SegmentLog copy;
 
-    /** Written under the lock, like the note, and read without it by the clock and by status calls. */
+    /** Written under the lock, like {@code note}. The clock thread and status calls read both without it. */
     private volatile boolean ended;
 
     private volatile String note = "";

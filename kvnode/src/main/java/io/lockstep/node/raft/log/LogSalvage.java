@@ -48,7 +48,7 @@ public final class LogSalvage {
         }
     }
 
-    /** Returns the segment of an entry, and those that follow it without a gap in their numbers. */
+    /** Returns the segment that holds an entry, and the consecutively numbered segments after it. */
     private static List<Segment> from(Path directory, long index) throws IOException {
         List<Segment> segments = new ArrayList<>();
         for (long number : Segment.numbersIn(directory)) {
@@ -91,7 +91,7 @@ public final class LogSalvage {
         }
     }
 
-    /** Returns null if the record is another entry. */
+    /** Decodes the record as the entry with this index. Returns null if it holds a different entry. */
     private static @Nullable LogEntry entryOf(SegmentRecord record, long index) throws IOException {
         try {
             LogEntry entry = record.entry(index);

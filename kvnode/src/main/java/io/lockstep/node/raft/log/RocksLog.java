@@ -101,7 +101,7 @@ final class RocksLog implements StoredLog {
         return entry;
     }
 
-    /** A crash while JRaft cuts the log's tail leaves a copy of an entry that is gone. Such copies are ignored. */
+    /** Ignores copies of entries that are gone. A crash while JRaft truncates the log's tail can leave such a copy. */
     @Override
     public List<LogEntry> configurations() throws IOException {
         // ConfigurationManager exposes only its last entry, so take the entries off from the end.

@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  * One file of a {@link SegmentLog}: a header, consecutive entries as {@link SegmentRecord}s, and perhaps zeros. The
  * file is scanned when its first entry is needed, so a start does not read the whole log.
  *
- * <p>Any thread reads. It uses no channel for that, because an interrupt would close one.
+ * <p>Any thread may read. Reads use no {@code FileChannel}, because an interrupt would close it.
  */
 final class Segment {
     /** Format and salt (4 bytes each); number, first index and previous configuration (8 bytes each); CRC32C. */
@@ -177,7 +177,7 @@ final class Segment {
         return new BufferedInputStream(in, BUFFER_BYTES);
     }
 
-    /** Notes the next record, which must be in the file. */
+    /** Registers the next record, which must already be in the file. */
     synchronized void add(SegmentRecord record) throws IOException {
         long index = firstIndex + count;
         if (!record.plain() && record.entry(index).getType() == EntryType.ENTRY_TYPE_CONFIGURATION) {

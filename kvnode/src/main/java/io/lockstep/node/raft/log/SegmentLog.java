@@ -26,10 +26,10 @@ import org.slf4j.LoggerFactory;
  * <p><b>Rules.</b> An entry is never overwritten, and every change but an append is the creation or deletion of a file.
  *
  * <ul>
- *   <li>An entry is in the newest segment that starts at or before it. So a new segment cuts the log's tail.
- *   <li>Only the consecutive numbers up to the newest count. So a skipped number drops all entries, and it does not
- *       matter in which order the deletions of old segments reach the disk.
- *   <li>Only the last append can be interrupted. What it left is removed at the next start, unless a later append or
+ *   <li>An entry is in the newest segment that starts at or before it. So a new segment can truncate the log's tail.
+ *   <li>Only the segments with consecutive numbers up to the newest are valid. So skipping a number drops all entries,
+ *       and it does not matter in which order the deletions of old segments reach the disk.
+ *   <li>Only the last append can be interrupted. Its torn bytes are removed at the next start, unless a later append or
  *       {@link SyncWatermark} proves that it had been synced.
  * </ul>
  *
@@ -39,10 +39,12 @@ import org.slf4j.LoggerFactory;
 final class SegmentLog implements StoredLog {
     private static final Logger LOG = LoggerFactory.getLogger(SegmentLog.class);
 
-    /** A start scans the newest segment, and the disk space of a cut head is freed in such pieces. */
+    /** The segment size. A start scans the newest segment, and truncating the head frees disk space in these units. */
     static final int SEGMENT_BYTES = 32 << 20;
 
-    /** A segment ends early once it has this size and a quarter of the log, so that a short log can stay short. */
+    /**
+     * A segment ends early once it reaches both this size and a quarter of the log, so that a short log can stay short.
+     */
     private static final int SMALL_SEGMENT_BYTES = 4 << 20;
 
     private final Path directory;
@@ -234,7 +236,8 @@ final class SegmentLog implements StoredLog {
     public synchronized void cutBefore(long kept) throws IOException {
         requireOpen();
         first = kept;
-        // The next header needs the last configuration, because a start may find the entries before it again.
+        // Keep the last truncated configuration for the next header, because truncated entries may reappear after a
+        // restart.
         configurations
                 .headSet(Objects.requireNonNullElse(configurations.lower(kept), 0L))
                 .clear();
@@ -247,7 +250,7 @@ final class SegmentLog implements StoredLog {
                 task -> DaemonThreads.newThread(task, "raft-log-trim").start());
     }
 
-    /** Runs on a thread of its own: all members cut at the same entry, and freeing the files would delay appends. */
+    /** Runs on its own thread: all members truncate at the same entry, and deleting the files would delay appends. */
     private void deleteQuietlyBefore(long number) {
         try {
             deleteBefore(directory, number);

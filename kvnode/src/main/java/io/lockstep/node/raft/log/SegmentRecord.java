@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * One entry in a {@link Segment}: a head, then the body. Its index follows from its position among the records.
  *
- * @param place the offset of this record in its file. A search can tell a head from other bytes by it
+ * @param place the offset of this record in its file. A search uses it to distinguish a head from other bytes
  * @param append the offset of the first record of the same append. Everything before that was synced first
  * @param checksum JRaft's checksum of the entry, which the other members verify
  * @param plain whether the body is just the entry's data. Otherwise it is JRaft's encoding of the whole entry
@@ -23,7 +23,7 @@ record SegmentRecord(int place, int append, long term, long checksum, boolean pl
     /** CRC32C, place, append and length (4 bytes each), term and checksum (8 bytes each), plain (1 byte). */
     static final int HEAD_BYTES = 33;
 
-    /** Where a head has its place. */
+    /** The offset of the field {@code place} within a head. */
     static final int PLACE_AT = Integer.BYTES;
 
     static SegmentRecord of(LogEntry entry, int place, int append) {
@@ -32,7 +32,7 @@ record SegmentRecord(int place, int append, long term, long checksum, boolean pl
         return new SegmentRecord(place, append, entry.getId().getTerm(), entry.getChecksum(), plain, body);
     }
 
-    /** Reads the record at which the input stands. Returns null if these bytes are no intact record of this segment. */
+    /** Reads the record at the input's position. Returns null if the bytes are not an intact record of this segment. */
     static @Nullable SegmentRecord read(DataInput in, int place, long fileBytes, int salt) throws IOException {
         long left = fileBytes - place - HEAD_BYTES;
         if (left < 0) {
@@ -56,7 +56,7 @@ record SegmentRecord(int place, int append, long term, long checksum, boolean pl
                 : null;
     }
 
-    /** @param salt a random number of the segment, so that neither a user's value nor old blocks pass for a record */
+    /** @param salt the segment's random number, so that user values and old blocks are never mistaken for a record */
     ByteBuffer head(int salt) {
         byte[] bytes = new byte[HEAD_BYTES];
         ByteBuffer head = ByteBuffer.wrap(bytes)

@@ -11,8 +11,8 @@ import java.util.List;
 /**
  * Appends to the newest segment, with one sync for each append. JRaft's log thread only.
  *
- * <p>If a file grows, its sync must also write the file system's own blocks. So a small append that makes it grow adds
- * zeros, and the next ones overwrite those.
+ * <p>If a file grows, its sync must also write the file system's metadata. So a small append that grows the file also
+ * preallocates space with zeros, which the next appends overwrite.
  */
 final class SegmentWriter implements AutoCloseable {
     static final int BUFFER_BYTES = 256 << 10;
@@ -22,7 +22,10 @@ final class SegmentWriter implements AutoCloseable {
 
     private static final int ZERO_BYTES = 128 << 10;
 
-    /** Linux caches a larger write as one large page, all of which each later sync would have to look at. */
+    /**
+     * Zeros are written in pages. Linux caches a larger write as one large page, which each later sync would scan in
+     * full.
+     */
     private static final int PAGE_BYTES = 4 << 10;
 
     private static final byte[] ZERO_PAGE = new byte[PAGE_BYTES];

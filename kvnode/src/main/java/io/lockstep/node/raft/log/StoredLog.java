@@ -26,10 +26,13 @@ sealed interface StoredLog permits RocksLog, SegmentLog {
     /** Estimates the size of the entries from {@code after + 1} to {@code last}. */
     long bytes(long after, long last);
 
-    /** Continues the log. The entries are durable on return. */
+    /** Appends entries to the log. They are durable on return. */
     void append(List<LogEntry> entries) throws IOException;
 
-    /** Drops the entries before one that the log has, or gets next. Some may be back after the next start. */
+    /**
+     * Drops the entries before this index, which must be in the log or be the next one. Some may reappear after a
+     * restart.
+     */
     void cutBefore(long first) throws IOException;
 
     /** Durably drops the entries after this one. */

@@ -91,7 +91,7 @@ final class SyncWatermark implements AutoCloseable {
         writeUnmapped();
     }
 
-    /** Notes that an entry of this log is applied, and so committed. */
+    /** Records that an entry of this log is applied, and so committed. */
     void noteApplied(long index, long term) {
         memory.putLong(APPLIED_AT, appliedWordOf(index, term));
         writeUnmapped();

@@ -37,7 +37,7 @@ final class FrameCodec {
             .setResponseMarshaller(new OutboundMarshaller())
             .build();
 
-    /** The id of a request that gets no response. Releases before 0.4.0 send one, which no request waits for. */
+    /** The id of a request that gets no response. Releases before 0.4.0 respond anyway, but nothing waits for that. */
     static final long NO_RESPONSE = 0;
 
     private FrameCodec() {}

@@ -18,7 +18,7 @@ final class Handshake {
     /** The version of the peer protocol. Increase it when older members can't understand newer ones. */
     static final int PROTOCOL_VERSION = 1;
 
-    /** The reason for turning a stream away temporarily. The other member may retry without backing off. */
+    /** The reason for refusing a stream temporarily. The other member may retry without backing off. */
     static final String NOT_YET = "it is not known yet whether this member belongs here";
 
     private final RaftConfig config;

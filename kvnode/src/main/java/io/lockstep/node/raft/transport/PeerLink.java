@@ -30,7 +30,7 @@ final class PeerLink implements OutboundStream.Owner {
     private static final long RETRY_MILLIS = 200;
     private static final long FIRST_REFUSED_RETRY_MILLIS = 5_000;
     private static final long MAX_REFUSED_RETRY_MILLIS = 60_000;
-    /** How often the timeout of a handshake doubles, at most. */
+    /** The maximum number of times that the handshake timeout doubles. */
     private static final int MAX_DOUBLINGS = 4;
 
     private final PeerMember peer;

@@ -133,7 +133,7 @@ final class RaftRpcClient implements RpcClient {
         }
     }
 
-    /** JRaft syncs a newer term on the thread that passes it the response. */
+    /** Moves a response with a newer term off the event loop, because JRaft syncs that term on the calling thread. */
     private static PendingRequest.Callback offLoopIfDeposed(
             PendingRequest.Callback callback, long term, Executor workers) {
         return (answer, error) -> {

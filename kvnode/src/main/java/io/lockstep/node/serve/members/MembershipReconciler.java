@@ -25,7 +25,7 @@ public final class MembershipReconciler implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(MembershipReconciler.class);
     private static final long LOOK_MILLIS = 50;
 
-    /** While no member is joining or leaving, and the last plan found nothing to do, plans are this far apart. */
+    /** The interval between plans while no member is joining or leaving, and the last plan found nothing to do. */
     private static final long CALM_LOOK_MILLIS = 250;
     /** The pause after a failed change of Raft's configuration. */
     private static final long PAUSE_MILLIS = 500;

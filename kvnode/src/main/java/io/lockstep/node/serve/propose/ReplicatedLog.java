@@ -32,7 +32,7 @@ public interface ReplicatedLog {
     long wallMillis();
 
     /**
-     * Who leads, as far as this node knows.
+     * The current leader, as far as this node knows.
      *
      * @param leaderId the leader's member id; 0 if no leader is known
      * @param term the newest term this node knows

@@ -10,7 +10,7 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides when a read may look at this node's state, which may lag behind the cluster's.
+ * Decides when a read may access this node's state, which may lag behind the cluster's.
  *
  * <p>A linearizable read must see every write that was acknowledged before the read arrived. So a <em>round</em> asks
  * for the commit index after the read has arrived, and the read waits until this node has applied that index

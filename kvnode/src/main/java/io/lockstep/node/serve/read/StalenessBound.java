@@ -8,9 +8,9 @@ import org.jspecify.annotations.Nullable;
  * a round asks for the commit index. Once that index is applied, the state holds everything that had been acknowledged
  * by the noted time.
  *
- * <p>A reader takes the proof first, then the view, and then asks the proof for its age. So a pause at any point only
- * raises the bound. After a restart, and after the machine slept, nothing is proven until the next round. Any thread
- * may call.
+ * <p>A reader gets the proof first, then acquires the view, and then asks the proof for its age. So a pause at any
+ * point only raises the bound. After a restart, and after the machine slept, nothing is proven until the next round.
+ * Any thread may call.
  */
 public class StalenessBound {
     /** Returned instead of an age when no bound is proven. */

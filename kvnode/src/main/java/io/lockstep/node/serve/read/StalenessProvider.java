@@ -5,7 +5,7 @@ public interface StalenessProvider {
     /** Returned instead of an age when no bound is proven. */
     long UNPROVEN = StalenessBound.UNPROVEN;
 
-    /** Returns the newest proof. A reader must take it before it acquires its view. */
+    /** Returns the newest proof. A reader must call this before it acquires its view. */
     Proof newest();
 
     /** Records that a client has asked for the bound, so that it is refreshed more often. */

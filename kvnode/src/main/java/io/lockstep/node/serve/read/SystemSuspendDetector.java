@@ -43,7 +43,7 @@ final class SystemSuspendDetector {
         return epoch;
     }
 
-    /** Starts a new epoch, which invalidates all times noted so far. */
+    /** Starts a new epoch, which invalidates all earlier timestamps. */
     synchronized void invalidate() {
         epoch++;
     }

@@ -12,11 +12,13 @@ import java.util.function.Supplier;
  * free about as much as they rewrite. A state with half of the quota in live data could be refused writes.
  *
  * <p><b>Rule.</b> All files are rewritten at 85 % of the quota, and again whenever the state has used half of the space
- * that this left. A rewrite takes time, so what it may free does not count against the quota until it ends.
- * Memtables never count: they can be many times larger than the files that they become, and a rewrite flushes them.
+ * that was free after the last rewrite. A rewrite takes time, so the bytes that it may free do not count against the
+ * quota until it ends. Memtables never count: they can be many times larger than the files that they become, and a
+ * rewrite flushes them.
  *
- * <p><b>Bounds.</b> Between two rewrites, the state grows or history is compacted by a 32nd of the quota. The files
- * exceed the quota by less than that, or during a rewrite by a quarter and what the memtables hold.
+ * <p><b>Bounds.</b> Between two rewrites, the state must grow, or history must be compacted, by 1/32 of the quota. The
+ * files exceed the quota by less than that. During a rewrite, they may exceed it by a quarter of the quota plus the
+ * contents of the memtables.
  */
 public final class DeadSpaceReclaimer {
     private static final double FIRST_SHARE = 0.85;
@@ -26,7 +28,9 @@ public final class DeadSpaceReclaimer {
     private final long quotaBytes;
     private final Supplier<Future<?>> rewrite;
 
-    /** Guarded by this, like the next field: the maintenance thread measures, and so does one that has defragmented. */
+    /**
+     * Guarded by this, like the next field: both the maintenance thread and a defragmenting thread measure the state.
+     */
     private Future<?> rewriting = CompletableFuture.completedFuture(null);
     /** The smallest size since the last rewrite began; 0 before the first. */
     private long smallestBytes;

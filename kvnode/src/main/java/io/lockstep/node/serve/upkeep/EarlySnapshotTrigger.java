@@ -24,7 +24,7 @@ public final class EarlySnapshotTrigger {
 
     public record Size(long files, long bytes) {}
 
-    /** @param logBytes the log after the snapshot; 0 if it must not be cut early */
+    /** @param logBytes the size of the log after the snapshot; 0 if the log must not be truncated early */
     public record Sizes(Size snapshot, Size state, long logBytes) {}
 
     public enum Cause {
@@ -42,7 +42,7 @@ public final class EarlySnapshotTrigger {
     /** Clock thread only. */
     private long lookedNanos;
 
-    /** The state's files at the last look. Only {@link #thread} uses it, and the next field. */
+    /** The number of the state's files at the last check. Only {@link #thread} uses this field and the next. */
     private long stateFiles;
 
     private long logNanos;

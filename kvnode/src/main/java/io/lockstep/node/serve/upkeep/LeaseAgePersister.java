@@ -23,7 +23,7 @@ public final class LeaseAgePersister {
     /** With many leases, the ages are saved less often, which bounds the bytes written in a day. */
     private static final long NANOS_PER_LEASE = TimeUnit.SECONDS.toNanos(1);
 
-    /** The epoch, the four numbers of the lease, and its age. */
+    /** Each lease is stored as its epoch, id, TTL, grant, renewal count and age. */
     private static final int NUMBERS_PER_LEASE = 6;
 
     private final LeaseClock leases;
@@ -32,8 +32,8 @@ public final class LeaseAgePersister {
     private final RampUpSchedule schedule = new RampUpSchedule();
     private long periodNanos = PERIOD_NANOS;
     /**
-     * The ages that the former process saved. Kept until the first save, by when the log has restored the newest
-     * leases.
+     * The ages that the previous process saved. They are kept until the first save, because the log replay has restored
+     * the newest leases by then.
      */
     private long[] inherited;
 

@@ -16,7 +16,10 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Keeps {@link RetentionAgeStore} in a file: 64-bit numbers, and their CRC32C as one more. A damaged file counts as empty. */
+/**
+ * A {@link RetentionAgeStore} in a file: 64-bit numbers, followed by their CRC32C as another such number. A damaged
+ * file counts as empty.
+ */
 public final class RetentionAgeFile implements RetentionAgeStore {
     private static final Logger LOG = LoggerFactory.getLogger(RetentionAgeFile.class);
 
@@ -24,7 +27,8 @@ public final class RetentionAgeFile implements RetentionAgeStore {
     private final BooleanSupplier mayWrite;
     private final Executor thread;
     /**
-     * The ages to write next. The clock thread sets them, and the writing thread takes them: one task waits at most.
+     * The ages to write next. The clock thread sets them and the writing thread clears them, so at most one task is
+     * queued.
      */
     private final AtomicReference<long @Nullable []> next = new AtomicReference<>();
     /** What the file holds. After {@link #read}, only the writing thread uses it. */

@@ -12,7 +12,7 @@ import java.util.concurrent.TimeUnit;
  * I/O, and one thread calls it.
  */
 sealed interface RetentionPolicy {
-    /** Returns the retention for this setting, or empty if history is compacted only when a client asks. */
+    /** Returns the policy for this setting, or empty if history is compacted only when a client asks. */
     static Optional<RetentionPolicy> of(CompactionRule setting, RetentionAgeStore notes, long nowNanos) {
         if (setting instanceof CompactionRule.Periodic periodic) {
             return Optional.of(new Periodic(periodic.retention(), notes, nowNanos));
@@ -52,7 +52,7 @@ sealed interface RetentionPolicy {
         private final long intervalNanos;
         private final long sampleNanos;
         private final RevisionAges ages;
-        /** The first check waits, so that a restarted member has its newest revisions again. */
+        /** The first check is delayed, so that a restarted member has time to recover its newest revisions. */
         private final RampUpSchedule checks = new RampUpSchedule();
 
         private long doneNanos;

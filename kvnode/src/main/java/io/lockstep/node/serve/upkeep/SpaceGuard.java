@@ -73,7 +73,7 @@ public final class SpaceGuard {
     /**
      * Creates a guard that has not measured anything yet.
      *
-     * @param raised tells whether this member's alarm is already raised
+     * @param raised returns whether this member's alarm is already raised
      * @param thread runs the measurements, one at a time
      */
     public SpaceGuard(Limits limits, Gauges gauges, BooleanSupplier raised, Raiser raiser, Executor thread) {

@@ -10,13 +10,16 @@ import io.lockstep.proto.text.ByteSize;
  * @param spareBytes how much more of the disk may be used
  */
 public record SpaceUse(StateSizes sizes, long quotaBytes, long spareBytes, long revision) {
-    /** From here on, history that nothing compacts is worth a warning, if it is a fifth of the state. */
+    /**
+     * From this usage on, there is a warning if history is at least a fifth of the state and no local retention
+     * compacts it.
+     */
     static final int EARLY_PERCENT = 50;
 
-    /** From here on there is always a warning, as in docs/alert-rules.yaml. */
+    /** From this usage on, there is always a warning, as in docs/alert-rules.yaml. */
     private static final int LATE_PERCENT = 80;
 
-    /** Who compacts this member's history. */
+    /** How this member's history is compacted. */
     public enum Compaction {
         BY_HAND,
         BY_RETENTION,

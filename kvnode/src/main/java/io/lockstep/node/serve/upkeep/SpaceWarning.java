@@ -9,14 +9,18 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps the warning of {@link SpaceUse} up to date for Status. It is logged at each further tenth of the space, and once
- * a day. Measuring the history reads the disk, so that has its own thread, and waits until something has changed.
+ * Keeps the warning of {@link SpaceUse} up to date for Status. The warning is logged each time that usage passes
+ * another 10 %, and once a day. Measuring the history reads the disk, so it runs on its own thread, and only when the
+ * last measurement is outdated.
  */
 public final class SpaceWarning {
     private static final Logger LOG = LoggerFactory.getLogger(SpaceWarning.class);
     private static final long REPEAT_NANOS = TimeUnit.DAYS.toNanos(1);
 
-    /** A deletion turns data into history without changing any size, so a measurement also gets old. */
+    /**
+     * After writes, a measurement expires this soon, because a deletion turns data into history without changing any
+     * size.
+     */
     private static final long MEASURE_NANOS = TimeUnit.MINUTES.toNanos(1);
 
     private final LongSupplier historyBytes;
