@@ -79,7 +79,7 @@ public record LinkFaults(int size, Set<Link> cuts, Map<Link, Duration> delays) {
         return new LinkFaults(size, cuts, more);
     }
 
-    /** Returns these faults as they look to somebody who does not wait for links with a longer delay than this. */
+    /** Returns these faults, with every link cut whose delay exceeds the limit. */
     public LinkFaults cuttingDelaysAbove(Duration limit) {
         Set<Link> more = new HashSet<>(cuts);
         delays.forEach((link, delay) -> {

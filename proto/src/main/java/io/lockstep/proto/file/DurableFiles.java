@@ -10,7 +10,7 @@ import java.util.stream.Stream;
 
 /** Replaces small files so that a crash never leaves one half-written, and deletes folders. */
 public final class DurableFiles {
-    /** Ends the name of a file or folder that is still being written. */
+    /** The name suffix of a file or folder that is still being written. */
     public static final String UNFINISHED = ".tmp";
 
     private DurableFiles() {}

@@ -83,7 +83,7 @@ public final class PosixFiles {
         }
     }
 
-    /** Synchronises a file or a folder to disk. Windows can't open a folder, and flushes only what is open for writing. */
+    /** Fsyncs a file or a folder. Windows can't open a folder, and flushes only what is open for writing. */
     public static void sync(Path path) throws IOException {
         if (isSupportedAt(path) || !Files.isDirectory(path)) {
             try (FileChannel channel =

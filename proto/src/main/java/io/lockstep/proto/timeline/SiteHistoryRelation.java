@@ -47,8 +47,7 @@ public record SiteHistoryRelation(SiteHistoryRelation.Kind kind, long sharedRevi
         /** The second store began empty, and has none of the first one's timelines. */
         UNRELATED,
         /**
-         * The relation can't be told from the timelines: one store is an etcd, or has revisions from before its first
-         * timeline.
+         * The timelines don't show the relation: one store is an etcd, or has revisions from before its first timeline.
          */
         UNKNOWN
     }

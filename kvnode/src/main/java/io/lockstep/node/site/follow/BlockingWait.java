@@ -4,7 +4,7 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 
-/** Waits for futures on the copying thread, which may block. */
+/** Waits for futures on the resync thread, which may block. */
 final class BlockingWait {
     /** The timeout of a call during a copy. It allows for an answer of several megabytes over a slow link. */
     static final Duration TIMEOUT = Duration.ofMinutes(1);

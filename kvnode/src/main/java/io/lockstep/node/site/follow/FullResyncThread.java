@@ -9,7 +9,7 @@ final class FullResyncThread implements ReplicationAttempt {
     private final Thread thread = DaemonThreads.newThread(this::run, "lockstep-site-copy");
 
     /**
-     * Written by the copying thread before it ends, then read by {@code lockstep-site}. The initial text remains if the
+     * Written by the resync thread before it ends, then read by {@code lockstep-site}. The initial text remains if the
      * thread dies of an {@link Error}.
      */
     private volatile @Nullable String failure = "the copy has failed: see this member's log";
@@ -38,7 +38,7 @@ final class FullResyncThread implements ReplicationAttempt {
         thread.interrupt();
     }
 
-    /** Waits until the copying thread has ended, and so has stopped reading this node's state. */
+    /** Waits until the resync thread has ended, and so has stopped reading this node's state. */
     void join() {
         try {
             thread.join();

@@ -7,7 +7,7 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import org.jspecify.annotations.Nullable;
 
-/** Iterates over this site's keys, without their values. Only the copying thread uses it. */
+/** Iterates over this site's keys, without their values. Only the resync thread uses it. */
 final class LocalKeyIterator {
     private static final int PAGE = 5_000;
 

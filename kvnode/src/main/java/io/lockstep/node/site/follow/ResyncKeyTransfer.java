@@ -31,7 +31,7 @@ import java.util.function.Function;
 /**
  * Fetches keys of the source at one revision and stores them here piece by piece, while further requests are in flight.
  * Adjacent keys are read as one range, and a request holds many ranges, so both full and sparse copies need few
- * requests. Only the copying thread calls this class; it blocks while too many requests are in flight.
+ * requests. Only the resync thread calls this class; it blocks while too many requests are in flight.
  */
 final class ResyncKeyTransfer {
     private static final int MAX_IN_FLIGHT = 4;
@@ -61,9 +61,7 @@ final class ResyncKeyTransfer {
     private int absentBytes;
 
     private long revision;
-    /**
-     * The number of pieces proposed so far. Guarded by this: both event loops and the copying thread propose pieces.
-     */
+    /** The number of pieces proposed so far. Guarded by this: both event loops and the resync thread propose pieces. */
     private long pieces;
 
     /** Completes when the newest piece is applied. Guarded by this. */
@@ -71,14 +69,14 @@ final class ResyncKeyTransfer {
 
     /**
      * The number of keys per request, adjusted so that an answer has about {@link #PIECE_BYTES}. Event loops and the
-     * copying thread write it; the copying thread reads it.
+     * resync thread write it; the resync thread reads it.
      */
     private volatile int keysAtOnce = FIRST_KEYS;
 
     /**
      * Whether each range needs its own call. A source may allow fewer operations in a transaction than etcd's default,
      * and before 3.5.7 an etcd over its quota refuses even those that only read. Event loops write this field; the
-     * copying thread reads it.
+     * resync thread reads it.
      */
     private volatile boolean refusesTxn;
 

@@ -19,25 +19,25 @@ import org.jspecify.annotations.Nullable;
  * many answers. etcd has had bugs in which a watch silently skipped revisions.
  *
  * <p><b>Rule.</b> A revision is complete when an event of a later one arrives, or at the end of an answer that is not a
- * fragment. Revisions must be consecutive. Anything else ends the feed (see {@link End}), but the revisions completed
- * before that are still proposed.
+ * fragment. Revisions must be consecutive. Anything else ends the pipeline (see {@link End}), but the revisions
+ * completed before that are still proposed.
  *
  * <p>Several commands may be in flight, since each names the previous revision and is rejected unless that is this
- * site's newest. So if one is lost, all later ones are rejected, and nothing is skipped. The feed then stops proposing;
- * once all outcomes are known, a new feed starts from this site's newest revision. If this site was merely too busy,
- * the same feed retries.
+ * site's newest. So if one is lost, all later ones are rejected, and nothing is skipped. The pipeline then stops
+ * proposing; once all outcomes are known, a new pipeline starts from this site's newest revision. If this site was
+ * merely too busy, the same pipeline retries.
  *
  * <p>Pure: no threads, no clock, no I/O.
  */
 final class WatchToCommandPipeline {
     /**
      * @param maxCommands the maximum number of commands in flight
-     * @param maxBytes the size of buffered events at which the feed stops requesting answers
+     * @param maxBytes the size of buffered events at which the pipeline stops requesting answers
      * @param maxCommandBytes the maximum size of one revision's events, which must fit into one command
      */
     record Limits(int maxCommands, long maxBytes, int maxCommandBytes) {}
 
-    /** The reason why the feed can't continue past its last complete revision. */
+    /** The reason why the pipeline can't continue past its last complete revision. */
     sealed interface End {
         /** The source has compacted revisions that this site lacks. */
         record TooFarBehind(long compactRevision) implements End {}
@@ -118,7 +118,7 @@ final class WatchToCommandPipeline {
         }
     }
 
-    /** Returns whether the feed continues. */
+    /** Returns whether the pipeline continues. */
     private boolean add(Event event) {
         long revision = event.getKv().getModRevision();
         if (revision > last + 1) {
@@ -160,7 +160,7 @@ final class WatchToCommandPipeline {
         return last;
     }
 
-    /** Whether the feed has space for another answer of the watch. */
+    /** Whether the pipeline has space for another answer of the watch. */
     boolean wantsMore() {
         return end == null && !failed && heldBytes < limits.maxBytes();
     }
@@ -180,7 +180,7 @@ final class WatchToCommandPipeline {
         return commands;
     }
 
-    /** Ends the feed for a reason that does not come from a watch answer. The first reason wins. */
+    /** Ends the pipeline for a reason that does not come from a watch answer. The first reason wins. */
     void endFor(End reason) {
         if (end == null) {
             end = reason;
@@ -222,7 +222,9 @@ final class WatchToCommandPipeline {
         return lost == inFlight.size() && !refused && (failed || (end != null && waiting.isEmpty()));
     }
 
-    /** Returns why the feed can't continue past {@link #last}. Empty if it has not ended, or if a command failed. */
+    /**
+     * Returns why the pipeline can't continue past {@link #last}. Empty if it has not ended, or if a command failed.
+     */
     Optional<End> end() {
         return failed ? Optional.empty() : Optional.ofNullable(end);
     }

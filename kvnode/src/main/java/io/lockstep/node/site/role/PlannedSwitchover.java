@@ -151,7 +151,10 @@ public final class PlannedSwitchover {
                 .thenCompose(Function.identity());
     }
 
-    /** This site continues to number the rows of shared prefixes where the source has stopped, so it needs all of them. */
+    /**
+     * Copies the last rows of the shared prefixes. This site continues the source's sequence numbers, so it needs every
+     * row.
+     */
     private CompletableFuture<SetSite> afterLastRows(SourceClient client, SetSite lead, long deadlineNanos) {
         return new SourceShareCopier(self, client)
                 .copy()

@@ -26,8 +26,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Polls the source once a second, on the leader of a standby. If the source leads, this site records the source's
- * timelines and epoch, and registers there. If the source has yielded to this site in a planned switch, the check
- * completes the switch. If a third site leads, this site follows that one. The check also completes a promotion once
+ * timelines and epoch, and registers there. If the source has yielded to this site in a planned switch, the poller
+ * completes the switch. If a third site leads, this site follows that one. The poller also completes a promotion once
  * the source's site lease has expired.
  *
  * <p>Every member of a superseded site polls as well, only to advise the operator.

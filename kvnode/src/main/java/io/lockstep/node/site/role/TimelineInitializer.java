@@ -59,7 +59,10 @@ public final class TimelineInitializer {
         return now(System.nanoTime() + PAUSE_NANOS);
     }
 
-    /** The members publish their versions right after the first election. The first client should not overtake them. */
+    /**
+     * Briefly holds back the first client until the members have published their versions, which they do right after
+     * the first election.
+     */
     private CompletableFuture<?> now(long endNanos) {
         long nowNanos = System.nanoTime();
         if (self.awaitsVersions() && nowNanos - endNanos < 0 && nowNanos - startedNanos < YOUNG_NANOS) {

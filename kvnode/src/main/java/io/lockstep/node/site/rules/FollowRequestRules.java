@@ -46,7 +46,10 @@ public final class FollowRequestRules {
         return here.change().setFollow(follow).build();
     }
 
-    /** A site must not stop its writes for a request to follow that its shared prefixes would then refuse. */
+    /**
+     * Returns the change that stops this site's writes. It says whether shared prefixes will be dropped, so that it is
+     * rejected if they would block the later request to follow.
+     */
     private static SetSite stopWrites(SiteState here, SiteState source) {
         SetSite.Builder change = CompetingLeaderRules.stepDown(here, source.site(), source.epoch()).toBuilder();
         change.getSupersededBuilder().setWillDropShares(here.keepsTermIds() && !here.sharesTimelineWith(source));
@@ -118,7 +121,10 @@ public final class FollowRequestRules {
         }
     }
 
-    /** A site that was replaced may be billions of revisions ahead, so waiting helps only after a drill. */
+    /**
+     * Returns advice on how to get the source's revision above this site's. A replaced site may be billions of
+     * revisions ahead, so waiting helps only after a drill.
+     */
     private static String wayAbove(SiteState here, SiteState source) {
         boolean isReplaced =
                 here.record().getRole() == Role.SUPERSEDED || (here.leads() && source.epoch() > here.epoch());

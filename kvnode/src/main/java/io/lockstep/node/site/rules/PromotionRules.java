@@ -169,7 +169,10 @@ public final class PromotionRules {
         return SiteState.NO_CHANGE;
     }
 
-    /** Unlike a recovered site, one that is restored from a backup knows no other site and no promotion. */
+    /**
+     * Whether this site was restored from a backup. Unlike a recovered site, it then knows no other site and no
+     * promotion.
+     */
     private static boolean isCopy(SiteState here) {
         return CompetingLeaderRules.newest(here).getCause() == Timeline.Cause.RESTORE
                 && here.record().getPromotedEpoch() == 0

@@ -14,7 +14,7 @@ import io.lockstep.proto.timeline.TermIdLists;
 import io.lockstep.proto.timeline.TimelineLists;
 
 /**
- * Decides whether a standby may take changes from the store that answers at its source's address. It may only if that
+ * Decides whether a standby may accept changes from the store that answers at its source's address. It may only if that
  * store has every change that the standby has. Pure.
  */
 public final class SourceHistoryRules {

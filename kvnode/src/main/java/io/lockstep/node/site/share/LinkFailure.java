@@ -15,7 +15,7 @@ record LinkFailure(Kind kind, String text) {
         BUSY(Duration.ofMillis(10)),
         /** The peer has refused to answer. Retries are cheap and frequent, so an operator's fix takes effect soon. */
         REFUSED(Duration.ofSeconds(1)),
-        /** The link is stopped too, but each attempt costs a log-in or the transfer of a page. */
+        /** The link is stopped, as with REFUSED, but each retry costs a log-in or the transfer of a page. */
         REJECTED(Duration.ofSeconds(5));
 
         final Duration longestPause;

@@ -27,7 +27,7 @@ final class LinkHealth {
     /** When {@link #nextLogLine} last found the link healthy. */
     private long healthyNanos;
 
-    /** Identifies the failure that was logged last; empty if none was logged, or if its end was. */
+    /** Identifies the failure that was logged last; empty if there is none, or if the recovery was logged too. */
     private String logged = "";
 
     private boolean progressed;

@@ -18,7 +18,7 @@ final class PeerEndpointFallback {
     /** The fallbacks that are left to try in this round, at most three. */
     private final Deque<List<String>> round = new ArrayDeque<>();
 
-    /** Set by the thread that serves the peer's pull, used up by the share thread. Each pull sets it again. */
+    /** Set by the thread that serves the peer's pull, consumed by the share thread. Each pull sets it again. */
     private volatile List<String> announced = List.of();
 
     /** Returns the endpoints for the next pull; empty for the recorded ones. */

@@ -4,7 +4,7 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.TextFormat;
 import io.lockstep.node.base.LogTextEscaper;
 
-/** Writes a prefix for a log line or the label of a metric. Different prefixes get different texts. */
+/** Formats a prefix for a log line or the label of a metric. Different prefixes get different texts. */
 public final class PrefixFormatter {
     private PrefixFormatter() {}
 

@@ -60,7 +60,7 @@ final class PullLinkDriver implements AutoCloseable {
         fallback.onAnnounced(endpoints);
     }
 
-    /** Passes the newest record and then the event to the core, and starts whatever is due after that. */
+    /** Passes the newest record and then the event to the state machine, and starts whatever is due after that. */
     private void handle(LongConsumer event) {
         if (closed) {
             return;

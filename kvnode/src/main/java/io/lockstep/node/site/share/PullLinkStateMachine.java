@@ -31,7 +31,7 @@ final class PullLinkStateMachine {
     /** The peer holds an idle pull this long. The bound of an idle link is between one and two of these waits. */
     static final long WAIT_MILLIS = 400;
 
-    /** The shortest time from one request to the next, if the first has brought nothing. */
+    /** The minimum interval between two requests, if the first one returned nothing. */
     static final long IDLE_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
 
     private final LinkHealth health;
@@ -61,7 +61,7 @@ final class PullLinkStateMachine {
         this.notBeforeNanos = nowNanos;
     }
 
-    /** Takes the newest record. Call this before any other method, whenever the record may have changed. */
+    /** Updates the record. Call this before any other method, whenever the record may have changed. */
     void onRecord(Share newShare, Peer newPeer, long nowNanos) {
         boolean restarts = newShare.getOrigin() != share.getOrigin();
         if (restarts) {
@@ -175,10 +175,11 @@ final class PullLinkStateMachine {
 
     void onMergeFailed(LinkFailure trouble, long nowNanos) {
         Asked asked = Objects.requireNonNull(merging).asked();
-        // If the record has changed, an earlier proposal or an operator has made this page obsolete, which is no
+        // If the record has changed, an earlier proposal or an operator has made this page obsolete. That is not a
         // failure.
         boolean fits = fitsRecord(asked);
-        // An overloaded site admits writes as they come. Fetching the page again would let its clients starve the link.
+        // An overloaded site admits writes first come, first served. So retry the same page: while it was being fetched
+        // again, this site's clients would starve the link.
         repeats = fits && trouble.kind() == LinkFailure.Kind.BUSY;
         if (!repeats) {
             merging = null;

@@ -370,7 +370,8 @@ public final class ReplicatedState implements AutoCloseable {
 
     public StateSizes sizes() {
         OpenStateDatabase state = views.live();
-        // Read first: the old total without the old dead space would raise a false alarm when a rewrite ends.
+        // Read the freeable bytes before the file sizes. If a rewrite ended in between, the other order would pair the
+        // old total with the new freeable bytes, and raise a false alarm.
         long removed = state.compactor().removedBytes();
         long inherited = state.compactor().inheritedBytes();
         Database database = state.database();

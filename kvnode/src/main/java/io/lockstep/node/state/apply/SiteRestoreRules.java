@@ -37,8 +37,8 @@ public record SiteRestoreRules(SiteRecord now, long clusterId, long revision) {
     /**
      * Returns the revision at which a recovery or a promotion continues: the time in microseconds, plus
      * {@link #REVISIONS_PER_EPOCH} for each epoch. If that is less than {@code margin} above the current revision, or
-     * absurdly high, a clock is or was wrong. Then only the margin is skipped, and the time just keeps two such skips
-     * apart.
+     * absurdly high, a clock is or was wrong. Then it skips only the margin, plus an offset derived from the time, so
+     * that two such skips end at different revisions.
      */
     public static long startAbove(long revision, long margin, long epoch, long nowMicros) {
         long byClock = nowMicros + epoch * REVISIONS_PER_EPOCH;
@@ -48,8 +48,9 @@ public record SiteRestoreRules(SiteRecord now, long clusterId, long revision) {
     }
 
     /**
-     * Whether a forced cluster may skip revisions. A site that does not lead must keep its source's. And a standby
-     * accepts a gap only if a timeline explains it, so a site that has standbys but no timelines skips none either.
+     * Whether a forced new cluster may skip revisions. A site that does not lead must keep its source's revisions. A
+     * standby accepts a gap only if a timeline explains it, so a site that has standbys but no timelines skips none
+     * either.
      */
     public static boolean maySkip(SiteRecord now) {
         return now.getRole() == Role.LEADS && (now.getTimelinesCount() > 0 || now.getStandbysCount() == 0);

@@ -18,7 +18,10 @@ final class StateHousekeeping implements AutoCloseable {
     private final MemtableFlushPolicy flushPolicy;
     private final HistoryCompactionScheduler history;
     private final RocksDbCompactionScheduler merges;
-    /** Merges have their own thread: they take longer the more history is kept, and flushes must not wait for them. */
+    /**
+     * RocksDB compactions (merges) have their own thread: they take longer the more history is kept, and flushes must
+     * not wait for them.
+     */
     private final HousekeepingThread mergeThread = new HousekeepingThread("lockstep-merge");
 
     /**

@@ -6,8 +6,8 @@ package io.lockstep.node.state.apply;
  * @param fileBytes live tables
  * @param memoryBytes memtables, which are not compressed and keep overwritten rows
  * @param inUseBytes an estimate of what a full compaction would leave
- * @param removedBytes how much of the files may be history that this process has compacted
- * @param inheritedBytes how much of them may be history that a former process has compacted
+ * @param removedBytes an upper bound for the history that this process has compacted, but that is still in the files
+ * @param inheritedBytes the same for history that was compacted before this process started
  */
 public record StateSizes(long fileBytes, long memoryBytes, long inUseBytes, long removedBytes, long inheritedBytes) {
     public long totalBytes() {

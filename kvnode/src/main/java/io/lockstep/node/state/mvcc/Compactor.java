@@ -56,14 +56,14 @@ public final class Compactor {
     }
 
     /**
-     * Returns how much of the files may be history that this process has compacted. Other merges than
-     * {@link #rewriteAll} may have freed any part of it. Any thread.
+     * Returns an upper bound for the history that this process has compacted, but that is still in the files. Merges
+     * other than {@link #rewriteAll} may already have freed any part of it. Any thread.
      */
     public long removedBytes() {
         return removedBytes.get();
     }
 
-    /** Returns the size of the files that a former process has left, if any part of them may be compacted history. */
+    /** Returns the size of the files from before this process started, if they may contain compacted history. */
     public long inheritedBytes() {
         return inheritedBytes;
     }
@@ -119,7 +119,10 @@ public final class Compactor {
         return dead >= Math.max(MIN_DEAD_BYTES, database.approximateBytes(ColumnFamily.HISTORY, firstKept, null));
     }
 
-    /** Frees the disk space of deleted history, in a time that grows with the rest. It may run next to {@link #step}. */
+    /**
+     * Frees the disk space of deleted history. The time grows with the history that remains. It may run concurrently
+     * with {@link #step}.
+     */
     public void merge() {
         mergedTo = doneTo;
         database.merge(ColumnFamily.HISTORY);
@@ -148,7 +151,7 @@ public final class Compactor {
                 }
                 seen++;
                 bytes += rowBytes;
-                // The replaced version may also still lie where it was first written.
+                // Count the replaced version twice: a copy may still be in the file where it was first written.
                 stepBytes += change.revision() > doneTo
                         ? (long) change.userKey().length + rowBytes + change.replacedBytes()
                         : 0;

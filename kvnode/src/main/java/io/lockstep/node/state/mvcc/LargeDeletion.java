@@ -158,7 +158,7 @@ public final class LargeDeletion {
         }
     }
 
-    /** Whether a version that a later revision deleted has a lease, and was already the key's newest at this one. */
+    /** Whether a version that the interrupted deletion removed has a lease, and existed at the current revision. */
     private static boolean isLeasedAt(RevisionBounds revisions, StoredKeyValue deleted) {
         return deleted.lease() != 0 && !revisions.copying() && deleted.modRevision() <= revisions.current();
     }

@@ -40,7 +40,7 @@ public final class LargeValueGarbageCollector {
         return bytes >= MIN_DEAD_BYTES && 2 * bytes >= database.bytes(ColumnFamily.VALUES);
     }
 
-    /** Call this before a merge of all large values. */
+    /** Resets the count of deleted bytes. Call this before a merge of all large values. */
     synchronized void forget() {
         bytes = 0;
         try (MutationBatch mutations = database.newMutations()) {

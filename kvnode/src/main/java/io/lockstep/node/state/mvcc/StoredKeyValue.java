@@ -15,8 +15,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A serialised KeyValue whose numbers are parsed while its key and value stay in place. Most reads need at most the
- * numbers, and copy the serialised form unchanged. One that is made of a stub ({@link LargeValues}) has all but the
- * value.
+ * numbers, and copy the serialised form unchanged. An instance built from a stub ({@link LargeValues}) has every field
+ * except the value.
  */
 public final class StoredKeyValue {
     /** What the key's row holds: the serialised pair, or a stub. */

@@ -19,7 +19,7 @@ record PendingShareMaintenance(ShareRows rows, Share share, long wallMillis) {
                 || !oldDeletions(1).isEmpty();
     }
 
-    /** Whether the keys from before the sharing can be adopted or discarded now. */
+    /** Whether the keys that existed before the prefix was shared can be adopted or discarded now. */
     boolean hasKeysWithoutRows() {
         return share.getStage() == Share.Stage.ADOPTING || share.getCopied();
     }

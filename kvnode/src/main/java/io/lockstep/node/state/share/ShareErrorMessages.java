@@ -53,7 +53,7 @@ final class ShareErrorMessages {
         return "--conflicts " + rule.name().toLowerCase(Locale.ROOT) + " --retention " + duration(retentionMillis);
     }
 
-    /** Writes a duration in the largest unit that divides it. */
+    /** Formats a duration in the largest unit that divides it. */
     static String duration(long millis) {
         if (millis % 1_000 != 0) {
             return millis + "ms";
@@ -65,7 +65,7 @@ final class ShareErrorMessages {
         return seconds % 60 == 0 ? seconds / 60 + "m" : seconds + "s";
     }
 
-    /** Writes a user's bytes on one line, as one word of a shell command. */
+    /** Formats a user's bytes on one line, as one word of a shell command. */
     static String shellWord(ByteString bytes) {
         ByteString shown = bytes.substring(0, Math.min(bytes.size(), MAX_SHOWN_BYTES));
         String text = shown.toStringUtf8();

@@ -14,8 +14,8 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs one bounded step of a prefix's {@link PendingShareMaintenance}. It removes old hidden versions and tombstones, and also adopts
- * or discards keys from before the sharing. Apply thread only.
+ * Runs one bounded step of a prefix's {@link PendingShareMaintenance}. It removes old hidden versions and tombstones,
+ * and also adopts or discards the keys that existed before the prefix was shared. Apply thread only.
  */
 final class ShareGarbageCollector {
     private final RowReader reader;
@@ -38,7 +38,7 @@ final class ShareGarbageCollector {
         return new PendingShareMaintenance(prefix.rows(), prefix.share().build(), prefix.wallMillis());
     }
 
-    /** Adopts the next keys from before the sharing, or discards them if the site has joined as a copy. */
+    /** Adopts the next pre-existing keys, or discards them if the site has joined as a copy. */
     private void treatKeysWithoutRows() {
         Share.Builder share = prefix.share();
         Map<ByteString, byte[]> keys = new LinkedHashMap<>();
@@ -97,7 +97,8 @@ final class ShareGarbageCollector {
     private void forgetOldDeletions() {
         for (Entry deletion : due().oldDeletions(ShareLimits.STEP_ROWS)) {
             prefix.forget(deletion.key());
-            // The key's next write must be more than the retention newer, whichever member's clock it carries.
+            // Advance the hybrid clock. The key's next write must be newer than the deletion by more than the
+            // retention, whichever member's clock it carries.
             prefix.observe(TimeUnit.MILLISECONDS.toMicros(prefix.wallMillis()));
             if (prefix.isStepFull()) {
                 return;

@@ -186,7 +186,7 @@ public final class ShareJoinRules {
                 .clearLacksDeletions();
     }
 
-    /** The site meets all its peers as a newcomer, so neither side refuses the other because of removed tombstones. */
+    /** The site joins all its peers as a newcomer, so neither side refuses the other because of removed tombstones. */
     private static Share.Builder newHistory(Share share, Join join) {
         Share.Builder next = share.toBuilder()
                 .setSite(join.getSite())

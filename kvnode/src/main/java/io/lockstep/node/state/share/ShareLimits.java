@@ -11,7 +11,7 @@ public final class ShareLimits {
     static final int MAX_ENDPOINTS = 16;
     static final int MAX_ENDPOINT_CHARS = 512;
 
-    /** How many earlier origins and expelled peers a record remembers. A site that is older yet counts as unknown. */
+    /** How many earlier origins and expelled peers a record remembers. Any older one counts as unknown. */
     static final int MAX_FORMER = 16;
 
     static final long DEFAULT_RETENTION_MILLIS = TimeUnit.DAYS.toMillis(7);
@@ -29,12 +29,12 @@ public final class ShareLimits {
     /** The largest row. It covers the bounds above, and fits into a log entry, which has at least 16 MiB. */
     public static final int MAX_ROW_BYTES = 13 << 20;
 
-    /** The bounds of a page and of a list of conflicts. A row that is larger than the bytes travels alone. */
+    /** The limits of a page and of a list of conflicts. A row that exceeds the byte limit is sent alone. */
     static final int PAGE_ROWS = 1_000;
 
     static final int PAGE_BYTES = 1 << 20;
 
-    /** How many entries of the index one read looks at, including those of rows that it leaves out. */
+    /** The most index entries that one read scans, including those of rows that it skips. */
     static final int SCANNED_ROWS = 10_000;
 
     /** A merge or a garbage collection step ends once it has changed this many bytes, and the next one continues. */

@@ -24,8 +24,8 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The storage format of one shared prefix, in the column family for metadata. All its rows have a common start, so one
- * range deletion removes them. {@code docs/internals/disk-format.md} lists them.
+ * The storage format of one shared prefix, in the column family for metadata. All its rows have a common key prefix, so
+ * one range deletion removes them. {@code docs/internals/disk-format.md} lists them.
  */
 final class ShareRows {
     private static final byte[] RECORDS_FROM = "share/".getBytes(StandardCharsets.UTF_8);

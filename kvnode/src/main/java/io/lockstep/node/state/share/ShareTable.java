@@ -149,7 +149,10 @@ public final class ShareTable {
         return put(PullRules.after(prefix.share().build(), merged));
     }
 
-    /** Returns the page with the end that the merge has reached. Small rows may replace values of any size. */
+    /**
+     * Merges rows until the step is full, since even small rows may replace large values. Returns the page, with its
+     * end set to the last merged row if the merge stopped early.
+     */
     private static Page mergeRows(SharedPrefixWriter prefix, Page page) {
         for (int row = 0; row < page.getRowsCount(); row++) {
             prefix.merge(page.getRows(row), page.getOrigin());
@@ -296,7 +299,10 @@ public final class ShareTable {
         }
     }
 
-    /** Whether a site with this record can share the prefix: it is its own, or a complete copy. */
+    /**
+     * Whether a site with this record can share the prefix: the record is the site's own, or its inherited copy is
+     * complete.
+     */
     private static boolean isWhole(Share share) {
         return !share.hasInheritance() || share.getInheritance().getWhole();
     }

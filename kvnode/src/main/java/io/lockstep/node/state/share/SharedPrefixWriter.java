@@ -93,7 +93,7 @@ final class SharedPrefixWriter {
         }
     }
 
-    /** Gives a key from before the sharing its row. Its clock was set by the Join: see {@link PreexistingKeyClocks}. */
+    /** Creates the row for a pre-existing key. Its clock was set by the Join: see {@link PreexistingKeyClocks}. */
     SharedKeyRow adopt(ByteString key, ByteString value) {
         SharedKeyRow none = SharedKeyRow.of(key, StoredRow.getDefaultInstance(), null);
         return store(none, VersionVectorMerge.write(none.row(), newVersion(value, share.getJoinedMicros())), 0);

@@ -29,7 +29,10 @@ record ColumnFamilySstFiles(RocksDB rocks, ColumnFamilyHandle family) {
         return (long) (Double.parseDouble(gibibytes.replace(',', '.')) * (1 << 30));
     }
 
-    /** Joins what {@link SmallSstCompactionPicker} chooses. Blocks until nothing is left, or until a join of its size may not start. */
+    /**
+     * Compacts the files that {@link SmallSstCompactionPicker} picks. Blocks until none are left, or until
+     * {@code mayWrite} refuses the size of the next compaction.
+     */
     void joinSmall(LongPredicate mayWrite) throws RocksDBException {
         // Each join leaves fewer tables, so this bound matters only while flushes keep adding some.
         for (int left = count(); left > 0; left--) {
@@ -52,7 +55,7 @@ record ColumnFamilySstFiles(RocksDB rocks, ColumnFamilyHandle family) {
         return new Table(file.fileName(), file.size(), file.smallestKey(), file.largestKey());
     }
 
-    /** Returns false if another merge has taken one of the tables. */
+    /** Returns false if another merge has already claimed one of the tables. */
     private boolean run(Join join) throws RocksDBException {
         try (CompactionOptions how = new CompactionOptions()) {
             rocks.compactFiles(

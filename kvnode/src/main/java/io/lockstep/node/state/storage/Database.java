@@ -45,7 +45,7 @@ public final class Database implements RowReader, AutoCloseable {
     private final DatabaseOptions options;
     private final RocksDB rocks;
     private final CorruptionMarker damage;
-    /** By ordinal. The apply thread may add that of {@link ColumnFamily#VALUES}, and any thread reads. */
+    /** The handles by ordinal. The apply thread may add the one for {@link ColumnFamily#VALUES}; any thread reads. */
     private final List<ColumnFamilyHandle> handles;
 
     /** Keeps a family from being added during a flush, which would leave it out and so contain half a batch. */
@@ -67,7 +67,7 @@ public final class Database implements RowReader, AutoCloseable {
     /** The ranges of {@link ColumnFamily#CURRENT} that contain only tombstones. */
     private final TombstoneRanges deleted;
 
-    /** The size of the largest recent flush; it fades with each smaller one. The flushing threads share the lock. */
+    /** The size of the largest recent flush; it decays with each smaller one. The flushing threads share the lock. */
     private long recentFlushBytes;
 
     /** Whether {@link ColumnFamily#VALUES}, which may be created at any time, is set for large flushes. Under the same lock. */
@@ -285,7 +285,7 @@ public final class Database implements RowReader, AutoCloseable {
         });
     }
 
-    /** Adapts the merges to the size of the flushes. Call it after each one. */
+    /** Tunes RocksDB's compaction settings to the size of the flushes. Call it after each flush. */
     public synchronized void adaptMerges(long bytes) {
         boolean wereLarge = recentFlushBytes >= LARGE_FLUSH_BYTES;
         recentFlushBytes = Math.max(bytes, recentFlushBytes / 10 * 9);
@@ -347,7 +347,10 @@ public final class Database implements RowReader, AutoCloseable {
         return hadSpace[0];
     }
 
-    /** Joins {@link SmallSstCompactionPicker}. Blocks until it is done, or until the join during {@link #cancelCompaction} ends. */
+    /**
+     * Compacts the files that {@link SmallSstCompactionPicker} picks, and blocks until it is done. After
+     * {@link #cancelCompaction} it returns as soon as the running compaction ends.
+     */
     public void joinSmallTables() {
         forEachFamily(tables -> tables.joinSmall(merges::mayWrite));
     }

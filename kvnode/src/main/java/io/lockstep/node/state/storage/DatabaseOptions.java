@@ -28,7 +28,10 @@ final class DatabaseOptions implements AutoCloseable {
     private static final long MANIFEST_BYTES = 256 << 10;
     private static final double BLOOM_BITS_PER_KEY = 10;
 
-    /** A key that the row cache lacks is rarely in a memtable. A filter of this share of its size saves the search. */
+    /**
+     * The size of a memtable's Bloom filter, as a fraction of the memtable. A key that the row cache lacks is rarely in
+     * a memtable, so the filter saves the search.
+     */
     private static final double MEMTABLE_FILTER_SHARE = 0.002;
 
     /**
@@ -143,7 +146,7 @@ final class DatabaseOptions implements AutoCloseable {
                 .setCacheIndexAndFilterBlocks(true)
                 .setPinL0FilterAndIndexBlocksInCache(true)
                 .setFormatVersion(5);
-        // A filter would save nothing in history, which is written in order: few tables can have a key.
+        // A Bloom filter would save nothing in history, which is written in order: few tables can have a key.
         if (family != ColumnFamily.HISTORY) {
             table.setFilterPolicy(own(new BloomFilter(BLOOM_BITS_PER_KEY, false)));
         }
@@ -199,8 +202,9 @@ final class DatabaseOptions implements AutoCloseable {
     }
 
     /**
-     * Returns the same for large values. Large flushes move down at once and unchanged, before one with deletions drags
-     * them into a merge. Small ones wait, because each with a deletion would rewrite all that it spans in the next level.
+     * Returns the settings for merges of large values. A large flush moves to the next level at once and unchanged,
+     * before a flush with deletions forces it to be rewritten. Small flushes wait, because each one with a deletion
+     * would rewrite everything that it overlaps in the next level.
      */
     static MutableColumnFamilyOptions mergesOfValues(boolean largeFlushes) {
         return MutableColumnFamilyOptions.builder()

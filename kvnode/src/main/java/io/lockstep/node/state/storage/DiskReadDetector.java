@@ -4,8 +4,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 
 /**
  * Detects whether row look-ups often wait for the disk. A read from the file cache takes a tenth of
- * {@link #SLOW_NANOS}, but it may be preempted. So more than one look-up in eight must be slow, and those that the row
- * cache answers count too.
+ * {@link #SLOW_NANOS}, but its thread may be preempted. So more than one look-up in eight must be slow, counting hits
+ * in the row cache too.
  */
 final class DiskReadDetector {
     static final long SLOW_NANOS = 100_000;

@@ -7,21 +7,21 @@ import org.rocksdb.RocksDBException;
 import org.rocksdb.Status;
 
 /**
- * Stores a version with a large value once, apart from the rows that move.
+ * Stores a version with a large value once, apart from the rows that get rewritten.
  *
  * <p><b>Problem.</b> A version is rewritten by each merge of the current versions, and copied to history when it is
  * replaced. For a large value, that is most of the cost of a put.
  *
- * <p><b>Rule.</b> The whole version goes to {@link ColumnFamily#VALUES}, under an address that rises with the revision. Where
- * the version would be, there is a <i>stub</i>: a zero byte, the version's size, the address, and the version without
- * its value. So whoever needs no value reads only the stub.
+ * <p><b>Rule.</b> The whole version goes to {@link ColumnFamily#VALUES}, under an address that rises with the revision.
+ * Where the version would be, there is a <i>stub</i>: a zero byte, the version's size, the address, and the version
+ * without its value. So a read that needs no value reads only the stub.
  *
  * <p><b>Why it is safe.</b> A stub and its value are written in one batch. One row at a time has the stub: first the
  * key's current one, then that of the change which replaced it. The value is deleted when the stub is. A stub can't be
- * taken for a version, because no protobuf message starts with a zero byte.
+ * mistaken for a version, because no protobuf message starts with a zero byte.
  */
 public final class LargeValues {
-    /** A list pays a search for each such value. Below this size, that costs more than the puts gain. */
+    /** A range read needs an extra lookup for each such value. Below this size, that costs more than the puts gain. */
     public static final int MIN_BYTES = 32 << 10;
 
     private static final int ADDRESS_AT = 1 + Integer.BYTES;
@@ -73,7 +73,10 @@ public final class LargeValues {
         return isStub(row) ? Objects.requireNonNull(reader.get(ColumnFamily.VALUES, addressIn(row))) : row;
     }
 
-    /** Only stubs have addresses. So a database that lacks the row at one is damaged, as if a checksum had failed. */
+    /**
+     * Returns the error for a missing value. Every address comes from a stub, so the database is corrupt, as if a
+     * checksum had failed.
+     */
     static RocksDBException missing(byte[] address) {
         String what = "a large value of revision " + ByteBuffer.wrap(address).getLong() + " is missing";
         return new RocksDBException(what, new Status(Status.Code.Corruption, Status.SubCode.None, what));

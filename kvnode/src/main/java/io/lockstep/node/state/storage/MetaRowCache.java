@@ -30,7 +30,7 @@ final class MetaRowCache {
         return value;
     }
 
-    /** A deleted row leaves the cache, which the rows of short-lived keys would otherwise fill in time. */
+    /** Evicts a deleted row, because the rows of short-lived keys would otherwise fill the cache over time. */
     void written(byte[] key, byte[] value) {
         byte[] before = rows.isEmpty() ? null : rows.replace(ByteBuffer.wrap(key), value);
         if (before != null && value == ApplyBatch.DELETED) {

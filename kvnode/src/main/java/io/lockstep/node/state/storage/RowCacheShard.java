@@ -21,7 +21,7 @@ final class RowCacheShard {
 
     private static final int FIRST_BYTES = 4 << 10;
     private static final int GROWTH = 4;
-    /** A full array grows if more than one part in so many holds keys that exist. */
+    /** A full array grows if live rows occupy more than 1/MIN_LIVE_PART of it. */
     private static final int MIN_LIVE_PART = 4;
 
     private static final int WAYS = 4;
@@ -45,7 +45,7 @@ final class RowCacheShard {
     private long[] lastWrites = new long[1];
     private long newestWrite;
 
-    /** The position of the next row. Positions only rise; a row is intact while it is among the last bytes. */
+    /** The position of the next row. Positions only rise; a row is intact until the ring buffer wraps around to it. */
     private long next;
 
     RowCacheShard(int maxBytes) {
@@ -100,7 +100,7 @@ final class RowCacheShard {
         }
     }
 
-    /** Returns the offset of a new row, or -1 if it would push out too many others. */
+    /** Returns the offset of a new row, or -1 if it would evict too many others. */
     private int add(byte[] key, long hash, int space) {
         int size = HEAD_BYTES + key.length + space;
         if (size > maxBytes / 4) {
@@ -122,7 +122,9 @@ final class RowCacheShard {
         return row;
     }
 
-    /** Looks at the rows only when the next one would reach the end of the array. */
+    /**
+     * Whether the array should grow. It counts the live rows only when the next row would reach the end of the array.
+     */
     private boolean isTooSmallFor(int size) {
         return size > bytes.length
                 || (offsetOf(next) + size >= bytes.length && liveBytes() > bytes.length / MIN_LIVE_PART);

@@ -16,11 +16,11 @@ import org.slf4j.LoggerFactory;
 /**
  * Prefetches the current versions of several keys into the row cache, in parallel.
  *
- * <p><b>Problem.</b> A put reads the version that it replaces. Beyond the file cache, the apply thread would wait for
- * the disk once for each put, although a disk serves many reads at once.
+ * <p><b>Problem.</b> A put reads the version that it replaces. If the data exceeds the file cache, the apply thread
+ * would wait for the disk once for each put, although a disk serves many reads at once.
  *
- * <p><b>Why it is safe.</b> The threads only read, and the apply thread waits for them. So no write and no close of the
- * database comes between, and the queue holds one task for each thread at most.
+ * <p><b>Why it is safe.</b> The threads only read, and the apply thread waits for them. So the database is neither
+ * written nor closed meanwhile, and the queue holds at most one task for each thread.
  */
 public final class RowPrefetcher implements AutoCloseable {
     private static final int THREADS = 8;

@@ -7,14 +7,15 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Picks small SST files (tables) of a column family to join into one. It has no state, and does no I/O.
+ * Picks small SST files (tables) of a column family to compact into one, which is called a join. It has no state, and
+ * does no I/O.
  *
  * <p><b>Problem.</b> Each flush leaves a table, however small. If it overlaps no other, as with history or rising keys,
  * RocksDB moves it down as it is. So the number of tables would grow with time.
  *
  * <p><b>Rule.</b> Neighbours in a level are joined if none of them is larger than the others together. A row's table
- * thus at least doubles with each rewrite, so the cost follows the change, not the store. Flushed tables go to the last
- * level early if they overlap little.
+ * thus at least doubles with each rewrite, so the cost depends on how much was written, not on the size of the store.
+ * Flushed tables go to the last level early if they overlap little.
  *
  * <p><b>Example.</b> A level has a table of 50 MiB, then eight of 1 MiB. The eight become one, and the first stays.
  */

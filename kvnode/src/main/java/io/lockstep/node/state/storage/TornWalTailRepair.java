@@ -70,7 +70,7 @@ public final class TornWalTailRepair {
     /**
      * Removes an interrupted append from the end of the log. The log must not be open.
      *
-     * @param synchronisedEntry the last entry that is known to have been synchronised
+     * @param synchronisedEntry the last entry that is known to be synced to disk
      */
     public static Outcome removeTorn(Path directory, long synchronisedEntry) throws IOException {
         Optional<Path> newest = newestFile(directory);

@@ -121,7 +121,9 @@ public final class DeduplicationTable {
         return row;
     }
 
-    /** Replaces the writer's row. The command must not be rejected afterwards, since that would not undo this. */
+    /**
+     * Replaces the writer's row. The command must not be rejected afterwards, because a rejection would not undo this.
+     */
     public void remember(NumberedBatch executed, String user, List<WriteOutcome> outcomes) {
         WriterRecord row = WriterRecord.newBuilder()
                 .setPosition(position + 1)

@@ -59,7 +59,7 @@ public final class StoredWriteOutcomes {
         }
     }
 
-    /** Measures a row in a way that is the same on all members. */
+    /** Returns a row's weight, a measure of its size that is the same on all members. */
     static int weight(WriterRecord row) {
         int weight = 0;
         for (WriteOutcome outcome : row.getOutcomesList()) {
