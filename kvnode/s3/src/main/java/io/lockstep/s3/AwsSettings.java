@@ -11,8 +11,8 @@ import software.amazon.awssdk.profiles.Profile;
 import software.amazon.awssdk.profiles.ProfileFile;
 
 /**
- * The variables and profiles of the {@code aws} command, in its order. The SDK for Java ignores several of them, and does not
- * reveal what it has found. Its system properties come first.
+ * The variables and profiles of the {@code aws} command, with the same precedence. The SDK for Java ignores several of
+ * them, and does not reveal what it has found. The SDK's system properties take precedence over all of them.
  */
 record AwsSettings(Map<String, String> variables, Supplier<ProfileFile> files) {
     Optional<String> variable(String name) {

@@ -55,7 +55,7 @@ record FailureMessages(S3Url url, Optional<URI> endpoint, ProxyRoutePlanner prox
         return Objects.requireNonNullElse(refused.awsErrorDetails().errorCode(), "status " + refused.statusCode());
     }
 
-    /** The store's own refusals have a code. */
+    /** Blames the proxy for a refusal without an error code, since the store's own refusals have one. */
     private Optional<String> ofProxy(AwsServiceException refused) {
         return proxies.last()
                 .filter(unused -> code(refused).startsWith("status "))

@@ -78,7 +78,7 @@ final class S3Store implements Store {
         });
     }
 
-    /** A connection that breaks must not pass for a damaged object, so the SDK is asked to try again. */
+    /** Asks the SDK to retry if the connection breaks, so that this is not mistaken for a damaged object. */
     private static byte[] read(GetObjectResponse response, InputStream body) {
         try {
             byte[] bytes = body.readNBytes(MAX_OBJECT_BYTES);
@@ -117,7 +117,7 @@ final class S3Store implements Store {
         }
     }
 
-    /** Returns false if the bucket's owner protects them, by permissions or by a lock. */
+    /** Returns false if the bucket's owner protects the versions, by permissions or by a lock. */
     private boolean deleteVersions(S3Client s3, String name) {
         try {
             new ObjectVersions(bucket, prefix + name).delete(s3);

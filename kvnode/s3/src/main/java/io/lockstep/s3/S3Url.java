@@ -10,7 +10,8 @@ import java.util.Objects;
 import java.util.Optional;
 
 /**
- * {@code s3://BUCKET/PREFIX?endpoint=URL&region=NAME&addressing_style=STYLE}. Its options outrank the {@link AwsSettings}.
+ * {@code s3://BUCKET/PREFIX?endpoint=URL&region=NAME&addressing_style=STYLE}. Its options override the
+ * {@link AwsSettings}.
  *
  * @param prefix empty, or ends with a slash
  */

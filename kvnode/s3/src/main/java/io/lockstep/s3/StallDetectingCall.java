@@ -22,7 +22,7 @@ import software.amazon.awssdk.http.SdkHttpClient;
  * link.
  */
 final class StallDetectingCall implements ExecutableHttpRequest {
-    /** In 20 s, this is 64 KiB a second. */
+    /** The bytes that a slow link is assumed to send in one idle timeout. With 20 s, that is 64 KiB a second. */
     private static final double BYTES_PER_SILENCE = 1280 << 10;
 
     private static final long MAX_BUFFERED_BYTES = 8 << 20;
@@ -38,7 +38,7 @@ final class StallDetectingCall implements ExecutableHttpRequest {
     private volatile long bufferedBytes;
     private volatile String stall = "";
 
-    /** @param open has this call from its start until its response is closed */
+    /** @param open contains this call from its start until its response is closed */
     StallDetectingCall(SdkHttpClient http, HttpExecuteRequest request, Duration silence, Set<StallDetectingCall> open) {
         HttpExecuteRequest.Builder watched = HttpExecuteRequest.builder().request(request.httpRequest());
         request.contentStreamProvider()

@@ -23,7 +23,7 @@ import java.util.stream.Stream;
  * continued the same log. A restore follows one path of the tree, and so never mixes two logs (invariant A1).
  */
 public final class Catalog {
-    /** A file system reads a whole folder for each page. */
+    /** Pages are large, because a file system reads a whole folder for each page. */
     private static final int PAGE = 200_000;
 
     private record Writer(String chain, int run) {}
@@ -92,7 +92,7 @@ public final class Catalog {
                 .toList();
     }
 
-    /** Returns the path to each segment that no other one continues, and each base that lies on none. */
+    /** Returns one branch for each segment that no other one continues, and one for each base on none of those. */
     public List<LogBranch> branches() {
         List<SegmentSeries> all = series.values().stream().flatMap(List::stream).toList();
         Set<SegmentSeries> tips = new LinkedHashSet<>(all);

@@ -66,7 +66,7 @@ public record LeaderRun(String chain, long clusterId, long startedMillis, long t
         return chain + "/" + folder(startedMillis, timeline, id);
     }
 
-    /** Returns the id as {@code --run} takes it. */
+    /** Returns the id in the form that {@code --run} accepts. */
     public String idText() {
         return HexFormat.of().toHexDigits(id);
     }

@@ -32,7 +32,7 @@ public record RetentionClock(RetentionTime time, Duration retention) {
         return new RetentionClock(RetentionTime.newBuilder().setMillis(millis).build(), retention);
     }
 
-    /** Continues the clock of a segment. Release 0.4.0 wrote none, and went by the segment's own time. */
+    /** Resumes the clock that a segment stores. Release 0.4.0 stored none, and used the segment's own time. */
     public static RetentionClock after(ObjectName name, LogSegment segment, Duration retention) {
         return segment.hasRetentionTime()
                 ? new RetentionClock(segment.getRetentionTime(), retention)

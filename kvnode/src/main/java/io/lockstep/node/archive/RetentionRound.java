@@ -30,14 +30,14 @@ import org.jspecify.annotations.Nullable;
  * has the same id as before, but other timelines.
  */
 public final class RetentionRound {
-    /** A base may be stamped a little later than the segments after it. */
+    /** How far timestamps may go backwards. A base's may be a little later than those of the segments after it. */
     private static final long MAX_FALL_MILLIS = TimeUnit.HOURS.toMillis(1);
 
     private final ObjectLister lister;
     private final Leader leader;
     private final long expiredMillis;
 
-    /** A stamp that is less far ahead may be right, and this leader's clock behind. */
+    /** Later timestamps are ignored. One up to this time may be right, since this leader's clock may be behind. */
     private final long horizonMillis;
 
     private final Deque<Step> steps = new ArrayDeque<>();
@@ -48,7 +48,7 @@ public final class RetentionRound {
     /** The same objects in the order of the log. */
     private final List<ObjectName> heads = new ArrayList<>();
 
-    /** The runs that lead to their chain's end, each with the last number that does. */
+    /** The runs on the path to their chain's end, each with its last number on that path. */
     private final Map<LeaderRun, Long> trunk = new HashMap<>();
 
     private final Set<ObjectName> pieces = new HashSet<>();
@@ -114,7 +114,10 @@ public final class RetentionRound {
         heads.forEach(head -> steps.add(() -> scan(lister.from(head.run(), 0, ObjectLister.PAGE))));
     }
 
-    /** A deposed leader may have finished a base that no later segment continues. Across a hole, the next older run counts. */
+    /**
+     * Finds the runs on the path to the chain's end, since a deposed leader may have finished a base that no later
+     * segment continues. If a run is missing, the path continues with the next older one.
+     */
     private void findTrunk(List<ObjectName> chain) {
         Set<Integer> unseen =
                 chain.stream().map(head -> head.run().id()).collect(Collectors.toCollection(HashSet::new));

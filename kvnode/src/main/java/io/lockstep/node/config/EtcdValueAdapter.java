@@ -13,10 +13,10 @@ import java.util.Optional;
 final class EtcdValueAdapter {
     private EtcdValueAdapter() {}
 
-    /** Returns the value to use instead, or empty if the text needs no other or has none. */
+    /** Returns the value to use instead, or empty if the text is valid or has no replacement. */
     static Optional<String> nearest(Setting<?> setting, String text) {
         if (setting.equals(Settings.INITIAL_ADVERTISE_PEER_URLS) || setting.equals(Settings.INITIAL_CLUSTER)) {
-            // etcd's own command for Docker has this address, and Go reaches this machine by it.
+            // etcd's documented Docker command advertises 0.0.0.0, which Go treats as this machine.
             return Optional.of(text.replace("//0.0.0.0:", "//127.0.0.1:")).filter(local -> !local.equals(text));
         }
         if (accepts(setting, text)) {

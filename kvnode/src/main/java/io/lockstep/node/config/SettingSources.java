@@ -100,7 +100,9 @@ public final class SettingSources implements IDefaultValueProvider {
         return "etcd".equals(environment.get("KV_ENTRY_POINT"));
     }
 
-    /** Given a file, etcd reads nothing else. So a forgotten flag or variable takes effect here for the first time. */
+    /**
+     * etcd ignores flags and variables if it is given a file. So a forgotten one takes effect here for the first time.
+     */
     private void warnOfValuesNextToFile() {
         List<String> others = given.entrySet().stream()
                 .filter(each -> known.contains(each.getKey()) && !each.getKey().equals(FILE))

@@ -102,7 +102,7 @@ final class RestartableNode {
         }
     }
 
-    /** Runs the action on all slots in parallel, and waits for all of them. If any has failed, throws one failure. */
+    /** Runs the action on all nodes in parallel, and waits for all of them. If any has failed, throws one failure. */
     static void all(List<RestartableNode> slots, Consumer<RestartableNode> what) {
         List<CompletableFuture<Void>> each = new ArrayList<>();
         for (RestartableNode slot : slots) {

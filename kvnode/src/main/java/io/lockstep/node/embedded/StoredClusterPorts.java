@@ -22,7 +22,7 @@ import java.util.stream.Stream;
 record StoredClusterPorts(String token, List<Integer> peerPorts, List<Integer> clientPorts) {
     private static final String FILE = "cluster.properties";
 
-    /** Reads the plan that is stored in the directory, or creates and stores a new plan. */
+    /** Reads the ports and the token that are stored in the directory, or chooses and stores new ones. */
     static StoredClusterPorts in(Path directory, int nodes) {
         Path file = directory.resolve(FILE);
         try {

@@ -31,7 +31,7 @@ public final class CallPhaseTimer {
         sinceNanos = beginNanos;
     }
 
-    /** Ends the current phase. */
+    /** Ends the current phase, and starts the next. */
     public void enter(Phase next) {
         long now = System.nanoTime();
         nanos[current.ordinal()] += now - sinceNanos;

@@ -11,7 +11,7 @@ public interface DiskQuota {
     /** Estimates how much of this member's disk the keys of a range use. */
     long diskBytes(DeleteRangeRequest range);
 
-    /** Whether the disk can take this many more bytes and still keep half of the required free space. */
+    /** Whether this many more bytes fit on the disk and still leave half of the required free space. */
     boolean isDiskFreeFor(long bytes);
 
     /** Raises the NOSPACE alarm. Completes once it is raised or the attempt has failed, and never exceptionally. */

@@ -53,7 +53,10 @@ public final class RpcCall {
     /** Whether the transport can send a long answer. Written before the service sees the call. */
     private boolean takesPieces;
 
-    /** An answer on disk, in place of the handler's result. Written before the service completes the call. */
+    /**
+     * An answer that was spilled to disk, instead of the handler's result. Written before the service completes the
+     * call.
+     */
     private @Nullable SpilledResponse spilledResponse;
 
     private RpcCall(long clientNanos, long limitNanos) {

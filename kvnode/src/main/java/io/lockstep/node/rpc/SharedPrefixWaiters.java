@@ -88,7 +88,7 @@ public final class SharedPrefixWaiters implements AutoCloseable {
         return shares;
     }
 
-    /** Takes the records of a view that was just published. Called during startup, and then by the apply thread. */
+    /** Stores the records of a view that was just published. Called during startup, and then by the apply thread. */
     public void onView(List<Share> published) {
         if (published.equals(shares)) {
             return;

@@ -77,7 +77,7 @@ public final class StreamCall<R extends Message> {
         this.limitNanos = limitNanos;
     }
 
-    /** Whether the connection can take another answer without queueing it for long. */
+    /** Whether the connection can accept another answer without queueing it for long. */
     public boolean isReady() {
         boolean ready = outlet.isReady();
         if (ready) {

@@ -13,7 +13,7 @@ import java.util.Optional;
  * objects.
  */
 public interface ArchiveContents {
-    /** @param entries the time of each entry, with its log index as the place */
+    /** @param entries the time and the log index of each entry */
     record Outline(long afterIndex, List<TimeLookupResult.Stamped> entries) {
         long lastIndex() {
             return entries.isEmpty()

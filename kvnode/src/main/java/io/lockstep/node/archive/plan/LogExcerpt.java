@@ -45,7 +45,7 @@ public record LogExcerpt(LogBranch branch, List<ObjectName> segments, long after
             return number;
         }
 
-        /** @param isStart whether the points lie before the moment's own changes */
+        /** @param isStart whether the points lie before the target's own changes */
         private List<TimestampSearch.Point> points(LogBranch branch, RestoreTarget moment, boolean isStart)
                 throws IOException {
             return switch (moment.kind()) {

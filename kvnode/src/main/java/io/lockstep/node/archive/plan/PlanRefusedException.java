@@ -7,7 +7,7 @@ public final class PlanRefusedException extends IOException {
     private static final long serialVersionUID = 1;
 
     public enum Why {
-        /** It lies before, between or after the logs in the archive. */
+        /** The target lies before, between or after the logs in the archive. */
         NOT_ARCHIVED,
         MISSING_OBJECT,
         WRONG_CLOCK,

@@ -30,7 +30,7 @@ public final class RestoreCoverage {
         branches.all().forEach(branch -> start(branch, since).ifPresent(start -> add(branch, start)));
     }
 
-    /** Returns the first object that a moment may need; empty if the branch ends before it. */
+    /** Returns the first object that a restore to the target may need; empty if the branch ends before the target. */
     private Optional<ObjectName> start(LogBranch branch, RestoreTarget moment) {
         Stream<ObjectName> end = Stream.of(branch.end());
         return switch (moment.kind()) {
@@ -66,7 +66,7 @@ public final class RestoreCoverage {
         return restorableRanges;
     }
 
-    /** Describes the segments that are missing after a base of their chain, up to a moment. */
+    /** Describes the segments that are missing after a base of their chain, up to a target. */
     public List<String> holes(RestoreTarget until) {
         return late.stream()
                 .filter(branch -> !branch.segments().isEmpty())

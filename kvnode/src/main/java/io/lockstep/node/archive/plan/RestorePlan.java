@@ -35,8 +35,8 @@ public record RestorePlan(RestorableRange range, Stop stop) {
     }
 
     /**
-     * Whether a restore can start from a base whose last entry has this index. A base from just the requested time is
-     * accepted even if it is beyond the position: its extra writes were in flight then.
+     * Whether a restore can start from a base whose last entry has this index. A base from exactly the requested time
+     * is accepted even if it is beyond the position: its extra writes were in flight then.
      */
     public boolean canStartAt(ObjectName base, long index) {
         return !(stop instanceof AtEntry entry)

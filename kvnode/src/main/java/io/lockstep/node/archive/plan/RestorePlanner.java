@@ -30,11 +30,11 @@ public final class RestorePlanner {
     }
 
     /**
-     * Chooses a position.
+     * Chooses the log position for a target.
      *
      * @param run the id of a run of the history to use, or empty
-     * @param notes takes what a person should know about the choice
-     * @throws PlanRefusedException if there is none, or several
+     * @param notes receives what the operator should know about the choice
+     * @throws PlanRefusedException if no position matches, or several do
      */
     public RestorePlan plan(RestoreTarget moment, String run, Consumer<String> notes) throws IOException {
         requireBase();
@@ -63,7 +63,7 @@ public final class RestorePlanner {
         return new RestoreCoverage(branches, since, nowMillis);
     }
 
-    /** Returns the entries between two moments, both included, of all histories. They need no base. */
+    /** Returns the entries of all histories between two targets, both included. They need no base. */
     public List<LogExcerpt> excerpts(RestoreTarget since, RestoreTarget until, Consumer<String> notes)
             throws IOException {
         return new LogExcerpt.Finder(branches, contents, nowMillis, notes).between(since, until);

@@ -4,8 +4,8 @@ import io.lockstep.node.archive.ObjectName;
 import io.lockstep.proto.time.TimestampFormat;
 
 /**
- * The point in an archive that the user asks for: a time, a revision, or the latest state. Its text is what
- * {@code --at} takes.
+ * The point in an archive that the user asks for: a time, a revision, or the latest state. Its text is a valid value of
+ * {@code --at}.
  */
 public record RestoreTarget(Kind kind, long value) {
     /** The end of the log, whatever its time. */

@@ -24,7 +24,7 @@ public final class ArchiveReader implements Closeable {
         this.catalog = catalog;
     }
 
-    /** @param archiveStore is closed with the archive, or at once if it holds none */
+    /** @param archiveStore is closed with the reader, or at once if it contains no archive */
     public static ArchiveReader in(EncryptingStore archiveStore) throws IOException {
         try {
             Catalog catalog = new Catalog(new StoreObjectLister(archiveStore));

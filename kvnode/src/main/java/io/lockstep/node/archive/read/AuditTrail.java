@@ -21,7 +21,7 @@ import java.util.stream.Stream;
 public final class AuditTrail {
     private AuditTrail() {}
 
-    /** Passes on the requests of some excerpts, and warns between two of them. */
+    /** Passes on the audit records of the excerpts, and warns between one excerpt and the next. */
     public static void read(
             ArchiveReader archive,
             List<LogExcerpt> excerpts,

@@ -21,8 +21,8 @@ final class FolderStore implements Store {
     private final Path root;
 
     /**
-     * Whether a missing root is created. That happens only once: if it vanishes later, its disk is no longer mounted,
-     * and the archive must not fill the one below. Only the writing thread changes this.
+     * Whether a missing root is created. That happens only once: if the root vanishes later, its disk has been
+     * unmounted, and the archive must not fill the disk below the mount point. Only the writing thread changes this.
      */
     private boolean createsRoot;
 
@@ -110,7 +110,7 @@ final class FolderStore implements Store {
                 Files.deleteIfExists(path);
             }
         } catch (DirectoryNotEmptyException stillUsed) {
-            // A folder goes with its last object.
+            // A folder is deleted only with its last object.
         }
     }
 }

@@ -160,7 +160,7 @@ final class ObjectEnvelope {
                         cipher(Cipher.DECRYPT_MODE, name, object).doFinal(object, start, end - start));
             }
         } catch (GeneralSecurityException forged) {
-            // Like an object that is too short for its tag.
+            // Reported below, like an object that is too short for its tag.
         }
         throw new DamagedObjectException(name, "was changed after it was encrypted");
     }

@@ -13,7 +13,7 @@ public final class UnreadableObjectException extends IOException {
         this.isEncrypted = isEncrypted;
     }
 
-    /** Whether a key is what it needs. */
+    /** Whether the object needs an encryption key, as opposed to a newer release. */
     public boolean isEncrypted() {
         return isEncrypted;
     }

@@ -53,12 +53,12 @@ public final class Archiver implements AutoCloseable {
     private @Nullable RetentionRound expiry;
     private boolean isExpiryOwed;
 
-    /** The clock of a run that has ended in a gap, until the next chain begins. */
+    /** The retention clock of a run that has ended in a gap. It is kept until the next chain begins. */
     private @Nullable RetentionClock beforeGap;
 
     private long reportedNanos;
 
-    // This thread writes the following fields, and those of metrics and status calls read them.
+    // This thread writes the following fields, and the threads that serve metrics and status calls read them.
     private volatile long restorableMillis;
     private volatile int undeleted;
     private volatile String problem = "";
@@ -77,7 +77,7 @@ public final class Archiver implements AutoCloseable {
         this.startedMillis = source.clock().wallMillis();
     }
 
-    /** Starts the thread, which closes the vault at its end. */
+    /** Starts the thread, which closes the store when it ends. */
     public static Archiver start(ArchiveSettings settings, EncryptingStore archiveStore, ArchiveSource source) {
         Archiver archiver = new Archiver(settings, archiveStore, source);
         archiver.thread.start();
@@ -271,7 +271,7 @@ public final class Archiver implements AutoCloseable {
         return stored.isPresent();
     }
 
-    /** A store that refuses deletions is asked again after the next base. It must not keep the archive from growing. */
+    /** If the store refuses a deletion, it is retried after the next base. A refusal must not stop the uploads. */
     private boolean deleteOne() {
         ObjectName next = expired.peek();
         try {

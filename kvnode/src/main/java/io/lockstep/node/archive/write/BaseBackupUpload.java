@@ -99,7 +99,7 @@ final class BaseBackupUpload implements Closeable {
         try {
             made.join().backup().close();
         } catch (CompletionException notMade) {
-            // A part of it may exist.
+            // A partial checkpoint may exist, and is deleted below.
         } finally {
             DurableFiles.delete(checkpoint);
         }

@@ -73,7 +73,7 @@ final class LeaderRunWriter implements Closeable {
     private long segmentNanos;
     private long baseAllowedNanos;
 
-    // The archive's thread writes the next three fields. Those of status calls and the closing one read them.
+    // The archive's thread writes the next three fields. Status calls and the closing thread read them.
     /** The newest base that leads up to this run. */
     private volatile @Nullable ObjectName newestBase;
 

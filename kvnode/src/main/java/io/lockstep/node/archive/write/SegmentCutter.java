@@ -61,7 +61,7 @@ final class SegmentCutter {
 
     private long historyNumber;
 
-    /** The place after which a run begins. */
+    /** The log position after which a run begins. */
     private record Start(ObjectName segment, LogPosition position, RetentionClock retention) {}
 
     /** One segment. */

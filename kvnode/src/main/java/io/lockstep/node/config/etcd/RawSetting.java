@@ -7,7 +7,7 @@ package io.lockstep.node.config.etcd;
  * @param place the flag, variable or line number, for messages
  */
 public record RawSetting(String value, String written, String place) {
-    /** Creates the value of a flag or variable, for which the name also serves as the place. */
+    /** Creates the value of a flag or variable, whose name also says where the value came from. */
     public RawSetting(String value, String written) {
         this(value, written, written);
     }

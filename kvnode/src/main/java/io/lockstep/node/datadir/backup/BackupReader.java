@@ -31,7 +31,7 @@ public final class BackupReader {
      */
     public record Backup(BackupManifest manifest, byte[] digest, long sizeBytes) {}
 
-    /** Looks at a file of a backup that has just been unpacked, and may delete it. */
+    /** Inspects a file of a backup that has just been unpacked, and may delete it. */
     @FunctionalInterface
     public interface Unpacked {
         void accept(Path file) throws IOException;

@@ -27,7 +27,7 @@ import java.util.zip.CRC32C;
  * Reads the buckets of a database of etcd 3.4 to 3.7. A snapshot file is such a database, followed by its SHA-256.
  *
  * <pre>
- * key                   revision (8 bytes, big-endian), "_", place in the revision (8), "t" for a deletion: a KeyValue
+ * key                   revision (8 bytes, big-endian), "_", sub-revision (8), "t" for a deletion: a KeyValue
  * meta                  consistent_index: the last applied entry of the log; scheduledCompactRev, finishedCompactRev
  * lease                 id: id and TTL
  * auth                  authEnabled, authRevision

@@ -87,7 +87,7 @@ public final class DataDirectory implements AutoCloseable {
         }
     }
 
-    /** Changes nothing if the directory has files of others too. */
+    /** Removes other users' access. Changes nothing if the directory also has files that are not the node's. */
     private static boolean closeToOthers(Path path, int mode) throws IOException {
         try (Stream<Path> entries = Files.list(path)) {
             if ((mode & STICKY) != 0

@@ -93,8 +93,8 @@ public record NodeIdentity(long clusterId, long memberId, PeerAddress address, L
                 .filter(member -> member.getMemberId() == memberId)
                 .findFirst()
                 .map(NodeIdentity::address)
-                // A removed member is not in the member list, so it gets a placeholder address. Its peers will tell it
-                // that it was removed.
+                // A removed member is not in the member list, so it gets a placeholder address. Its peers will notify
+                // it that it was removed.
                 .orElseGet(
                         () -> new PeerAddress("removed.invalid", 1, owner.get().incarnation()));
         return new NodeIdentity(owner.get().clusterId(), memberId, address, state.members());

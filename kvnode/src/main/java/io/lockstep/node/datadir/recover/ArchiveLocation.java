@@ -15,7 +15,9 @@ import java.util.function.Function;
 public record ArchiveLocation(String url, String keyFile) {
     public static final ArchiveLocation NONE = new ArchiveLocation("", "");
 
-    /** Returns what the settings on this machine name, or else the reports among the files. */
+    /**
+     * Returns the archive that the settings on this machine name, or else the one that a report among the files names.
+     */
     public static ArchiveLocation first(List<ArchiveLocation> own, List<Path> files) throws IOException {
         List<ArchiveLocation> all = new ArrayList<>(own);
         for (Path file : files) {

@@ -9,6 +9,6 @@ public enum ArchiveRestoreMode {
     FOUND,
     /** The operator has asked for its latest state, which is a candidate like any other copy. */
     LATEST,
-    /** The operator has asked for a time or a revision. No other copy may take its place. */
+    /** The operator has asked for a time or a revision. No other copy may be used instead. */
     EARLIER
 }

@@ -147,10 +147,10 @@ public final class ClusterRecovery implements AutoCloseable {
     }
 
     /**
-     * Recovers the members in these places, of which there is at least one.
+     * Recovers the members in these directories, of which there is at least one.
      *
      * @param files reports, backups, or the file of a recovery that has begun on another machine
-     * @param options those of the command line that choose among the copies, each after a space; empty for none
+     * @param options the command-line options that choose among the copies, each after a space; empty for none
      * @throws IOException with a one-line message for a person
      */
     public void run(List<LocalMemberDirectory> places, List<Path> files, Set<String> lost, String options)

@@ -174,7 +174,10 @@ record DirectorySwap(Path directory) {
                 && (Files.isSymbolicLink(entry) || !Files.getFileStore(entry).equals(Files.getFileStore(directory)));
     }
 
-    /** The log stays on its own disk, in the only folder that a node ignores there. A link leads to it. */
+    /**
+     * Sets the log aside on its own disk, in lost+found, the only folder that a node ignores there. A link points to
+     * it.
+     */
     private static void setAsideWithin(Path raft, Path part) throws IOException {
         Path kept = DataDirEntry.LOST_AND_FOUND.in(raft.toRealPath()).resolve(part.getFileName());
         Files.createDirectories(kept);

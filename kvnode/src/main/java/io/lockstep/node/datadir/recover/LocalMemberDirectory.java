@@ -14,7 +14,7 @@ import picocli.CommandLine;
  *
  * @param name the member's name, or empty for the one that is stored in the directory
  * @param peerUrl its peer URL, or empty for the stored one
- * @param arguments the arguments of {@code kv recover} that name this place
+ * @param arguments the arguments of {@code kv recover} that name this directory
  * @param quotaBytes the member's quota; 0 if it has none, or it is unknown
  */
 public record LocalMemberDirectory(
@@ -27,7 +27,7 @@ public record LocalMemberDirectory(
         return new LocalMemberDirectory(directory, "", "", List.of(directory.toString()), 0, archive);
     }
 
-    /** Whether the variables name a data directory, themselves or by a settings file. */
+    /** Whether the variables name a data directory, directly or through a settings file. */
     public static boolean isNamedBy(Map<String, String> environment) {
         return read(List.of(), environment).given(Settings.DATA_DIR).isPresent();
     }

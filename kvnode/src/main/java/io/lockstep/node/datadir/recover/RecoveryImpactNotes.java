@@ -8,7 +8,7 @@ import io.lockstep.proto.text.ShellQuoting;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Tells the operator what a recovery means for clients and for other sites. */
+/** Explains to the operator what a recovery means for clients and for other sites. */
 final class RecoveryImpactNotes {
     private RecoveryImpactNotes() {}
 

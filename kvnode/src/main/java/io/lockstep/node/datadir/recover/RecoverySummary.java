@@ -8,7 +8,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 
-/** Tells the operator which copies have survived, which is best, and what is lost. */
+/** Summarises for the operator which copies have survived, which is best, and what is lost. */
 record RecoverySummary(ReplicaSelector selector) {
     List<String> lines() {
         CopyReport best = selector.best();

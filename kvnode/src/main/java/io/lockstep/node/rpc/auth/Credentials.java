@@ -56,7 +56,7 @@ public record Credentials(@Nullable String token, @Nullable SSLSession session) 
         if (session == null) {
             return null;
         }
-        // Each write asks, and the search parses a name or throws. So the session keeps the result.
+        // Cache the name in the session: every write needs it, and each lookup parses a name or throws.
         if (session.getValue(NAME) instanceof Optional<?> known) {
             return (String) known.orElse(null);
         }

@@ -140,7 +140,7 @@ public final class DuplicateResultRebuilder {
         return response;
     }
 
-    /** Returns the versions that the current step has replaced. An earlier deletion may have taken some of its keys. */
+    /** Returns the versions that the current step has replaced. An earlier step may have deleted some of its keys. */
     private Stream<KeyValue> replaced(ByteString key, ByteString end) {
         RangeRequest before = RangeRequest.newBuilder()
                 .setKey(key)

@@ -175,7 +175,7 @@ final class HttpRequestHandler extends SimpleChannelInboundHandler<FullHttpReque
         return response;
     }
 
-    /** Sets the CORS headers that every answer has, as in etcd. A page may also use our own headers. */
+    /** Sets the CORS headers that every answer has, as in etcd. A web page may also use Lockstep's own headers. */
     static void allowOrigins(HttpHeaders headers) {
         headers.set("access-control-allow-headers", ALLOWED_HEADERS);
         headers.set("access-control-expose-headers", "lockstep-served, lockstep-staleness-millis");

@@ -42,7 +42,7 @@ final class JsonStreamResponseQueue<R extends Message> implements StreamCall.Out
     private boolean wasFull;
     private @Nullable Status end;
 
-    /** Whether {@link ExtensionFieldFilter} are left out. The event loop writes it, the task that prints reads it. */
+    /** Whether {@link ExtensionFieldFilter} is applied. The event loop writes it, and the printing task reads it. */
     private volatile boolean strict;
 
     /** Whether the response head has been written. Used only by the printing task. */

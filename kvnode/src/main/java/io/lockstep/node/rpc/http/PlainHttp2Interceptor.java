@@ -32,8 +32,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Intercepts the plain HTTP requests on an HTTP/2 connection before gRPC sees them. A reverse proxy sends both kinds
- * over one connection, and only the content type tells them apart. Each plain request becomes a {@link Http2StreamAsChannel}.
- * Runs on the connection's event loop.
+ * over one connection, and only the content type distinguishes them. Each plain request becomes an
+ * {@link Http2StreamAsChannel}. Runs on the connection's event loop.
  */
 final class PlainHttp2Interceptor extends Http2FrameListenerDecorator {
     private static final String GRPC = "application/grpc";

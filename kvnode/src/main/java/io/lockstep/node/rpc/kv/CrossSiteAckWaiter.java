@@ -109,7 +109,10 @@ final class CrossSiteAckWaiter {
                 .toList();
     }
 
-    /** The write is committed, so this never fails: whatever ends the wait, the header names who is missing. */
+    /**
+     * The write is committed, so this never fails. However the wait ends, the header lists the peers that have not
+     * confirmed.
+     */
     private CompletableFuture<AckedWrite> confirmed(AckedWrite here, List<Awaited> peers, RpcCall call) {
         CompletableFuture<Void> over = waits.await(new SharedPrefixWaiters.Wait(
                 SharedPrefixWaiters.Kind.WRITE,

@@ -36,7 +36,7 @@ final class RangeResponseMarshaller implements Marshaller<EncodedRangeResponse> 
         private final int sizeBytes;
         private boolean drained;
 
-        /** The serialised answer. Built only for a reader that does not take the whole answer in one call. */
+        /** The serialised answer. Built only for a reader that does not consume the whole answer in one call. */
         private @Nullable InputStream copy;
 
         AnswerStream(EncodedRangeResponse answer) {

@@ -7,7 +7,7 @@ import io.lockstep.proto.log.CommandOrBuilder;
 import java.util.Comparator;
 import java.util.stream.Stream;
 
-/** Tells which shared prefixes the keys of a request belong to. Pure. */
+/** Determines which shared prefixes the keys of a request belong to. Pure. */
 public final class SharedPrefixMatcher {
     private static final Comparator<ByteString> BYTES = ByteString.unsignedLexicographicalComparator();
 

@@ -68,7 +68,10 @@ public final class SlowCallLogger {
         }
     }
 
-    /** Returns a copy of the method's definition that logs its slow calls. Other methods may wait by design. */
+    /**
+     * Returns a copy of the method's definition that logs its slow calls. Streams and the methods of other services are
+     * returned unchanged, since they may wait by design.
+     */
     public RpcDefinition timed(RpcDefinition rpc) {
         return callNanos > 0
                         && rpc instanceof UnaryRpc<?, ?> unary

@@ -12,7 +12,7 @@ import java.util.function.LongSupplier;
 final class TtlLeaseAllocator {
     private static final long SHARING_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-    /** These two are far below the limits of a lease, so that each expiry is a short command. */
+    /** This limit and the next are far below those of a lease, so that each expiry is a short command. */
     private static final int MAX_KEYS = 1_000;
 
     private static final long MAX_BYTES = 4 << 20;

@@ -14,7 +14,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Answers one of the {@link UnaryFastPath}. The answering thread serialises the response, and the event loop writes it.
+ * Answers a call on the {@link UnaryFastPath}. The answering thread serialises the response, and the event loop writes
+ * it.
  */
 final class FastPathReply<R> implements UnaryReply<R> {
     private final MethodDescriptor<?, R> method;

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Direct access to the HTTP/2 connection, for what gRPC's API can't do: sending a message in pieces, resetting a call
- * whose answer is being sent, and answering {@link UnaryFastPath}. Runs on the connection's event loop.
+ * whose answer is being sent, and answering calls on the {@link UnaryFastPath}. Runs on the connection's event loop.
  */
 final class GrpcConnection {
     /** The size of the prefix of a gRPC message, which holds a compression flag and the length. */

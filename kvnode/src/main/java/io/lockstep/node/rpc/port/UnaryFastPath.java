@@ -36,11 +36,14 @@ import org.jspecify.annotations.Nullable;
  * later frames: the request is large, compressed or unreadable, or it has not arrived within
  * one to two times {@link #HOLD_MILLIS}. So gRPC still handles every error of its protocol, and netty every error of HTTP/2.
  *
- * <p>Direct calls and gRPC's calls both lead to {@link UnaryCall}, so limits, permissions and metrics are the same.
+ * <p>Fast-path calls and gRPC's calls both lead to {@link UnaryCall}, so limits, permissions and metrics are the same.
  * Runs on the event loop.
  */
 final class UnaryFastPath extends Http2FrameListenerDecorator {
-    /** Some clients and proxies send headers and request apart. Held calls are bounded, but not yet counted. */
+    /**
+     * Some clients and proxies send the headers and the request separately. The calls that are held back meanwhile are
+     * bounded in number, but do not count as open calls yet.
+     */
     private static final long HOLD_MILLIS = 50;
 
     private final Map<AsciiString, UnaryMethod<?, ?>> methods;

@@ -61,15 +61,15 @@ final class WriteCoalescingHandler extends ChannelOutboundHandlerAdapter {
     }
 
     /**
-     * The connection may be closed, since netty then removes all handlers. The write then fails, which releases the
-     * buffer.
+     * Writes what is buffered. Netty also removes all handlers when a connection closes. The write then fails, which
+     * releases the buffer.
      */
     @Override
     public void handlerRemoved(ChannelHandlerContext ctx) {
         passOn(ctx);
     }
 
-    /** Writes the gathered buffer. Resets the fields first, because the write may call back into this handler. */
+    /** Writes the coalesced buffer. Resets the fields first, because the write may call back into this handler. */
     private void passOn(ChannelHandlerContext ctx) {
         ByteBuf buffer = gathered;
         if (buffer == null) {

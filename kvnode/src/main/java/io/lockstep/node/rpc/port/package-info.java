@@ -1,5 +1,5 @@
 /**
- * The client port: listens with or without TLS, tells gRPC from HTTP/1 by a connection's first bytes, and passes gRPC
+ * The client port: listens with or without TLS, detects gRPC or HTTP/1 by a connection's first bytes, and passes gRPC
  * calls to the services that {@link io.lockstep.node.rpc.port.ClientServicesFactory} builds. Runs on each connection's event loop.
  * The node starts and closes it.
  */

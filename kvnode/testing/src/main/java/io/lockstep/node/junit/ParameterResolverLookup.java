@@ -16,7 +16,7 @@ import org.junit.jupiter.api.extension.ParameterResolver;
 final class ParameterResolverLookup {
     private ParameterResolverLookup() {}
 
-    /** Returns none if the registry can't be read. JUnit then reports a contested parameter itself. */
+    /** Returns none if the registry can't be read. JUnit itself then reports a parameter that two resolvers support. */
     static List<ParameterResolver> of(Executable called, ExtensionContext context) {
         // JUnit constructs an enclosing instance without the extensions of the nested class.
         if (called instanceof Constructor

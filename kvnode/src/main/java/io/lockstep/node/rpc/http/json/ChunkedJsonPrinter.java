@@ -47,7 +47,9 @@ public final class ChunkedJsonPrinter implements AutoCloseable {
     private final Deque<Level> levels = new ArrayDeque<>();
     private final StringBuilder text = new StringBuilder("{");
 
-    /** @param strict whether to omit {@link ExtensionFieldFilter}; in a long answer, only headers have such fields */
+    /**
+     * @param strict whether to apply {@link ExtensionFieldFilter}; in a long answer, only headers have extension fields
+     */
     public ChunkedJsonPrinter(SpilledResponse answer, Message prototype, boolean strict) {
         this.strict = strict;
         this.answer = answer;

@@ -16,7 +16,7 @@ public final class GatewayErrors {
         JsonObject error = new JsonObject();
         error.addProperty("error", text(status));
         addStatus(error, status);
-        // Clients and proxies repeat a request after a status of 500, and would carry this one out again.
+        // Clients and proxies retry a request after a status of 500, and would execute this one again.
         boolean happened = status.getCode() == Status.Code.UNKNOWN
                 && (text(status).startsWith(KvError.ANSWER_LOST.text())
                         || text(status).startsWith(KvError.ANSWER_GONE.text()));

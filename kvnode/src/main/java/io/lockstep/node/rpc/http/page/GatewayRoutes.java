@@ -16,7 +16,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
-/** Maps the paths of the JSON gateway to their methods. Each method's row ({@link RpcDefinition}) names its paths. */
+/** Maps the paths of the JSON gateway to their methods. Each method's {@link RpcDefinition} names its paths. */
 public final class GatewayRoutes implements HttpEndpoint {
     /** etcd serves every path under both prefixes. */
     private static final List<String> PREFIXES = List.of("/v3/", "/v3beta/");
