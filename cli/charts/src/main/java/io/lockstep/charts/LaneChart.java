@@ -18,7 +18,7 @@ public record LaneChart(String label, Axis x, List<ShadedBand> bands, List<Lane>
     /** An entry of the legend. */
     public record Kind(String label, Fill fill) {}
 
-    /** The looks of bars. They differ in pattern or brightness, not only in colour. */
+    /** The fill styles of bars. They differ in pattern or brightness, not only in colour. */
     public enum Fill {
         SOLID,
         PALE,

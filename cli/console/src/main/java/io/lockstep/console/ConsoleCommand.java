@@ -106,7 +106,9 @@ final class ConsoleCommand implements Callable<Integer> {
                 faults::siteOf);
     }
 
-    /** Fails for a wrong user or password. A cluster that does not answer is a reason to open the console. */
+    /**
+     * Fails for a wrong user or password, but not if the cluster is unreachable: that is a reason to open the console.
+     */
     private void checkLogIn() {
         try (KvClient client = connection.open(console, false);
                 ProgressIndicator unused = ProgressIndicator.of(console, "waiting for the cluster")) {

@@ -88,7 +88,8 @@ abstract sealed class MemberCommand extends ClientCommand {
             members().added(added, answer, RawArgumentBytes.text(name), texts(peerUrls));
             tryPrint(added);
             if (output.format == Format.simple) {
-                // Not on standard output: a script that exports them would override the URLs of a settings file.
+                // Keep the listen variables off standard output: a script that exports them would override the URLs of
+                // a settings file.
                 MemberPrinter.listenVariables(answer).forEach(console()::note);
                 MemberPrinter.nodeCommand(answer, RawArgumentBytes.text(name)).ifPresent(this::advise);
             }

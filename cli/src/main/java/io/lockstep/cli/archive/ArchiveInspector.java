@@ -75,8 +75,8 @@ record ArchiveInspector(String url, @Nullable String keyFile, Console console) {
     }
 
     /**
-     * Returns the age of the newest restorable time. It ignores times in the future, which would hide that the others
-     * are old, and returns 0 if there is no other.
+     * Returns the age of the newest restorable time, or 0 if there is none. It ignores ranges that end in the future,
+     * which would hide that the others are old.
      */
     private static long ageMillis(List<RestorableRange> ranges) {
         long now = System.currentTimeMillis();

@@ -69,7 +69,10 @@ public final class ArchiveOptions {
                 + (keyFile == null ? "" : " --archive-key-file " + ShellQuoting.of(RawArgumentBytes.text(keyFile)));
     }
 
-    /** Fills in missing options from a member's settings, in which an empty text means none. An empty URL declines them. */
+    /**
+     * Fills in missing options from a member's settings, where an empty string means "not set". An empty URL on the
+     * command line overrides the settings, and selects no archive.
+     */
     public void inherit(String settingsUrl, String settingsKeyFile) {
         String wanted = url == null ? RawArgumentBytes.ofText(settingsUrl) : url;
         url = wanted.isEmpty() ? null : wanted;

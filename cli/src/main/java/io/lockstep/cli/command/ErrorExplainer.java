@@ -168,7 +168,7 @@ public final class ErrorExplainer {
         return nextStep(text);
     }
 
-    /** Returns the advice that follows from a server's text alone, or an empty string. */
+    /** Returns the advice that follows from a server's error text alone, or an empty string. */
     public static String nextStep(String text) {
         if (text.endsWith("etcdserver: user name is empty")) {
             return "authentication is on: log in with --user NAME, or set LOCKSTEP_USER";

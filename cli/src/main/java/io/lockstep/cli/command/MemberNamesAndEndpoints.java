@@ -14,7 +14,7 @@ import java.util.Map;
 public final class MemberNamesAndEndpoints {
     private MemberNamesAndEndpoints() {}
 
-    /** Returns the names of these members, for a note. It leaves out those that the cluster can't name now. */
+    /** Returns the names of these members, for a note. It omits names that can't be looked up now. */
     public static List<String> names(KvClient client, List<Long> ids) {
         try {
             List<Member> all = list(client);

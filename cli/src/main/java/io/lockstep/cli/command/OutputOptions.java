@@ -43,7 +43,10 @@ public final class OutputOptions {
                         && EnvironmentVariables.read(console, "HEX", new BooleanConverter()));
     }
 
-    /** Whether the command line has {@code --hex}. The variable applies to all commands, so none refuses it. */
+    /**
+     * Whether the command line has {@code --hex}. The environment variable does not count: it applies to all commands,
+     * so none may refuse it.
+     */
     public boolean isHexGiven() {
         return isHexGiven;
     }

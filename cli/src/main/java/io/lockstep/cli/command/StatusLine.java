@@ -18,7 +18,7 @@ public final class StatusLine extends PrintStream {
     private static final String WRAP = "\u001b[?7h";
 
     private final PrintStream terminal;
-    /** The open progresses, newest first. Only the newest is drawn. */
+    /** The open progress indicators, newest first. Only the newest is drawn. */
     private final Deque<ProgressIndicator> running = new ArrayDeque<>();
 
     private boolean isDrawn;

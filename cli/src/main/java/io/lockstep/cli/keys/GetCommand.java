@@ -171,7 +171,7 @@ final class GetCommand extends ClientCommand {
         }
     }
 
-    /** The answer is still right, so scripts for etcdctl or for an earlier release must not fail. */
+    /** Warns instead of failing: the result is still right, and scripts for etcdctl or an earlier release must work. */
     private void noteNoEffect(String why) {
         console().note("kv: " + why);
     }

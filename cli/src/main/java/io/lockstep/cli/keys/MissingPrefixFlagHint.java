@@ -45,7 +45,7 @@ record MissingPrefixFlagHint(KvClient client, Console console) {
                 + RawArgumentBytes.quoted(prefix);
     }
 
-    /** Returns 0 unless a person reads the output. The note is a courtesy, so a failure costs only the note. */
+    /** Returns 0 unless a person reads the output. The hint is optional, so a failed count only omits it. */
     private long count(String prefix) {
         if (!console.terminal()) {
             return 0;

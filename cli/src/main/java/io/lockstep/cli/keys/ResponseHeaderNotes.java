@@ -9,7 +9,7 @@ import java.util.stream.Collectors;
 
 /**
  * Describes a response header for a person. The notes go to standard error, so that they don't mix with results.
- * Scripts parse the words around a member's id, so its name stands outside of them.
+ * Scripts parse the text around a member's id, so the member's name goes before or after that text.
  */
 final class ResponseHeaderNotes {
     private static final String PREFIX = "READ_PATH_";

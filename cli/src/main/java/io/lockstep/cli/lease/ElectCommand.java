@@ -122,7 +122,10 @@ final class ElectCommand extends ClientCommand {
         }
     }
 
-    /** Reads the leader's key for the header that the formats print. If it has changed again, a notification follows. */
+    /**
+     * Rereads the leader's key, because the output formats need a response header. If the key has changed meanwhile,
+     * this prints nothing, since another notification follows.
+     */
     private void print(KvClient client, KeyValue leader) {
         RangeResponse now =
                 InterruptibleWait.await(client.raw().range(GetOptions.DEFAULT.toRequest(leader.keyBytes())));

@@ -165,7 +165,7 @@ final class LeaseCommand {
             }
         }
 
-        /** @param ttlSeconds that of the last renewal, of which a third has passed; 0 before the first */
+        /** @param ttlSeconds the TTL from the last renewal, a third of which has passed; 0 before the first renewal */
         private LeaseKeepAliveResponse renew(KvClient client, long id, long ttlSeconds) {
             CompletableFuture<LeaseKeepAliveResponse> answer = client.leases().keepAliveOnce(id);
             if (ttlSeconds == 0) {

@@ -13,7 +13,7 @@ import java.util.stream.Stream;
 
 /** Stops a process with its descendants, since a shell script passes no signal on to the programs that do its work. */
 final class ProcessTree {
-    /** Short, because the lock's next holder may already run. */
+    /** The grace period is short, because the lock's next holder may already be running. */
     static final int GRACE_SECONDS = 2;
 
     private ProcessTree() {}

@@ -54,7 +54,10 @@ final class ClusterOptions {
                 directory(console), LocalSite.FIRST, directory == null ? "" : RawArgumentBytes.text(directory));
     }
 
-    /** Returns the site of {@code --site}, or else all sites. Without any it returns the first, which fails to open. */
+    /**
+     * Returns the site of {@code --site}, or else all sites. If no site exists, it returns the first site, which then
+     * fails to open.
+     */
     List<LocalSite> namedOrAll(Console console) throws IOException {
         List<LocalSite> all = all(console);
         return named(console).isPresent() || all.isEmpty() ? List.of(site(console)) : all;

@@ -34,7 +34,10 @@ public record LocalArchiveSettings(String url, String keyFile) {
         return Files.exists(file) ? Files.readString(file) : "";
     }
 
-    /** Returns the archive that the options of {@code kv up} ask for. A key stays until it is replaced, or the archive ends. */
+    /**
+     * Returns the archive that the options of {@code kv up} ask for. The key file is kept until another one is given,
+     * or archiving is turned off.
+     */
     LocalArchiveSettings with(@Nullable String urlArgument, @Nullable String keyArgument, Console console) {
         String wanted = urlArgument == null ? url : absoluteUrl(RawArgumentBytes.text(urlArgument), console);
         Optional<String> key = Optional.ofNullable(keyArgument).map(RawArgumentBytes::text);

@@ -248,7 +248,7 @@ public final class LocalCluster implements AutoCloseable {
         return running.size();
     }
 
-    /** Returns the warning of a leader that {@link #stop} has ended before the archive had its last changes. */
+    /** Returns the leader's warning if {@link #stop} stopped it before it had archived its last changes. */
     Optional<String> unarchived() {
         return Optional.ofNullable(unarchived.peek());
     }

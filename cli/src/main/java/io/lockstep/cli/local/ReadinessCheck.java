@@ -26,7 +26,10 @@ public final class ReadinessCheck implements AutoCloseable {
     private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
     private static final String NO_USER = "etcdserver: user name is empty";
     private static final String WRONG_PASSWORD = "etcdserver: authentication failed";
-    /** What a node with a lost disk advises. It does not know that it is local, and so has no settings file. */
+    /**
+     * The command that a node suggests after it has lost its disk. The node does not know that it belongs to a local
+     * cluster, which has no settings file.
+     */
     private static final String REPLACE_MEMBER = "\"kv recover --config-file FILE --endpoints HOST:PORT\"";
 
     private final LocalCluster cluster;

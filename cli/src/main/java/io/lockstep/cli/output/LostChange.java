@@ -7,8 +7,8 @@ import io.lockstep.api.mvcc.KeyValue;
 import java.util.Optional;
 
 /**
- * A change that the site that leads never received, as one line of JSON. Bytes that are not text are in {@code
- * key_base64} and so on.
+ * A change that the leading site never received, as one line of JSON. Bytes that are not text are in {@code key_base64}
+ * and so on.
  *
  * @param now the key after the change; empty if it was deleted
  * @param previous the key before the change; empty if it did not exist, or if that is unknown

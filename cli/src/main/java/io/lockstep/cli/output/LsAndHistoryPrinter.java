@@ -57,7 +57,7 @@ public record LsAndHistoryPrinter(Format format, boolean hex) {
         }
     }
 
-    /** A name is a user's text, which must not pass for a further column or line. */
+    /** Users choose their own names, so a name must not be able to forge another column or line. */
     static String author(String author) {
         return author.isEmpty()
                 ? "unknown"

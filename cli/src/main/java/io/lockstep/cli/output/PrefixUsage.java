@@ -21,7 +21,7 @@ public record PrefixUsage(
         List<PrefixUsage> children,
         long others) {
 
-    /** Returns the sum of the children that are left out. It has this name. */
+    /** Returns the total of the omitted children, under this prefix's name. */
     public PrefixUsage rest() {
         return new PrefixUsage(
                 name,

@@ -31,7 +31,7 @@ public record PrefixUsagePrinter(LsAndHistoryPrinter style) {
         }
     }
 
-    /** A name with other bytes than visible text is quoted, so that it stays on its line. */
+    /** Quotes a name that contains unprintable bytes, so that it stays on its line. */
     private String name(ByteString name) {
         String quoted = GoStyleFormat.quote(name);
         return style.hex() ? GoStyleFormat.hex(name) : quoted.contains("\\") ? quoted : name.toStringUtf8();

@@ -160,7 +160,10 @@ final class StoppedClusterRecovery implements ClusterRecovery.Operator {
         }
     }
 
-    /** Takes the members on the command line, or else those of {@code kv up}, or else the one that the variables name. */
+    /**
+     * Returns the members that the command line names, or else those of {@code kv up}, or else the one that the
+     * environment variables name.
+     */
     private List<LocalMemberDirectory> places(List<Path> sources) throws IOException {
         List<Path> directories = sources.stream().filter(Files::isDirectory).toList();
         boolean isNamed = !command.settings().isEmpty();

@@ -1,6 +1,6 @@
 /**
- * {@code kv recover}: finds out which recovery is needed, and asks before it. It runs on the command's thread, and is
- * created from the table in {@code CommandTable}.
+ * {@code kv recover}: finds out which recovery is needed, and asks for confirmation first. It runs on the command's
+ * thread, and is created from the table in {@code CommandTable}.
  */
 @NullMarked
 package io.lockstep.cli.recover;

@@ -92,7 +92,7 @@ public final class UsageTree {
         }
     }
 
-    /** Returns where the key's next prefix ends, or 0. A separator at the start, as in /registry/, ends none. */
+    /** Returns where the key's next prefix ends, or 0. A leading separator, as in /registry/, does not end a prefix. */
     private int nextEnd(String key) {
         int at = key.indexOf(shape.separator(), Math.max(1, last().prefix.size()));
         return at < 0 ? 0 : at + shape.separator().length();

@@ -167,7 +167,9 @@ final class ConflictsResolveCommand extends MutatingShareCommand {
         return client.raw().resolve(request.build()).thenApply(ResolveResponse::getSucceeded);
     }
 
-    /** Returns null if the conflict lacks the version to take. */
+    /**
+     * Returns the version that resolves the conflict, or null if the conflict lacks the version that the user chose.
+     */
     private @Nullable Version resultOf(Conflict conflict) {
         if (take != null) {
             return byName(conflict).get(take);

@@ -158,7 +158,9 @@ abstract class PeerLinkCommand extends MutatingShareCommand {
             return "this site is connected with " + names + ", and has exchanged all earlier writes";
         }
 
-        /** Returns a peer that may lack a write from before the healing, or whose writes this site may lack. */
+        /**
+         * Returns a peer with which writes from before the heal may not have been exchanged yet, in either direction.
+         */
         private Optional<Peer> lagging(KvClient client, List<SharedPrefix> healed, long healedNanos) {
             Duration since = Duration.ofNanos(System.nanoTime() - healedNanos);
             return healed.stream()

@@ -98,9 +98,9 @@ final class LostChangesReplay {
     }
 
     /**
-     * Treats absent keys as deleted if a compaction hides their history, and the site has other values of the list from
-     * before that compaction. An earlier replay has then probably written these keys too. Returns whether there are
-     * any.
+     * Treats absent keys as deleted if their history is compacted, and the site has other values of the list that were
+     * written before that compaction. An earlier replay has then probably written the absent keys too. Returns whether
+     * there are such keys.
      */
     boolean assumeDeleted() {
         return deleted.addAll(doubtful);

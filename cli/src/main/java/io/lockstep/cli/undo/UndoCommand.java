@@ -183,7 +183,7 @@ final class UndoCommand extends ClientCommand {
         return new KeyCursor(new PagedKeyReader(client, revision, range)::next);
     }
 
-    /** Returns the revision at which the shown keys were read, as the next method does. */
+    /** Returns the revision at which the shown keys were read, as {@code showArchived} does. */
     private long showHistory(KvClient client, KeyRange range, SpooledUndoWrites writes) throws IOException {
         long now = newest(client, range).getRevision();
         long after = revision == null ? now : revision;
@@ -196,7 +196,10 @@ final class UndoCommand extends ClientCommand {
         return now;
     }
 
-    /** The replay takes long, so the cluster is asked before it, to fail early, and again after it. */
+    /**
+     * Replaying the archive is slow, so this calls the cluster twice: before, to fail early, and after, for its newest
+     * revision.
+     */
     private long showArchived(KvClient client, KeyRange range, SpooledUndoWrites writes) throws IOException {
         long clusterId = newest(client, range).getClusterId();
         try (PointInTimeState state = PointInTimeState.of(archive, console())) {

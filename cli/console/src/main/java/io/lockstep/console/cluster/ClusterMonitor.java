@@ -108,7 +108,7 @@ public final class ClusterMonitor implements AutoCloseable {
                 probes.computeIfAbsent(endpoint, unused -> new StatusPoller(endpoint, clients, schedule)));
     }
 
-    /** Returns the moments after the one with this number, oldest first. */
+    /** Returns the samples after the one with this number, oldest first. */
     public synchronized List<ViewSample> samplesAfter(long number) {
         return history.stream().filter(moment -> moment.number() > number).toList();
     }
@@ -126,7 +126,7 @@ public final class ClusterMonitor implements AutoCloseable {
         return memberAt(SiteDiscovery.address(site.bestInformed().endpoint()));
     }
 
-    /** Returns the member at this address. The console calls no address that is not in the picture. */
+    /** Returns the member at this address. The console calls no address that is not in the cluster view. */
     public synchronized SingleMemberClient memberAt(String address) {
 
         return probes.entrySet().stream()

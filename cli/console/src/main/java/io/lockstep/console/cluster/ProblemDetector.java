@@ -120,7 +120,7 @@ final class ProblemDetector {
         }
     }
 
-    /** Only the leader's lag stays small, so all are large if it has no archive. */
+    /** Uses the smallest archive lag. Only the leader's stays small, so all are large if the leader has no archive. */
     private void archive(List<StatusResponse> members) {
         Optional<String> problem = members.stream()
                 .map(StatusResponse::getArchiveProblem)

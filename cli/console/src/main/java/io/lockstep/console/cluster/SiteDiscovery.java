@@ -19,7 +19,7 @@ import java.util.function.Predicate;
  * may have come through a tunnel.
  */
 final class SiteDiscovery {
-    /** The sites and the members of a site beyond these numbers are not shown. */
+    /** The limits on the number of sites, and of members in a site. Any further ones are not shown. */
     private static final int MAX_SITES = 32;
 
     private static final int MAX_MEMBERS = 64;

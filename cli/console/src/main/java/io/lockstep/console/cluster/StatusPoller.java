@@ -41,7 +41,7 @@ final class StatusPoller implements AutoCloseable {
     private final KvClient client;
     private final Thread thread;
 
-    /** Written by the probe's thread, read by the monitor's. */
+    /** Written by the poller's thread, read by the monitor's. */
     private volatile PolledStatus polled;
 
     private @Nullable MemberMetrics counters;
@@ -113,7 +113,10 @@ final class StatusPoller implements AutoCloseable {
         return failed.reason().contains("etcdserver: no leader") ? Contact.LEADERLESS : Contact.SILENT;
     }
 
-    /** Keeps what is known for each request that fails: an etcd has no sites, and its learners list no members. */
+    /**
+     * Reads the topology, and keeps the last known value wherever a request fails: an etcd has no sites, and its
+     * learners list no members.
+     */
     private Topology setup(KvClient asking, boolean withMembers) {
         Topology known = polled.setup();
         CompletableFuture<List<Member>> members = withMembers

@@ -32,7 +32,9 @@ public final class KeyEditor {
     private static final int VERSIONS_ON_A_PAGE = 10;
     private static final Duration STAMPS_TIME = Duration.ofSeconds(3);
     private static final Duration SEARCH_TIME = Duration.ofSeconds(8);
-    /** Most keys have no deletion before their creation, so that search must not hold up the page. */
+    /**
+     * Most keys were never deleted before they were created, so the search for such a deletion must not delay the page.
+     */
     private static final Duration SHORT_SEARCH_TIME = Duration.ofSeconds(1);
 
     private final KvClient client;

@@ -88,7 +88,10 @@ public final class LockTable {
         return new Row(DisplayBytes.key(name), holders, ahead.size() - holders.size());
     }
 
-    /** Returns how many callers of a group hold together. The group of a permit ends with the number of permits. */
+    /**
+     * Returns how many participants of a group may hold the lock at once. A semaphore's group name ends with its number
+     * of permits.
+     */
     private static long capacity(String group) {
         if (group.matches("permit\\d{1,10}")) {
             return Long.parseLong(group.substring("permit".length()));

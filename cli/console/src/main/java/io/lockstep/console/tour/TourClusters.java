@@ -19,7 +19,7 @@ import java.util.stream.IntStream;
 public final class TourClusters implements FaultInjector, AutoCloseable {
     static final String SHARED = "carts/";
 
-    /** A slow member alternates between these two times, like a process on an overloaded machine. */
+    /** A slow member alternates between being paused and running for these times, as on an overloaded machine. */
     private static final long HELD_MILLIS = 200;
 
     private static final long RUNNING_MILLIS = 30;

@@ -50,7 +50,7 @@ public final class GrpcChannelFactory {
     ManagedChannel open(Endpoint endpoint, BooleanSupplier wasUsed) {
         NettyChannelBuilder builder = eventLoop
                 .channelTo(endpoint)
-                // A direct executor is safe because gRPC's listeners in this client never block; see Call.
+                // A direct executor is safe because gRPC's listeners in this client never block; see RetryingCall.
                 .directExecutor()
                 // The executor for name lookups. gRPC's default executor has a thread that would outlive the client.
                 .offloadExecutor(lookups)

@@ -99,7 +99,10 @@ public final class NumberedWriteRouter {
         hasStandbys = ticket.getHasStandbys();
     }
 
-    /** Falls back to plain calls for a while. A member that knows the service may enable it at any moment. */
+    /**
+     * Falls back to plain calls for a while: only briefly if the member has the service, since it may be enabled at any
+     * moment.
+     */
     void unsupported(AttemptFailure why) {
         plainUntilNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(why.isFromServer() ? 1 : 30);
     }

@@ -45,7 +45,7 @@ final class WriteBatchSender {
         balancer.register(this::close);
     }
 
-    /** Gives the write its place in the order. {@link #wake} must follow. */
+    /** Queues the write, which fixes its order among the writes. The caller must call {@link #wake} next. */
     synchronized void add(NumberedWrite write) {
         if (busy || !sequence.queue().isEmpty()) {
             watch(write);

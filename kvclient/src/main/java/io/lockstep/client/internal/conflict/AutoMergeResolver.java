@@ -23,7 +23,7 @@ import java.util.function.Function;
  * the function and owns all fields.
  *
  * <p>A resolution names the versions that it replaces, so it can take effect only once, and never replaces a version
- * that the function has not seen. So all failures have the same cure, including an unknown outcome: the resolver reads
+ * that the function has not seen. So all failures are handled alike, including an unknown outcome: the resolver reads
  * the key's conflict again when the {@link MergeBackoffSchedule} says so, and merges it if it is still open.
  */
 public final class AutoMergeResolver<V> {

@@ -48,7 +48,7 @@ public final class ResolveRequestSender {
                 && TOO_LARGE.matcher(String.valueOf(refused.getMessage())).find();
     }
 
-    /** Returns empty if the value is not that of a version which the request replaces. */
+    /** Refers to a version instead of carrying its value. Returns empty if no replaced version has that value. */
     private static Optional<ResolveRequest> withoutValue(ResolveRequest request, ConflictsResponse found) {
         return found.getConflictsList().stream()
                 .flatMap(conflict -> conflict.getVersionsList().stream())

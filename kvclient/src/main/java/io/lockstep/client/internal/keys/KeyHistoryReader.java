@@ -78,7 +78,10 @@ public final class KeyHistoryReader {
         return compacted;
     }
 
-    /** Reads only one key of a range, but needs the permission for all. Any member that has the revision may answer. */
+    /**
+     * Reads only the first key of the range, but needs the permission for the whole range. Any member that has the
+     * revision may answer.
+     */
     private RangeResponse firstKeyAt(long revision) {
         return BlockingCallAdapter.await(() -> backend.range(RangeRequest.newBuilder()
                 .setKey(keys.key())

@@ -23,7 +23,7 @@ public final class RevisionAtTimeLookup {
         return Futures.map(send(caller, request), RevisionAtResponse::getRevision);
     }
 
-    /** The response has a revision, or candidates. */
+    /** Completes with a response that has a revision or candidates. Fails if the history does not reach back so far. */
     public static CompletableFuture<RevisionAtResponse> send(RpcCaller caller, RevisionAtRequest request) {
         return Futures.map(caller.read(HistoryGrpc.getRevisionAtMethod(), request), answer -> {
             if (answer.getRevision() == 0 && answer.getCandidatesCount() == 0) {

@@ -53,7 +53,7 @@ public record AcquireRequest(KeptAliveLease lease, WaiterKey key, AcquireRule ru
 
     /**
      * Joins the queue, and completes on the event loop when the caller's turn comes. If the future fails or is
-     * cancelled, the place is released.
+     * cancelled, the queue entry is released.
      */
     public CompletableFuture<LockQueueEntry> enter(RpcCaller caller, Duration timeout) {
         return new LockQueueEntry(caller, this).take(timeout);

@@ -186,7 +186,7 @@ public final class AcquireWaitLoop<R> {
         }
     }
 
-    /** Completes the first read that its limit has truncated, and judges again. */
+    /** Scans the whole range of the first read that was truncated by its limit, and then decides again. */
     private void scanAllWaiters(AcquireRule.QueueState queueState, long created, Compare... conditions) {
         List<RangeResponse> reads = new ArrayList<>(queueState.reads());
         int cut = reads.stream().map(RangeResponse::getMore).toList().indexOf(true);

@@ -25,7 +25,7 @@ public final class ElectionCandidate {
     private final LongConsumer saw;
     private final List<LeadershipChangeNotifier> listeners = new ArrayList<>();
 
-    /** Identifies the current run, and completes when that run is stopped; null while the candidate is stopped. */
+    /** Identifies the current candidacy, and completes when it is stopped; null while the candidate is stopped. */
     private @Nullable CompletableFuture<Void> run;
 
     private CompletableFuture<?> campaign = CompletableFuture.completedFuture(null);
@@ -118,7 +118,8 @@ public final class ElectionCandidate {
     }
 
     /**
-     * Records that the leadership was won or lost, and notifies the listeners. Returns false if the run has stopped.
+     * Records that the leadership was won or lost, and notifies the listeners. Returns false if this candidacy was
+     * stopped.
      */
     private boolean announce(CompletableFuture<Void> of, @Nullable LockQueueEntry now) {
         List<LeadershipChangeNotifier> notified;
@@ -135,7 +136,7 @@ public final class ElectionCandidate {
     }
 
     /**
-     * Sets this candidate's place in the election's queue. Returns the listeners to notify: all of them if the
+     * Sets this candidate's entry in the election's queue. Returns the listeners to notify: all of them if the
      * leadership changed, otherwise none.
      */
     private synchronized List<LeadershipChangeNotifier> change(@Nullable LockQueueEntry now) {
@@ -165,7 +166,7 @@ public final class ElectionCandidate {
         return run != null;
     }
 
-    /** Returns the place that holds the leadership, or null if this candidate is not the leader. */
+    /** Returns the queue entry that holds the leadership, or null if this candidate is not the leader. */
     public synchronized @Nullable LockQueueEntry leading() {
         return place != null && place.isHeld() ? place : null;
     }

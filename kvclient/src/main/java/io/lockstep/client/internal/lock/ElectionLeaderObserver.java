@@ -25,7 +25,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds and follows the leader of an election, which is the oldest caller of its name. The server's election service is
+ * Finds and follows the leader of an election, which is its oldest participant. The server's election service is
  * unsuitable: like etcd's, it mistakes other keys for leaders, and never reports that there is no leader.
  *
  * <p>The observer reads the leader, notifies the listener, waits for a change, and reads again. These actions never
@@ -39,7 +39,7 @@ public final class ElectionLeaderObserver {
     /**
      * The election at a revision, with full keys.
      *
-     * @param oldest the oldest caller, if there is one
+     * @param oldest the oldest participant, if there is one
      * @param leader the same, unless it holds another kind of lock, for which all candidates wait
      */
     private record Seen(@Nullable KeyValue oldest, @Nullable KeyValue leader, long revision) {}

@@ -10,8 +10,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Lets only one thread of a client at a time compete for a mutex. Any number of waiting threads then cost the cluster
- * one key and one watch, and they exclude each other even after the lock was lost. A name has a gate only while a
- * thread holds it or waits for it. Thread safe.
+ * one key and one watch, and they exclude each other even after the lock was lost. A name has an in-process lock, its
+ * gate, only while a thread holds it or waits for it. Thread safe.
  */
 public final class InProcessMutexTable {
     private final Map<ByteString, Gate> byName = new ConcurrentHashMap<>();
@@ -19,23 +19,23 @@ public final class InProcessMutexTable {
     /** Set by the thread that closes the client, read by the waiting threads. */
     private volatile boolean closed;
 
-    /** The local lock for one mutex name. Only the thread that has passed the gate calls its methods. */
+    /** The in-process lock for one mutex name. Only the thread that holds the gate calls its methods. */
     public final class Gate {
         private final ByteString name;
         private final Semaphore turn = new Semaphore(1, true);
 
         /**
-         * The thread that has passed the gate. A thread writes this field only while it holds the semaphore, and
-         * compares it only with itself.
+         * The thread that holds the gate. A thread writes this field only while it holds the semaphore, and compares it
+         * only with itself.
          */
         private volatile @Nullable Thread owner;
 
         private long reentries;
 
-        /** How many threads are waiting or have passed. Changed only inside {@code byName.compute}. */
+        /** How many threads hold the gate or wait for it. Changed only inside {@code byName.compute}. */
         private int users;
 
-        /** Written by the thread that has passed the gate, read by threads that have given up waiting. */
+        /** Written by the thread that holds the gate, read by threads that have given up waiting. */
         private volatile @Nullable LockQueueEntry place;
 
         private Gate(ByteString name) {
@@ -90,7 +90,7 @@ public final class InProcessMutexTable {
         }
     }
 
-    /** Returns the gate if this thread has passed it. */
+    /** Returns the gate if this thread holds it. */
     public @Nullable Gate ofThisThread(ByteString name) {
         Gate gate = byName.get(name);
         return gate != null && Thread.currentThread().equals(gate.owner) ? gate : null;

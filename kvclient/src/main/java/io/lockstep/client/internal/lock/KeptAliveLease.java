@@ -11,7 +11,10 @@ import io.lockstep.client.internal.call.RpcCaller;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 
-/** A lease that the {@link LeaseKeepAliveLoop} renews, with its places in the queues of locks and elections. Thread safe. */
+/**
+ * A lease that the {@link LeaseKeepAliveLoop} renews, with its entries in the queues of locks and elections. Thread
+ * safe.
+ */
 public final class KeptAliveLease {
     private final long id;
     private final Duration ttl;
@@ -160,7 +163,7 @@ public final class KeptAliveLease {
         aliveUntilNanos = sinceNanos + ttl.toNanos();
     }
 
-    /** Returns this lease's places in the queues of locks and elections. */
+    /** Returns this lease's entries in the queues of locks and elections. */
     LeaseWaiterRegistry places() {
         return places;
     }

@@ -9,7 +9,7 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /**
- * Lets one waiter sleep until a watched key changes. Any thread may end the sleep while another thread starts it, so
+ * Lets one participant wait until a watched key changes. Any thread may end the wait while another thread starts it, so
  * the fields are volatile.
  */
 final class KeyChangeWait {
@@ -36,7 +36,7 @@ final class KeyChangeWait {
         over.thenRun(awake);
     }
 
-    /** Ends the current sleep, and makes all later sleeps return at once. */
+    /** Ends the current wait, and makes all later waits return at once. */
     void end() {
         ended = true;
         present.complete(null);

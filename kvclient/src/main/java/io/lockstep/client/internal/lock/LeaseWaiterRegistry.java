@@ -11,9 +11,9 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The places of one lease in the queues of locks and elections. Places with the same name and owner share one key,
- * which makes a lock re-entrant. The key is deleted only when the last of these places is released, since any of them
- * may hold the lock. A place that is added during the deletion waits until the deletion has ended.
+ * The entries of one lease in the queues of locks and elections. Entries with the same name and owner share one key,
+ * which makes a lock re-entrant. The key is deleted only when the last of these entries is released, since any of them
+ * may hold the lock. An entry that is added during the deletion waits until the deletion has ended.
  *
  * <p>The first owner gets the key that etcd's libraries would use. While that key is in use, other owners get the same
  * key with a number appended, and so queue as if they had another lease.
@@ -33,13 +33,13 @@ final class LeaseWaiterRegistry {
         private CompletableFuture<Void> deleted = CompletableFuture.completedFuture(null);
     }
 
-    /** Returns a number that makes a key unique among the places of this lease. */
+    /** Returns a number that makes a key unique among the entries of this lease. */
     synchronized long nextNumber() {
         return ++numbers;
     }
 
     /**
-     * Assigns a key to the place. The future completes when the place may put that key, and never fails.
+     * Assigns a key to the entry. The future completes when the entry may put that key, and never fails.
      *
      * @param wanted the preferred key, which is changed only if another owner has it
      */
@@ -60,7 +60,7 @@ final class LeaseWaiterRegistry {
         return isFree ? plainKey : plainKey.concat(ByteString.copyFromUtf8("-" + nextNumber()));
     }
 
-    /** Like {@link #admit}, but keeps the key that the place already has. */
+    /** Like {@link #admit}, but keeps the key that the entry already has. */
     synchronized CompletableFuture<Void> enter(LockQueueEntry place) {
         SameKey same = byKey.computeIfAbsent(place.key(), key -> new SameKey());
         same.places.add(place);
@@ -68,8 +68,8 @@ final class LeaseWaiterRegistry {
     }
 
     /**
-     * Releases the place. The future completes when the key is deleted, or at once if other places still need the key
-     * or this place was already released.
+     * Releases the entry. The future completes when the key is deleted, or at once if other entries still need the key
+     * or this entry was already released.
      */
     CompletableFuture<Void> leave(LockQueueEntry place, Supplier<CompletableFuture<Void>> delete) {
         CompletableFuture<Void> deleted = new CompletableFuture<>();
@@ -98,7 +98,7 @@ final class LeaseWaiterRegistry {
         }
     }
 
-    /** Ends all places, whether waiting or holding, because the lease has ended. */
+    /** Ends all entries, whether waiting or holding, because the lease has ended. */
     void end(String why) {
         List<LockQueueEntry> all;
         synchronized (this) {

@@ -20,12 +20,12 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
 /**
- * A place in the queue of a lock, following the recipe of etcd's client libraries. Each participant puts a key under
+ * An entry in the queue of a lock, following the recipe of etcd's client libraries. Each participant puts a key under
  * its lease. The oldest key holds the lock, and every other participant watches the key ahead of its own, so that a
  * release wakes only one participant. The {@link AcquireRule} decides what a participant waits for.
  *
  * <p>Each request is idempotent, so it is retried when a member or a leader is lost, as long as the lease is alive.
- * Places with the same key under the same lease share that key; see {@link LeaseWaiterRegistry}.
+ * Entries with the same key under the same lease share that key; see {@link LeaseWaiterRegistry}.
  *
  * <p>The server's lock service follows the same recipe, but shares no code with this class: it reads its own state
  * within one request's deadline, while this class must survive the loss of any server.
@@ -47,10 +47,10 @@ public final class LockQueueEntry {
 
     private final LossSignal loss;
 
-    /** Assigned before the first call by the thread that takes the place; read by any thread. */
+    /** Assigned before the first call by the thread that joins the queue; read by any thread. */
     private volatile WaiterKey own;
 
-    /** Set by the thread that releases the place, read by any thread. */
+    /** Set by the thread that releases the entry, read by any thread. */
     private volatile boolean left;
 
     /** Whether somebody other than this client has removed the key. Written on the event loop, read by any thread. */
@@ -62,7 +62,7 @@ public final class LockQueueEntry {
      */
     private volatile long created;
 
-    /** The state of the queue when this place's turn came. */
+    /** The state of the queue when this entry's turn came. */
     private volatile AcquireRule.QueueState seen = new AcquireRule.QueueState(0, List.of());
 
     /**
@@ -115,8 +115,8 @@ public final class LockQueueEntry {
     }
 
     /**
-     * Joins the queue, and completes on the event loop when this place's turn comes. If the future fails or is
-     * cancelled, the place is released.
+     * Joins the queue, and completes on the event loop when this entry's turn comes. If the future fails or is
+     * cancelled, the entry is released.
      */
     public CompletableFuture<LockQueueEntry> take(Duration timeout) {
         CompletableFuture<Void> admitted = lease.places().admit(this, own);
@@ -130,12 +130,12 @@ public final class LockQueueEntry {
         return result;
     }
 
-    /** Completes when the wait has failed and the place has been released. */
+    /** Completes when the wait has failed and the entry has been released. */
     public CompletableFuture<Void> givenUp() {
         return givenUp;
     }
 
-    /** Starts the periodic check that the holder's key still exists, and returns this place. */
+    /** Starts the periodic check that the holder's key still exists, and returns this entry. */
     public LockQueueEntry guard() {
         lease.checks().add(this);
         return this;
@@ -150,12 +150,12 @@ public final class LockQueueEntry {
         whileHeld.run();
     }
 
-    /** Whether this place still holds its turn, as far as this client knows. Call it only after the turn has come. */
+    /** Whether this entry still holds its turn, as far as this client knows. Call it only after the turn has come. */
     public boolean isHeld() {
         return !left && !loss.hasFired() && lease.isAlive();
     }
 
-    /** Whether somebody else had deleted the key before this place was released. */
+    /** Whether somebody else had deleted the key before this entry was released. */
     public boolean wasDeleted() {
         return deleted;
     }
@@ -166,7 +166,7 @@ public final class LockQueueEntry {
                 : "its lease has ended, or could not be renewed in time";
     }
 
-    /** Completes on the event loop if the lease ends or the key is gone before the place is released. */
+    /** Completes on the event loop if the lease ends or the key is gone before the entry is released. */
     CompletableFuture<Void> lost() {
         return loss.inner();
     }
@@ -193,7 +193,7 @@ public final class LockQueueEntry {
     }
 
     /**
-     * Releases the place. The future completes when the key is deleted, or at once if another place still needs the
+     * Releases the entry. The future completes when the key is deleted, or at once if another entry still needs the
      * key.
      */
     public CompletableFuture<Void> leave() {
@@ -269,7 +269,7 @@ public final class LockQueueEntry {
         });
     }
 
-    /** Notifies the participants behind this place that its turn has come. That is needed only if it had to wait. */
+    /** Notifies the participants behind this entry that its turn has come. That is needed only if it had to wait. */
     private void announce(AcquireRule.QueueState queueState) {
         List<Op> announcement = rule.opsOnAcquire(key());
         if (queueState.revision() > created && !announcement.isEmpty()) {
@@ -277,13 +277,17 @@ public final class LockQueueEntry {
         }
     }
 
-    /** Returns conditions that are true from the start of this place's turn until it stops being a caller. */
+    /**
+     * Returns conditions that are true from the start of this entry's turn until its key is deleted or detached from
+     * the lease.
+     */
     public Compare[] held() {
         return counts(won);
     }
 
     /**
-     * A put may detach the key from its lease. The other callers then ignore the key, so its owner has lost its turn.
+     * Checks the lease too, because a put may detach the key from it. The other participants then ignore the key, so
+     * its owner has lost its turn.
      */
     private Compare[] counts(long createRevision) {
         return new Compare[] {
@@ -292,12 +296,12 @@ public final class LockQueueEntry {
         };
     }
 
-    /** Returns a condition that is true as long as this place's key exists. */
+    /** Returns a condition that is true as long as this entry's key exists. */
     private Compare isMine() {
         return Compare.createRevision(key()).equalTo(created);
     }
 
-    /** Deletes the queue key once no place of this lease needs it, regardless of which place created it. */
+    /** Deletes the queue key once no entry of this lease needs it, regardless of which entry created it. */
     private CompletableFuture<Void> delete() {
         mayComeBack |= steps.mayStillArrive();
         List<Op> farewell = new ArrayList<>(rule.opsOnRelease(key()));

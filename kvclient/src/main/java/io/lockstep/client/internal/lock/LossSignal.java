@@ -5,7 +5,7 @@ import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Signals the loss of a lease or of a place in a lock's queue. The event loop notices the loss, but the user's
+ * Signals the loss of a lease or of an entry in a lock's queue. The event loop notices the loss, but the user's
  * callbacks must run on another thread. Thread safe.
  */
 final class LossSignal {

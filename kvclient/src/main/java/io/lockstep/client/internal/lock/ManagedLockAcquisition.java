@@ -19,9 +19,9 @@ import org.jspecify.annotations.Nullable;
  */
 public record ManagedLockAcquisition(RpcCaller caller, ManagedLease leases, ByteString name, ByteString value) {
     /**
-     * Completes on the event loop with a {@linkplain LockQueueEntry#guard guarded} place. Fails with {@link Busy} after the
-     * timeout, or with another failure at most one call's timeout later. If the future fails or is cancelled, the place
-     * is released.
+     * Completes on the event loop with a {@linkplain LockQueueEntry#guard guarded} queue entry. Fails with {@link Busy}
+     * after the timeout, or with another failure at most one call's timeout later. If the future fails or is cancelled,
+     * the entry is released.
      */
     public CompletableFuture<LockQueueEntry> start(Duration timeout) {
         Attempts attempts = new Attempts(this, DurationClamp.nanos(timeout));
@@ -30,8 +30,8 @@ public record ManagedLockAcquisition(RpcCaller caller, ManagedLease leases, Byte
     }
 
     /**
-     * The successive attempts of one claim. The event loop writes the volatile fields, and the thread that ends the
-     * wait reads them.
+     * The successive attempts of one acquisition. The event loop writes the volatile fields, and the thread that ends
+     * the wait reads them.
      */
     private static final class Attempts {
         private final ManagedLockAcquisition acquisition;

@@ -9,10 +9,10 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * The rule of a lock: a participant's turn comes when no older caller of certain kinds is left. Until then, it waits for
- * the deletion of the key directly ahead of its own.
+ * The rule of a lock: a participant's turn comes when no older participant of certain kinds is left. Until then, it
+ * waits for the deletion of the key directly ahead of its own.
  *
- * @param kinds the kinds of callers to wait for
+ * @param kinds the kinds of participants to wait for
  * @param ranges where their keys are; a range may contain the participant's own key
  * @param timeoutReason see {@link AcquireRule#timeoutReason}
  */
@@ -23,7 +23,7 @@ public record MutualExclusionRule(WaiterKeyLayout layout, Set<Kind> kinds, List<
 
     private static final String OTHERS = "waited behind other callers";
 
-    /** A lock or a candidate waits for everybody. One read is quicker than one for each kind. */
+    /** A lock or a candidate waits for all kinds of holders. One read is quicker than one for each kind. */
     static MutualExclusionRule ofLock(WaiterKeyLayout layout) {
         return new MutualExclusionRule(layout, HOLDERS, List.of(layout.all()), OTHERS);
     }

@@ -11,8 +11,9 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The rule of a semaphore: a participant gets its permit when fewer than {@code permits} older callers are left, and all
- * of them have asked for one of the same number of permits. It then keeps the permit, since older callers can only leave.
+ * The rule of a semaphore: a participant gets its permit when fewer than {@code permits} older participants are left,
+ * and they all wait for or hold a permit and agree on the number of permits. It then keeps the permit, since older
+ * participants can only leave.
  *
  * <p><b>Near the front</b>, a participant waits for the deletion of any of the {@code permits} keys directly ahead of
  * its own. That is enough: when its turn comes, fewer than {@code permits} older keys are left, so at least one of

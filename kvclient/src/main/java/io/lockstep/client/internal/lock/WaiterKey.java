@@ -10,8 +10,8 @@ import org.jspecify.annotations.Nullable;
  * @param value the value that the other participants see
  * @param tombstone a key that is written with the deletion if a delayed request could still recreate the key, and makes
  *     that request fail. If null, a recreated key is deleted again later
- * @param owner the thread or the call that the key of a lock or an election belongs to; null if no other place shares
- *     this key
+ * @param owner the thread or the call that the key of a lock or an election belongs to; null if no other queue entry
+ *     shares this key
  */
 public record WaiterKey(
         ByteString key,
@@ -19,7 +19,7 @@ public record WaiterKey(
         @Nullable ByteString tombstone,
         @Nullable Object owner) {
     /**
-     * Returns the key that etcd's client libraries would use. The places of one owner share it; see
+     * Returns the key that etcd's client libraries would use. The queue entries of one owner share it; see
      * {@link LeaseWaiterRegistry}.
      */
     static WaiterKey owned(WaiterKeyLayout layout, KeptAliveLease lease, ByteString value, Object owner) {

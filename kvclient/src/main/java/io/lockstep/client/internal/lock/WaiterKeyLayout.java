@@ -11,15 +11,15 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * The keys of a lock's waiters and holders (its callers), as opposed to other keys below its name. A caller's key
- * ends with the id of its own lease:
+ * The keys of a lock's waiters and holders (its participants), as opposed to other keys below its name. A participant's
+ * key ends with the id of its own lease:
  *
  * <pre>
  * NAME/ID, NAME/ID-N   a lock or a candidate; the first form is that of etcd's client libraries
  * NAME/KIND/ID-N       a reader, a writer, a permit or a party
  * </pre>
  *
- * So neither the session {@code NAME/session} nor the holder of the lock {@code NAME/17} is a caller of {@code NAME}.
+ * So neither the session {@code NAME/session} nor the holder of the lock {@code NAME/17} participates in {@code NAME}.
  */
 public record WaiterKeyLayout(ByteString name) {
     private static final Pattern BELOW =
@@ -37,7 +37,7 @@ public record WaiterKeyLayout(ByteString name) {
         }
     }
 
-    /** Returns the kind of a key below the name, or empty if it is not a caller's. */
+    /** Returns the kind of a key below the name, or empty if it is not a participant's. */
     Optional<Kind> kindOf(KeyValue stored) {
         Matcher below = BELOW.matcher(stored.getKey().substring(name.size() + 1).toStringUtf8());
         if (stored.getLease() == 0 || !below.matches() || !names(below.group(2), stored.getLease())) {
@@ -65,7 +65,7 @@ public record WaiterKeyLayout(ByteString name) {
         return KeyRange.prefix(below(""));
     }
 
-    /** Returns the smallest range that has all callers of this kind. The ranges of two kinds never overlap. */
+    /** Returns the smallest range that has all participants of this kind. The ranges of two kinds never overlap. */
     KeyRange range(Kind kind) {
         return kind == Kind.LOCK
                 ? KeyRange.between(below("-"), below("g"))

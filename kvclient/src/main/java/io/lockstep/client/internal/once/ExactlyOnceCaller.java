@@ -12,7 +12,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 
 /**
- * Starts transactions that happen at most once: as a {@link NumberedTxn} where that is possible, and otherwise as a
+ * Starts transactions that happen at most once: as a {@link NumberedTxn} where that is possible, and otherwise as an
  * {@link ExactlyOnceTxn}.
  */
 public record ExactlyOnceCaller(RpcCaller caller, IdempotencyLeaseProvider leaseProvider) {

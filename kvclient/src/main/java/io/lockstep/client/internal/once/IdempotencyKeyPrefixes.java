@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Chooses the prefix, or place, for the idempotency keys of updates and of the user's transactions. Thread safe.
+ * Chooses the prefix for the idempotency keys of updates and of the user's transactions. Thread safe.
  *
  * <p>These keys should be far from the user's data, so the first choice is the empty prefix. A user whose role is
  * limited to a prefix may not write there, and a client can't query its permissions. So it tries longer and longer

@@ -114,7 +114,7 @@ public final class ReadModifyWrite<V> {
         }
     }
 
-    /** Whether bytes were decoded as text, and the characters that replaced them are about to be stored. */
+    /** Whether the old value is not UTF-8, and the new one would store the replacement characters from decoding it. */
     private static boolean garbles(ByteString old, ByteString next) {
         return !old.isValidUtf8() && next.isValidUtf8() && ApiMisuseWarning.hasReplacement(next.toStringUtf8());
     }

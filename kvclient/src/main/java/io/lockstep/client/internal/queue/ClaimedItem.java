@@ -13,7 +13,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** An item that a consumer has taken, and what the consumer has done with it so far. Thread safe. */
+/** An item that a consumer has claimed, and what the consumer has done with it so far. Thread safe. */
 public final class ClaimedItem {
     private static final Pattern FAILURE = Pattern.compile("attempt (\\d{1,9}): (.*)", Pattern.DOTALL);
 

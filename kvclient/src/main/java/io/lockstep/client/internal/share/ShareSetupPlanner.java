@@ -246,8 +246,9 @@ final class ShareSetupPlanner {
     }
 
     /**
-     * Returns whether the two sites are peers already, so that their keys need no decision. A choice to merge or to
-     * copy counts only while a link of this site is down: a repeated copy would drop the writes made since the first.
+     * Returns whether the two sites are peers already, so that nothing needs to be merged or copied. A request to merge
+     * or to copy is honoured only while a link of this site is down: a repeated copy would drop the writes made since
+     * the first.
      */
     private boolean areJoined(String hereName, String thereName) {
         boolean mutual =

@@ -278,7 +278,7 @@ public final class SharedPrefixSetup {
         return Objects.requireNonNull(callersByLabel.get(label));
     }
 
-    /** Returns the site's revision at the join. To share a prefix with a restored site turns its links on. */
+    /** Returns the site's revision at the join. If the site's links are off after a restore, this turns them on. */
     private long join(Step step) {
         long revision = change(step.site(), ChangeShareRequest.newBuilder().setJoin(step.join()));
         List<String> off = step.site().peersOff();
