@@ -57,7 +57,7 @@ abstract class MeasurementCommand implements Callable<Integer> {
         return resource;
     }
 
-    /** Closes the newest first, and the others even if that fails. */
+    /** Closes the resources, newest first. A failure to close one does not keep the others open. */
     private void closeOwned() throws Exception {
         if (!owned.isEmpty()) {
             try (AutoCloseable oldest = owned.remove()) {
@@ -83,7 +83,7 @@ abstract class MeasurementCommand implements Callable<Integer> {
         checked(() -> LoadSpec.within(option, value, least, most));
     }
 
-    /** Refuses a file for results before the measurement, which may take an hour. */
+    /** Rejects a result file that can't be written. Call it before the measurement, which may take an hour. */
     final void requireWritable(String option, @Nullable Path file) {
         if (file == null) {
             return;

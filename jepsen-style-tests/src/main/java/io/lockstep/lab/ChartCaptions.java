@@ -9,8 +9,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The sentences about a run. A run may end early or get no answers, so each sentence depends on the measurement that it
- * reports, and none assumes that a planned fault happened.
+ * The captions of a run's charts. A run may end early or get no answers, so each sentence depends on the measurement
+ * that it reports, and none assumes that a planned fault happened.
  */
 final class ChartCaptions {
     private final LabResults run;

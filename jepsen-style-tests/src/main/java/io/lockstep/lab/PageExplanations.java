@@ -4,7 +4,7 @@ import io.lockstep.charts.HtmlPage.Term;
 import java.util.ArrayList;
 import java.util.List;
 
-/** The parts of the page that explain: its terms, which level to choose, and the method. */
+/** The explanatory parts of the page: its terms, which level to choose, and the method. */
 final class PageExplanations {
     static final String TRADE_OFF =
             "Replication keeps a copy of the data on each member, so any member can answer alone,"

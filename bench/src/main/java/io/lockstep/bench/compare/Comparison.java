@@ -53,8 +53,8 @@ public final class Comparison {
     }
 
     /**
-     * One load on one system. The server's figures are sums over its members. They include the warm-up, and in a pair
-     * also the work that the load has left: the compaction of its history, and merges.
+     * The result of one load on one system. The server's figures are sums over its members, and include the warm-up. In
+     * a pair they also include the load's deferred work: compacting its history and merging files.
      */
     public record Measured(
             LoadResult load,

@@ -11,10 +11,10 @@ import java.util.Arrays;
 public record CpuStealTime(long stolen, long all) {
     private static final int STEAL_COLUMN = 7;
 
-    /** Above this, turns differ so much that even their median moves. */
+    /** Above this share of steal time, the runs of a comparison vary so much that even their median is distorted. */
     private static final double MAX_PERCENT = 10;
 
-    /** Without Linux's counters, nothing is known. */
+    /** Reads Linux's counters. Returns zeros, which mean unknown, if the counters are not available. */
     public static CpuStealTime now() throws IOException {
         Path counters = Path.of("/proc/stat");
         return Files.isReadable(counters) ? parse(Files.readAllLines(counters).get(0)) : new CpuStealTime(0, 0);

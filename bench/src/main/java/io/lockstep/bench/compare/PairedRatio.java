@@ -8,14 +8,14 @@ import java.util.stream.DoubleStream;
 import java.util.stream.IntStream;
 
 /**
- * One figure of two systems, their ratio, and its 95 % interval. The interval comes from drawing the pairs again and
- * again (a bootstrap). So it covers the noise within this run, but not the difference between two starts of a system.
+ * One figure of two systems, their ratio, and its 95 % confidence interval. The interval comes from resampling the
+ * pairs (a bootstrap). So it covers the noise within this run, but not the difference between two starts of a system.
  */
 public record PairedRatio(String what, double subject, double peer, double ratio, double from, double to) {
     private static final int DRAWS = 1_000;
     private static final int OUTSIDE = 25;
 
-    /** The median of the pairs' ratios, which a few disturbed turns don't move. */
+    /** Computes the median of the pairs' ratios, which is robust against a few outliers. */
     static <R> PairedRatio ofEach(String what, List<RoundResults<R>> subjectAndPeer, ToDoubleFunction<R> figure) {
         RoundResults<R> subject = subjectAndPeer.get(0);
         RoundResults<R> peer = subjectAndPeer.get(1);
@@ -26,7 +26,7 @@ public record PairedRatio(String what, double subject, double peer, double ratio
         return new PairedRatio(what, subject.median(figure), peer.median(figure), ratio, interval[0], interval[1]);
     }
 
-    /** For a figure that needs more calls than one turn has, such as a p99. */
+    /** Computes the ratio over all rounds together, for a figure such as a p99 that needs many calls. */
     static <R> PairedRatio ofAll(String what, List<RoundResults<R>> subjectAndPeer, ToDoubleFunction<List<R>> figure) {
         RoundResults<R> subject = subjectAndPeer.get(0);
         RoundResults<R> peer = subjectAndPeer.get(1);

@@ -55,12 +55,12 @@ public sealed interface SystemUnderTest extends LoopbackCluster.Servers {
         return true;
     }
 
-    /** Whether it keeps old versions until they are compacted. Those systems also name their leader. */
+    /** Whether it keeps old versions until they are compacted. The systems that do also report their leader. */
     default boolean keepsHistory() {
         return hasFollowers();
     }
 
-    /** Whether its members name their leader through etcd's API. */
+    /** Whether its members report their leader through etcd's API. */
     default boolean hasFollowers() {
         return true;
     }
@@ -236,7 +236,7 @@ public sealed interface SystemUnderTest extends LoopbackCluster.Servers {
         }
     }
 
-    /** A system whose command has more words before it, such as {@code taskset}, or more flags after it. */
+    /** A system whose command line has a prefix, such as {@code taskset}, or extra flags at its end. */
     record Wrapped(List<String> before, SystemUnderTest system, List<String> after) implements SystemUnderTest {
         @Override
         public String label() {
@@ -292,7 +292,7 @@ public sealed interface SystemUnderTest extends LoopbackCluster.Servers {
         } else if (word.startsWith(PATCHED)) {
             return new Patched(Path.of(word.substring(PATCHED.length())), javaOptions);
         } else if (word.equals("archiving")) {
-            // The members run in their cluster's folder, so they share this one.
+            // The members run in their cluster's folder, so this relative path gives them all the same archive.
             return new Wrapped(List.of(), new Lockstep(word, javaOptions), List.of("--archive=archive"));
         } else if (word.equals("null")) {
             return new Null();

@@ -9,8 +9,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
 
 /**
- * Adds 1 to a key again and again, from one thread and with many additions in flight. So the n-th addition returns n
- * exactly if each one is applied once and in its order. The client has its default settings.
+ * Increments a key repeatedly, from one thread and with many additions in flight. The n-th addition returns n if and
+ * only if each addition is applied once and in order. The client has its default settings.
  */
 public final class OrderedAdder implements AutoCloseable {
     private static final String KEY = "sum";
@@ -29,7 +29,7 @@ public final class OrderedAdder implements AutoCloseable {
     private final LongAdder unknown = new LongAdder();
     private final LongAdder retried = new LongAdder();
 
-    /** @param stored the key's number in the end */
+    /** @param stored the key's final value */
     public record Counts(long right, long retried, long wrong, long failed, long unknown, long stored) {
         public boolean areExact() {
             return wrong + failed + unknown == 0 && stored == right;

@@ -28,7 +28,9 @@ public final class ClientLibraryAdapter extends LoadClient {
         return one;
     }
 
-    /** Returns clients with connections of their own, which add 1 to the same key instead of each put. */
+    /**
+     * Returns clients that each have their own connections. Instead of sending a put, they increment one shared key.
+     */
     public static LoadClient adding(List<String> endpoints, int count) {
         ClientLibraryAdapter all = new ClientLibraryAdapter();
         List<String> order = new ArrayList<>(endpoints);

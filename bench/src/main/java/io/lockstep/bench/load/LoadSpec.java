@@ -50,7 +50,7 @@ public record LoadSpec(
         return reseeded(1);
     }
 
-    /** Each distance gives other ones. */
+    /** Returns this load with its seed shifted by {@code distance}, which gives other random keys and values. */
     public LoadSpec reseeded(long distance) {
         return new LoadSpec(mix, clients, ratePerSecond, warmupSeconds, seconds, keys, seed + distance);
     }

@@ -6,7 +6,7 @@ import java.util.stream.Stream;
 import org.HdrHistogram.Histogram;
 
 /**
- * A short run of a load. It keeps each latency, so that several turns can give a percentile together.
+ * The latencies of a short run of a load. All are kept, so that a percentile can be computed over several runs.
  *
  * @param millis the latencies, in ascending order
  */
@@ -42,7 +42,7 @@ public record RunLatencies(double seconds, double[] millis) {
         return millis.length / seconds;
     }
 
-    /** A turn in which no call began was blocked from start to end, so that time counts as its latency. */
+    /** Returns a percentile. A run in which no call began was blocked throughout, so its duration is the latency. */
     public double percentileMillis(int percent) {
         return millis.length == 0 ? 1_000 * seconds : millis[millis.length * percent / 100];
     }

@@ -42,7 +42,7 @@ public enum WorkloadMix {
         return reads;
     }
 
-    /** Returns the keys for this load. Those with values of a fixed size have a prefix of their own. */
+    /** Returns the keys for this load. A load with a fixed value size has its own prefix. */
     public LoadSpec.KeySpec keys(LoadSpec.KeySpec usual) {
         return switch (this) {
             case PUT_4K, LIST_500 -> new LoadSpec.KeySpec(usual.count(), usual.zipf(), 4 << 10, usual.prefix() + "k4/");
@@ -53,14 +53,16 @@ public enum WorkloadMix {
         };
     }
 
-    /** Returns many keys for this load: those with large values take 80 to 100 MB. */
+    /** Returns a large key set for this load. With large values, the set takes 80 to 100 MB. */
     public LoadSpec.KeySpec manyKeys(LoadSpec.KeySpec usual) {
         LoadSpec.KeySpec own = keys(usual);
         int count = this == PUT_100K ? 1_000 : this == PUT_4K || this == LIST_500 ? 20_000 : 100_000;
         return new LoadSpec.KeySpec(count, own.zipf(), own.valueBytes(), own.prefix());
     }
 
-    /** The most calls in flight. More large calls would only measure a server's limits. */
+    /**
+     * Returns the limit of calls in flight. It is low for large calls, where more would only measure a server's limits.
+     */
     int maxClients() {
         return this == TXN_100 || this == TXN_SPREAD || this == PUT_100K || this == LIST_500
                 ? 12

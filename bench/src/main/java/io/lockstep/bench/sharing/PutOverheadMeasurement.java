@@ -57,7 +57,7 @@ public record PutOverheadMeasurement(SiteUnderLoad alone, SharedPrefixLink link)
         link.a().run(load.below(outside()));
     }
 
-    /** Runs the load in each place in turn. Each round starts with another place, so that none is always first. */
+    /** Runs the load in each scenario in turn. Each round starts with another one, so that none is always first. */
     public TextTable rates(LoadSpec load, int rounds) throws IOException, InterruptedException {
         List<RoundResults<Double>> all = RoundResults.inTurn(rounds, List.of(Place.values()), (place, round) -> {
             alone.settle();

@@ -1,6 +1,6 @@
 package io.lockstep.bench.sharing;
 
-/** The total of a counter that sometimes restarts at zero. What it counted between its last sample and a restart is lost. */
+/** The total of a counter that is sometimes reset to zero. Increments between the last sample and a reset are lost. */
 final class ResettingCounterTotal {
     private long beforeRestart;
     private long last;

@@ -63,7 +63,7 @@ public final class ReadPauseInjector implements FaultInjectionDecorator {
         PUBLISHED,
         /** A reader has taken the newest staleness proof, but not its view yet. */
         PROOF,
-        /** A reader has its view, and has not looked at the clock yet. */
+        /** A reader has its view, but has not read the clock yet. */
         VIEW
     }
 

@@ -79,7 +79,7 @@ public final class Cluster implements AutoCloseable {
     private volatile Set<PartitionableNetwork.Link> cut = Set.of();
     private final Thread hook = new Thread(this::removeQuietly, "jepsen-cleanup");
 
-    /** Twice what the first start took. It is set before any other thread uses the cluster. */
+    /** The extra time for a restart: twice what the first start took. Set before other threads use the cluster. */
     private Duration startAllowance = Duration.ZERO;
 
     private Cluster(RunResources run, Spec spec) throws IOException {
@@ -223,12 +223,12 @@ public final class Cluster implements AutoCloseable {
         return address(node).peerUrl();
     }
 
-    /** Returns an operator who talks to this node. */
+    /** Returns an admin client for this node. */
     public AdminClient operator(int node) {
         return new AdminClient(host(node) + ":" + CLIENT_PORT, AdminClient.TIMEOUT);
     }
 
-    /** Returns an operator for requests about sites, who talks to the leader, or to node 1 if there is no leader. */
+    /** Returns an admin client for requests about sites. It calls the leader, or node 1 if there is no leader. */
     public AdminClient siteOperator() {
         return new AdminClient(clientTarget(health.leader().orElse(1)), AdminClient.SITE_TIMEOUT);
     }
@@ -256,7 +256,7 @@ public final class Cluster implements AutoCloseable {
 
     /**
      * Waits until every node acknowledges a write and the sites have caught up. Returns an empty string, or the
-     * problem. A restarted node needs time to start in addition to the timeout, so the nodes get that too.
+     * problem. The timeout for the writes is extended by the time that a restarted node needs to start.
      */
     public String awaitService(Duration timeout) {
         String missing = health.awaitWrites(timeout.plus(startAllowance));

@@ -244,7 +244,7 @@ public final class LoopbackCluster implements AutoCloseable {
                 startEmpty(new ServerKind.Launch(address, addresses, "bench", folder.resolve(address.name()), true)));
     }
 
-    /** Repeats a change of the members, which a cluster refuses for a while after the one before. */
+    /** Retries a membership change, because a cluster rejects one for a while after the previous change. */
     private void change(Supplier<CompletableFuture<?>> request) throws InterruptedException {
         long endNanos = System.nanoTime() + START.toNanos();
         while (true) {

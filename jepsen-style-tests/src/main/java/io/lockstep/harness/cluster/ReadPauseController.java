@@ -16,7 +16,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * Makes members stop themselves (SIGSTOP) at chosen points (steps) inside a read, and continues them (SIGCONT) after a
+ * Makes members stop themselves (SIGSTOP) at chosen points (steps) inside a read, and resumes them (SIGCONT) after a
  * random time. A file for each member lists the steps; without that file the member never stops. Only the thread that
  * injects faults calls this class.
  */
@@ -97,7 +97,7 @@ final class ReadPauseController {
         }
     }
 
-    /** Continues each stopped member after a random time. Returns when the time is over and no member is stopped. */
+    /** Resumes each stopped member after a random time. Returns when the time is over and no member is stopped. */
     private void resumeStoppedMembers(SplittableRandom random, long untilNanos) {
         Map<MemberProcess, Long> goOnNanos = new HashMap<>();
         while (System.nanoTime() - untilNanos < 0 || !goOnNanos.isEmpty()) {

@@ -4,7 +4,7 @@ import io.lockstep.proto.share.ConflictRule;
 import java.time.Duration;
 import java.util.Arrays;
 
-/** The prefixes that two sites share in a test. Each takes another path through the server. */
+/** The prefixes that two sites share in a test. Each exercises a different code path in the server. */
 public enum SharedPrefix {
     /** Tombstones are garbage collected during the run, so a restored site is usually refused. */
     BRIEF("s/brief/", ConflictRule.KEEP, Duration.ofSeconds(2)),

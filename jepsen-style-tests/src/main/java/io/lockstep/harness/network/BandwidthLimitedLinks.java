@@ -30,7 +30,7 @@ public final class BandwidthLimitedLinks implements AutoCloseable {
 
     /** Limits the bandwidth of one direction, for all connections together. */
     private static final class Limit implements TcpRelay.Gate {
-        /** The shortest sleep. Shorter sleeps are inexact, so a shorter wait is added to the wait of the next bytes. */
+        /** The shortest sleep. Shorter sleeps are inexact, so a shorter wait is carried over to the next bytes. */
         private static final long SHORTEST_SLEEP_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
 
         private final long bytesPerSecond;

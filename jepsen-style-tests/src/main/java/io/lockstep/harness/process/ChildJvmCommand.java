@@ -4,9 +4,12 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Builds the commands that start another JVM of the same Java as this one. */
+/** Builds the commands that start a child JVM from the same Java installation as this one. */
 public final class ChildJvmCommand {
-    /** The launcher's options for this Java. Without them, a newer one prints warnings and refuses the start cache. */
+    /**
+     * The system property with the launcher's options for this Java version. Without them, a newer Java prints warnings
+     * and rejects the start cache.
+     */
     private static final String OPTIONS = "kv.java.options";
 
     private ChildJvmCommand() {}

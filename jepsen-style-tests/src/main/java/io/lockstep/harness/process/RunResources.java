@@ -78,9 +78,9 @@ public final class RunResources {
     }
 
     /**
-     * Removes what dead runs left. Only one run of this machine sweeps at a time: two would fail on each other's
-     * deletions, and the slower one could remove a folder that a third run has just claimed. A file lock excludes only
-     * other processes, so the method is also synchronized.
+     * Removes what dead runs have left behind. Only one run on this machine cleans up at a time: two would fail on each
+     * other's deletions, and the slower one could remove a folder that a third run has just claimed. A file lock
+     * excludes only other processes, so the method is also synchronized.
      *
      * @param dead owners that are known to be dead, although the kernel may still list them
      */

@@ -23,7 +23,7 @@ public final class ServerProcess {
     private static final int LOG_TAIL_LINES = 20;
     private static final Duration KILL = Duration.ofSeconds(20);
     private static final long POLL_MILLIS = 100;
-    /** On some machines, etcd does not start without the variable that is excepted. */
+    /** Matches the user's settings. {@code ETCD_UNSUPPORTED_ARCH} is kept, because etcd needs it on some machines. */
     private static final Pattern USER_SETTING = Pattern.compile("LOCKSTEP_.*|ETCD_(?!UNSUPPORTED_ARCH).*");
 
     private final ProcessBuilder builder;

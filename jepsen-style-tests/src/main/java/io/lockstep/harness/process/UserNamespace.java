@@ -68,12 +68,12 @@ public final class UserNamespace {
         Wait.until(CLEANUP, POLL_MILLIS, () -> !inner.isAlive());
     }
 
-    /** Standard input is a pipe from the outer program, so it ends even if that is killed. */
+    /** Exits when standard input ends. It is a pipe from the outer program, so it ends even if that one is killed. */
     private static void exitWithOuterProgram() {
         try {
             System.in.transferTo(OutputStream.nullOutputStream());
         } catch (IOException broken) {
-            // A broken pipe means the same as its end.
+            // Treat a broken pipe like the end of the input.
         }
         Runtime.getRuntime().exit(1);
     }

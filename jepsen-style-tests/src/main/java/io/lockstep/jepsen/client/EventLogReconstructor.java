@@ -15,10 +15,10 @@ import java.util.TreeMap;
  * Reconstructs a node's log of changes without a watch, by reading its state at old revisions. The history must not be
  * compacted.
  *
- * <p>The reader walks back from the newest version of each key: the state just before a version's revision holds the
+ * <p>This class walks back from the newest version of each key: the state just before a version's revision holds the
  * previous version. Any revision that this leaves unexplained is a delete, or a change of a key that was deleted later.
- * So the highest unexplained revision is always a delete. The reader finds it by comparing the keys before and after,
- * and continues the walk from the deleted version.
+ * So the highest unexplained revision is always a delete. Comparing the keys before and after that revision finds the
+ * deleted version, and the walk continues from there.
  */
 public final class EventLogReconstructor {
     private final NodeClient node;

@@ -50,12 +50,12 @@ public final class JetcdAdapter implements ClientAdapter {
     /** Written by the calling thread before each call, and read by the jetcd thread that sends the call. */
     private volatile String header = "";
 
-    /** Creates a caller without a session. */
+    /** Creates an adapter without a session. */
     JetcdAdapter(String host, int port) {
         this(host, port, new SessionToken(), false);
     }
 
-    /** @param keepsToken false to test the checkers: the caller then sends stale reads without the token */
+    /** @param keepsToken false to test the checkers: the adapter then sends stale reads without the token */
     public JetcdAdapter(String host, int port, SessionToken token, boolean keepsToken) {
         this.client = Client.builder()
                 .endpoints("http://" + host + ":" + port)

@@ -24,7 +24,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 
-/** Lockstep's Java client, connected to one node. In a session, the callers of all nodes share one token. */
+/** Lockstep's Java client, connected to one node. In a session, the adapters of all nodes share one token. */
 public final class KvClientAdapter implements ClientAdapter {
     private final KvClient client;
     private final Performer performer;
@@ -33,14 +33,14 @@ public final class KvClientAdapter implements ClientAdapter {
         Answer perform(Action action);
     }
 
-    /** Creates a caller without a session. */
+    /** Creates an adapter without a session. */
     KvClientAdapter(String host, int port) {
         this.client = connect(host, port);
         ActionTranslator.Api api = new Requests(client);
         this.performer = action -> ActionTranslator.perform(api, action);
     }
 
-    /** @param keepsToken false to test the checkers: the caller then sends stale reads without the token */
+    /** @param keepsToken false to test the checkers: the adapter then sends stale reads without the token */
     public KvClientAdapter(String host, int port, SessionToken token, boolean keepsToken) {
         this.client = connect(host, port);
         InSession session = new InSession(client, client.session(), token, keepsToken);

@@ -150,7 +150,10 @@ public sealed interface Action {
         }
     }
 
-    /** A transaction over several keys: puts all, at one revision, if each condition holds; else reads all. */
+    /**
+     * A transaction over several keys. If every condition holds, it makes all puts at one revision. Otherwise it reads
+     * all its keys.
+     */
     record Transact(Map<String, Optional<String>> conditions, Map<String, String> puts) implements Action {
         public Transact {
             conditions = Collections.unmodifiableSortedMap(new TreeMap<>(conditions));
@@ -265,7 +268,7 @@ public sealed interface Action {
         }
     }
 
-    /** A question of how far a site is behind its peer in a shared prefix. The answer's staleness is the bound. */
+    /** A query of how far a site lags behind its peer in a shared prefix. The answer's staleness bounds the lag. */
     record AskLag(String key) implements Action {
         @Override
         public String name() {

@@ -8,7 +8,10 @@ import io.lockstep.api.mvcc.KeyValue;
  * @param version the number of puts since the key was created, 1 for the creating one
  */
 public record KeyVersion(String key, String value, long createRevision, long modRevision, long version) {
-    /** Watchers that restart from old revisions get each value hundreds of times. Copies would fill gigabytes. */
+    /**
+     * Interns the strings. Watchers that restart from old revisions get each value hundreds of times, and the copies
+     * would fill gigabytes.
+     */
     public KeyVersion {
         key = key.intern();
         value = value.intern();

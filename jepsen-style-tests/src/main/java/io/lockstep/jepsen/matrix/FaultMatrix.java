@@ -53,7 +53,7 @@ public final class FaultMatrix {
     private static final int SEEDS = 10_000;
     /** Every fourth test has five nodes. The choice shifts with each round. */
     private static final int FIVE_EVERY = 4;
-    /** The drivers that tests use in turn, if their workload supports them. */
+    /** The client libraries that tests use in turn, if their workload supports them. */
     private static final List<ClientLibrary> DRIVERS = List.of(
             ClientLibrary.STUBS, ClientLibrary.KVCLIENT, ClientLibrary.STUBS, ClientLibrary.JETCD, ClientLibrary.STUBS);
 
@@ -87,7 +87,7 @@ public final class FaultMatrix {
         return ordered;
     }
 
-    /** Moves one wanted test, if there is any. It prefers the workload that {@code to} has least often. */
+    /** Moves one matching test, if there is any. It prefers the workload that is rarest in {@code to}. */
     private static void moveOne(List<MatrixCell> from, List<MatrixCell> to, Predicate<MatrixCell> wanted) {
         from.stream()
                 .filter(wanted)
@@ -102,7 +102,10 @@ public final class FaultMatrix {
         return cells.stream().filter(cell -> cell.workload().equals(workload)).count();
     }
 
-    /** Returns all pairs, in an order that varies both parts. A test's position decides its nodes and its driver. */
+    /**
+     * Returns all pairs, in an order that varies both the workload and the group. A test's position decides its number
+     * of nodes and its client library.
+     */
     private static List<MatrixCell> allPairs(int round) {
         List<MatrixCell> cells = new ArrayList<>();
         List<Group> groups = List.of(Group.values());
@@ -123,7 +126,9 @@ public final class FaultMatrix {
         return cells;
     }
 
-    /** Gives the operator's actions more time, because they are slow and each must come once. */
+    /**
+     * Returns a test's duration. The operator's actions get more time, because they are slow and each must occur once.
+     */
     private static int seconds(Group group) {
         return switch (group) {
             case OPERATOR, SHARED -> 5 * SOAK_SECONDS;
@@ -148,8 +153,8 @@ public final class FaultMatrix {
     }
 
     /**
-     * Returns the next test of a soak with these results: of the pairs with one of these groups, the first one with the
-     * fewest rounds. The order of the results does not matter.
+     * Returns the next test of a soak, given its results so far. Among the pairs with one of these groups, that is the
+     * first one that has run the fewest rounds. The order of the results does not matter.
      */
     public static MatrixCell nextAfter(List<CellResult> results, Set<Group> groups) {
         Map<String, Integer> rounds = new HashMap<>();

@@ -87,7 +87,7 @@ public record MutantRunner(Path results) {
         return new Findings(seconds.size(), seeds, seconds, by);
     }
 
-    /** @param often whether there are enough runs to justify a class archive, which takes seconds to create */
+    /** @param often whether there are enough runs to justify a CDS archive, which takes seconds to create */
     private static LockstepServer server(Mutant mutant, Path folder, boolean often) throws IOException {
         String plain = LockstepServer.classPath();
         String mutated = PatchCompiler.jar(mutant.patch(), folder, plain) + File.pathSeparator + plain;

@@ -24,7 +24,7 @@ final class CombinedFault implements Fault {
         return (cluster, nodes, pick) -> new CombinedFault(outer.on(cluster, pick), inner.on(cluster, pick), "");
     }
 
-    /** Combines two faults, of which the inner one has no row of its own. */
+    /** Combines two faults, of which the inner one is not a {@code FaultKind} itself. */
     static FaultKind.RandomizedFactory of(FaultKind outer, FaultKind.RandomizedFactory inner) {
         return (cluster, nodes, pick) -> new CombinedFault(outer.on(cluster, pick), inner.on(cluster, nodes, pick), "");
     }

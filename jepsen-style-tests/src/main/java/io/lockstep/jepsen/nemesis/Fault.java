@@ -7,8 +7,8 @@ import java.io.IOException;
 import java.util.List;
 
 /**
- * One fault, created for one step of a plan. The methods {@link #begin}, {@link #sustain} and {@link #end} verify their
- * effect, and return the problems that they found.
+ * One fault, created for one step of a schedule. The methods {@link #begin}, {@link #sustain} and {@link #end} verify
+ * their effect, and return the problems that they found.
  */
 interface Fault {
 

@@ -257,7 +257,7 @@ public enum FaultKind {
         }
     }
 
-    /** Creates the fault for one step of a plan. */
+    /** Creates the fault for one step of a schedule. */
     interface Factory {
         Fault on(Cluster cluster, List<Integer> nodes);
     }
@@ -330,7 +330,7 @@ public enum FaultKind {
         return this == LEADER_WIPED || this == MINORITY_WIPED;
     }
 
-    /** Returns the time that a plan reserves for undoing this fault. Only an operator's repairs take long. */
+    /** Returns the time that a schedule reserves for undoing this fault. Only an operator's repairs take long. */
     int repairMillis() {
         return switch (group) {
             case OPERATOR -> 8_000;
@@ -359,7 +359,7 @@ public enum FaultKind {
                     OPERATOR_SITES,
                     SHARED -> false;
             case DISK -> this == DISK_FULL || this == DISK_FROZEN || this == DISK_READ_ONLY;
-            // etcd accepts the second removal too.
+            // etcd does not reject the second of two concurrent removals.
             case MEMBERS -> this != MEMBERS_AT_ONCE;
             default -> true;
         };
@@ -410,7 +410,7 @@ public enum FaultKind {
 
     /**
      * Returns a short text that {@link #parse} turns into exactly this list. It names a group only where the list has
-     * all its faults in their usual order, because the order decides a seed's plan.
+     * all its faults in their usual order, because the order decides which schedule a seed gives.
      */
     public static String format(List<FaultKind> kinds) {
         List<String> names = new ArrayList<>();

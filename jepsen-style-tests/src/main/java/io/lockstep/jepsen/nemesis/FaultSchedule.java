@@ -6,8 +6,8 @@ import java.util.List;
 import java.util.SplittableRandom;
 
 /**
- * A schedule of faults, derived only from a seed. The plan controls neither who leads at each step nor how threads
- * interleave, so the same plan gives similar runs, not equal ones.
+ * A schedule of faults, derived only from a seed. It controls neither which node leads at each step nor how threads
+ * interleave, so the same schedule gives similar runs, not identical ones.
  */
 public record FaultSchedule(List<Step> steps) {
     private static final int QUIET_BEFORE_MILLIS = 1_500;

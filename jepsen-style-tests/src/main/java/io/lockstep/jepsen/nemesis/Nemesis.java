@@ -13,7 +13,9 @@ import java.util.function.Consumer;
 import java.util.function.LongPredicate;
 import java.util.stream.Collectors;
 
-/** Injects the faults of a plan, one after the other, on one thread. No other thread may inject faults meanwhile. */
+/**
+ * Injects the faults of a schedule, one after the other, on one thread. No other thread may inject faults meanwhile.
+ */
 public final class Nemesis {
     /**
      * How long a cluster may take to accept writes again: after any fault, and during a fault that spares a majority.
@@ -21,8 +23,8 @@ public final class Nemesis {
     public static final Duration RECOVERY = Duration.ofSeconds(60);
 
     /**
-     * The least time between a recovery and the next fault, even if the plan is behind. Clients need it to write data
-     * that the next fault could lose.
+     * The minimum time between a recovery and the next fault, even if the run is behind schedule. Clients need it to
+     * write data that the next fault could lose.
      */
     private static final long QUIET_MILLIS = 1_500;
 
@@ -52,7 +54,8 @@ public final class Nemesis {
     }
 
     /**
-     * Runs the plan, and blocks until it is over. Stops early after an outage, because more faults would show nothing.
+     * Runs the schedule, and blocks until it is over. Stops early after an outage, because more faults would show
+     * nothing.
      */
     public void run(long originNanos) {
         for (FaultSchedule.Step step : plan.steps()) {

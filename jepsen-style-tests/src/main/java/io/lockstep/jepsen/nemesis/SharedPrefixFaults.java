@@ -10,7 +10,9 @@ import java.util.concurrent.atomic.AtomicBoolean;
 
 /** Faults of two sites that both write. The step's random number decides which site they hit. */
 final class SharedPrefixFaults {
-    /** This is more than the short retentions, and less than the minute by which a peer's clock may be ahead. */
+    /**
+     * The clock skew: more than the short retentions, and less than the minute by which a peer's clock may be ahead.
+     */
     private static final Duration APART = Duration.ofSeconds(5);
 
     private static final Duration FAR_APART = Duration.ofSeconds(100);

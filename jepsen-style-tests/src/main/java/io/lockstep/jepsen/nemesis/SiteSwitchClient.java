@@ -16,7 +16,7 @@ import java.util.function.Function;
  * faults have to stop a switch halfway. Each call is tried once, and fails with a {@code StatusRuntimeException}.
  */
 record SiteSwitchClient(AdminClient operator) {
-    /** Returns the calls to the site's current leader. */
+    /** Returns a client for the site's current leader. */
     static SiteSwitchClient of(Cluster site) {
         return new SiteSwitchClient(site.siteOperator());
     }

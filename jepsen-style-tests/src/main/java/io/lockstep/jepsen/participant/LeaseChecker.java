@@ -16,10 +16,10 @@ import org.jspecify.annotations.Nullable;
  * Checks leases: no lease ends early, all keys of a lease are deleted at one revision, an ended lease is never renewed,
  * and every lease ends eventually.
  *
- * <p>A lease may end late by the time of the faults, by {@link #LATE_NANOS}, and by one more TTL. A change of leader
- * alone does not restart a TTL, but a member that restarts or installs a snapshot does, and may lead next. A renewal
- * whose answer was lost is not recorded either. So this checker can't notice a leader that restarts every TTL; the
- * server's {@code LeaseTest} does.
+ * <p>A lease may end late by the duration of the faults, plus {@link #LATE_NANOS}, plus one more TTL. The extra TTL has
+ * two reasons. A member resets the TTLs when it restarts or installs a snapshot, and may be the next leader; a leader
+ * change alone resets nothing. And a renewal whose response was lost is not recorded. So this checker can't detect a
+ * leader that resets all TTLs; the server's {@code LeaseTest} does.
  */
 final class LeaseChecker {
     private static final String NAME = "lease";

@@ -35,7 +35,10 @@ public final class RecipeParticipant implements Participant {
         return new RecipeParticipant(users::settle, () -> ParticipantHistory.ofManaged(users.history()), users::close);
     }
 
-    /** Wraps users of numbered writes, and closes them in the end. See {@link NumberedWriteRunner#history} for the flag. */
+    /**
+     * Wraps users of numbered writes, and closes them at the end. See {@link NumberedWriteRunner#history} for
+     * {@code newTimelines}.
+     */
     public static RecipeParticipant numbered(NumberedWriteRunner users, boolean newTimelines) {
         return new RecipeParticipant(
                 users::settle, () -> ParticipantHistory.ofNumbered(users.history(newTimelines)), users::close);

@@ -65,8 +65,8 @@ public final class QueueChecker {
     }
 
     /**
-     * Returns who finished each item, by the item's value. Finishing an item writes the taker's name to {@code prefix +
-     * value}.
+     * Returns the takers that finished each item, by the item's value. Finishing an item writes the taker's name to
+     * {@code prefix + value}.
      */
     public static Map<String, List<String>> finished(EventLog log, String prefix) {
         Map<String, List<String>> takers = new HashMap<>();

@@ -79,7 +79,7 @@ public final class CheckerRunner {
         return results;
     }
 
-    /** An unfinished history can show a violation, but not that there was none. */
+    /** Checks an unfinished history, which can reveal a violation but can't prove that there was none. */
     private static List<CheckResult> ofUnfinished(Workload workload, CheckerInput input, boolean clockBeyond) {
         List<CheckResult> results = new ArrayList<>();
         if (WorkloadCatalog.canBeJudgedUnfinished(workload.name())) {

@@ -8,8 +8,8 @@ import java.util.function.BooleanSupplier;
  * Decides when the clients of a run stop: after the planned time, and not before the faults are over.
  *
  * <p>On a busy machine a fault can begin before a new node has answered much, and end after the planned time. Such a
- * run would prove nothing. So the clients work overtime, until each action that they tried has succeeded once. All
- * times are {@link System#nanoTime}.
+ * run would prove nothing. So the clients continue until each action that they tried has succeeded once. All times are
+ * {@link System#nanoTime}.
  */
 final class ClientStopCondition {
     static final Duration MAX_OVERTIME = Duration.ofSeconds(20);

@@ -25,8 +25,8 @@ import java.util.stream.Stream;
  * The trade-off between consistency and availability that a run has shown: for each kind of call, on each side of the
  * partitions, how many were answered, how fast, and how stale. Both reports begin with this table.
  *
- * <p>A call belongs to the partition during which it was sent. It is left out if its answer came only after the healing
- * began, or a node would seem to have served a linearizable read while it was cut off.
+ * <p>A call belongs to the partition during which it was sent. It is left out if its answer arrived after the partition
+ * began to heal. Otherwise a partitioned node would seem to have served a linearizable read.
  */
 final class ConsistencyTradeoffTable {
     static final List<String> COLUMNS = List.of("answered", "took", "failed after", "stalest");
@@ -151,7 +151,7 @@ final class ConsistencyTradeoffTable {
                 .filter(call -> !call.action().mutates())
                 .mapToLong(read -> staleness.nanos(read.known().revision(), read.invokedNanos()))
                 .max();
-        // The measure needs a single order of revisions, which two sites don't always have.
+        // Measuring staleness needs a single order of revisions, which two sites don't always have.
         if (nanos.isEmpty() || hasTwoSites()) {
             return NONE;
         }

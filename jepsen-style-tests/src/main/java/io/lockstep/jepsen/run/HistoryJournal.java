@@ -57,13 +57,13 @@ final class HistoryJournal implements AutoCloseable {
 
     private void interrupt() {
         interrupted = true;
-        // Standard output may be a pipe, whose reader Ctrl-C has ended too.
+        // Use standard error: standard output may be a pipe whose reader was also killed by Ctrl-C.
         System.err.println("kv jepsen: interrupted, so there is no verdict; the history so far is in " + file);
     }
 
     /**
-     * Blocks for good if the JVM is exiting. A shutdown hook is killing the nodes then, and the caller would report
-     * that as their failure.
+     * Blocks forever if the JVM is exiting. A shutdown hook is then killing the nodes, which the caller would report as
+     * a failure of the nodes.
      */
     void haltIfInterrupted() {
         while (interrupted) {

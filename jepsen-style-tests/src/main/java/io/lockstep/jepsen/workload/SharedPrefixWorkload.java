@@ -16,8 +16,8 @@ import java.util.stream.IntStream;
 
 /**
  * Writes to shared prefixes at two sites, and resolves some of the conflicts. A few hot keys get conflicts even while
- * the link is up. The cold keys are a window that moves on, so most keys end with a short history in which a lost or
- * revived write can't hide behind later ones.
+ * the link is up. The cold keys are a sliding window, so most keys end with a short history in which a lost or
+ * resurrected write can't hide behind later ones.
  */
 public final class SharedPrefixWorkload implements Workload {
     public static final String NAME = "shared";
@@ -29,7 +29,7 @@ public final class SharedPrefixWorkload implements Workload {
     /** The share of writes with {@code ack=sites}. It is small, because each blocks its thread during a cut. */
     private static final int SITES_PERCENT = 3;
 
-    // All guarded by this: client threads.
+    // The client threads share the fields below, which this object's lock guards.
     private final Map<Integer, List<ConflictingVersion>> listedByThread = new HashMap<>();
     private int values;
     private boolean sawConflict;

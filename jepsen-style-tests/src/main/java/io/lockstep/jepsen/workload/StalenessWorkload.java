@@ -10,10 +10,10 @@ import java.util.Map;
 import java.util.SplittableRandom;
 
 /**
- * Constant writes, and every kind of read that reports its staleness. The more frequent the writes, the smaller the
- * errors in those reports that can be detected. The checks use only revisions, so a few keys are enough.
+ * Constant writes, and every kind of read that reports its staleness. More frequent writes reveal smaller errors in the
+ * reported bounds. The checks use only revisions, so a few keys are enough.
  *
- * <p>The clients of a node take the kinds of call in turns. They get few calls through while their node is cut off, so
+ * <p>The clients of a node cycle through the kinds of call. They complete few calls while their node is partitioned, so
  * a random choice would often leave a kind untried there.
  */
 public final class StalenessWorkload implements Workload {

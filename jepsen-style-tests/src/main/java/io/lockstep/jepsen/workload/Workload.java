@@ -28,7 +28,7 @@ public interface Workload {
         return false;
     }
 
-    /** Returns whether the clients have yet to see a situation that the checkers need. They then work overtime. */
+    /** Returns whether the clients have yet to see a situation that the checkers need. If so, the run is extended. */
     default boolean needsMoreTime() {
         return false;
     }

@@ -72,13 +72,13 @@ public final class WorkloadCatalog {
         };
     }
 
-    /** Returns this driver if it supports the workload, and otherwise the stubs. */
+    /** Returns this client library if it supports the workload, and otherwise the stubs. */
     public static ClientLibrary runsOn(String name, ClientLibrary driver) {
         return worksWith(name, driver) ? driver : ClientLibrary.STUBS;
     }
 
     /**
-     * Returns whether a driver supports a workload. Sessions bring their own drivers. jetcd lacks Lockstep's
+     * Returns whether a client library supports a workload. Sessions choose their own libraries. jetcd lacks Lockstep's
      * extensions, and does not return the revision of a compaction.
      */
     public static boolean worksWith(String name, ClientLibrary driver) {

@@ -15,16 +15,19 @@ import java.util.TreeMap;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** All that is known about one shared key: its writes, who saw which value, and how it ended at the first member. */
+/**
+ * The history of one shared key: its writes, the operations that saw each value, and its final state at the first
+ * member.
+ */
 final class KeyHistory {
     final String key;
     final SharedPrefix prefix;
     final List<KeyWrite> writes = new ArrayList<>();
     /** The operations whose answers showed each value, as visible or in a conflict. */
     final Map<String, List<Operation>> sightings = new HashMap<>();
-    /** The versions of the key's conflict in the end; empty if it has none. */
+    /** The versions of the key's conflict at the end of the run; empty if it has none. */
     final List<ConflictingVersion> listed = new ArrayList<>();
-    /** The visible value in the end; null if the key is absent. */
+    /** The visible value at the end of the run; null if the key is absent. */
     final @Nullable String visible;
 
     private final FinalSiteState ending;
@@ -86,7 +89,7 @@ final class KeyHistory {
         return ending.siteOf(write.operation());
     }
 
-    /** Returns whether a value is visible or listed in the end. */
+    /** Returns whether a value is visible, or listed in a conflict, at the end of the run. */
     boolean remains(@Nullable String value) {
         return value != null
                 && (value.equals(visible) || listed.stream().anyMatch(rival -> Objects.equals(rival.value(), value)));

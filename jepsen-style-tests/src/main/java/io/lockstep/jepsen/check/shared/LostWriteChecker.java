@@ -22,7 +22,10 @@ import java.util.stream.Collectors;
  * versions that they drop because a key has too many.
  */
 final class LostWriteChecker {
-    /** How far a version's clock may be from the real time of its write: with true clocks, and with moved ones. */
+    /**
+     * How far a version's timestamp may be from the real time of its write: without clock faults, and (below) with
+     * them.
+     */
     private static final Duration CLOCK_ERROR = Duration.ofMillis(100);
 
     private static final Duration MOVED_CLOCK_ERROR = Duration.ofHours(3);
@@ -98,14 +101,17 @@ final class LostWriteChecker {
                                 || !ending.restoresDuring(put.operation()).isEmpty());
     }
 
-    /** Returns whether a write's clock is certainly below that of another write, once a margin is added to that. */
+    /** Returns whether the timestamp of {@code write} is certainly below that of {@code other} plus the margin. */
     private boolean isOlder(KeyWrite write, KeyWrite other, long marginNanos) {
         return write.isAcknowledged()
                 && write.operation().returnedNanos() + clockErrorNanos
                         < other.operation().invokedNanos() + marginNanos;
     }
 
-    /** A deletion that lost against a put must be listed, unless that put is more than the retention newer. */
+    /**
+     * Checks that a deletion that lost against a put is listed as a conflict, unless the put is newer by more than the
+     * retention period.
+     */
     private void findLostDeletion(KeyHistory keyHistory) {
         KeyWrite winner = keyHistory.putOf(keyHistory.visible);
         if (winner == null

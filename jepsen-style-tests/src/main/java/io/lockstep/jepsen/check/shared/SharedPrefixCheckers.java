@@ -38,7 +38,7 @@ public final class SharedPrefixCheckers {
             compare(first.keys(), other.keys(), node, findings);
             compare(conflicts(first), conflicts(other), node, findings);
         }
-        // The oldest version tells one conflict of a key from the next.
+        // Count conflicts by their oldest version, which distinguishes successive conflicts of the same key.
         long seen = Stream.concat(
                         Stream.of(first.rivals()),
                         input.history().stream()

@@ -23,7 +23,7 @@ enum JobFailureMode {
         return valueOf(value.substring(0, value.indexOf('-')));
     }
 
-    /** The value of an item with this job. */
+    /** Returns the value of an item with this failure mode. */
     String named(String name) {
         return this + "-" + name;
     }

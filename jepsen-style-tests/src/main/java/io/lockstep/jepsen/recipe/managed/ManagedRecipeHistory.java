@@ -17,7 +17,7 @@ import java.util.Objects;
 import java.util.function.LongUnaryOperator;
 
 /**
- * What all {@link ManagedRecipeRunner} did in a run.
+ * What all users of a {@link ManagedRecipeRunner} did in a run.
  *
  * @param prefix the prefix of all their keys
  */
@@ -37,7 +37,7 @@ public record ManagedRecipeHistory(
             List<EnqueueAttempt> added, List<HandlerAttempt> attempts, List<DeadLetter> deadLetters, boolean emptied) {}
 
     /**
-     * @param cuts how often a client was cut off for longer than its lease lives
+     * @param cuts how often a client was partitioned for longer than its lease's TTL
      * @param breaks how many connections broke before an answer
      * @param surprises unexpected exceptions, and users that did not stop
      */

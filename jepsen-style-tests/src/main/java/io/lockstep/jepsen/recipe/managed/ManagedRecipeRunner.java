@@ -20,9 +20,9 @@ import java.util.SplittableRandom;
 import java.util.function.Function;
 
 /**
- * Instances of an application that uses a mutex, a latch, a worker, {@code update} and {@code commitOnce}. Each
- * instance has its own client and {@link FlakyClientProxy}. One client knows all members. Each other client knows a single
- * member, so that member's faults hit the client too.
+ * Runs instances of an application that uses a mutex, a latch, a worker, {@code update} and {@code commitOnce}. Each
+ * instance has its own client and {@link FlakyClientProxy}. One client knows all members. Each other client knows a
+ * single member, so that member's faults hit the client too.
  */
 public final class ManagedRecipeRunner implements AutoCloseable {
     private static final int POLL_MILLIS = 100;
@@ -57,7 +57,7 @@ public final class ManagedRecipeRunner implements AutoCloseable {
         KvClient client = KvClient.builder()
                 .endpoints(proxy.endpoints().toArray(String[]::new))
                 .leaseTtl(RecipeUserContext.TTL)
-                // Half of the instances use marker keys, as they would with etcd.
+                // Half of the instances use idempotency keys, as they would with etcd.
                 .numberedWrites(clients.size() % 2 == 0)
                 .nativeTransport(false)
                 .build();

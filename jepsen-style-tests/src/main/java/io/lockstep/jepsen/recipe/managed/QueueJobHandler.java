@@ -16,8 +16,8 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * A worker's handler, which performs the {@link JobFailureMode} of each item. Finishing an item also writes a key, in the same
- * transaction. Thread safe.
+ * A worker's handler, which finishes or fails each item according to its {@link JobFailureMode}. Finishing an item also
+ * writes a key, in the same transaction. Thread safe.
  */
 final class QueueJobHandler implements QueueWorker.Handler {
     static final String QUEUE = "jobs";

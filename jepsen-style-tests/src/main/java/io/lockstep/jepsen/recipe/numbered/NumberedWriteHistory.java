@@ -11,9 +11,9 @@ import java.util.Map;
 import java.util.function.LongBinaryOperator;
 
 /**
- * What the users of numbered writes did, and its checker.
+ * What the users of numbered writes did, and the check of that history.
  *
- * @param newTimelines whether a write in doubt may have met another site or a restored cluster
+ * @param newTimelines whether the retry of a write may have reached another site or a restored cluster
  * @param breaks how often a connection broke just before an answer
  */
 public record NumberedWriteHistory(
@@ -53,7 +53,10 @@ public record NumberedWriteHistory(
                         count(Outcome.OK), count(Outcome.FAIL), count(Outcome.UNKNOWN), breaks));
     }
 
-    /** Another timeline can't know the outcome. After a compaction, the outcome is known, but not what was read. */
+    /**
+     * Returns whether the error justifies an unknown outcome. A cluster on another timeline can't know the outcome.
+     * After a compaction, the cluster knows that the write was executed, but not what it read.
+     */
     private boolean isExplained(NumberedWriteRecord write) {
         return write.answer().startsWith(newTimelines ? "lockstep: " : "lockstep: the write was carried out");
     }
