@@ -17,7 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A source whose disk is set back. Its first keys and its newest change are like the standby's, so no sample shows it. */
+/** A source whose disk is rolled back. Its first keys and its newest change are like the standby's, so no sample shows it. */
 @Tag("cluster")
 @Tag("full")
 class RolledBackSourceTest {
@@ -86,7 +86,7 @@ class RolledBackSourceTest {
         assertThatThrownBy(() -> Calls.get(standby.channel(0), "orders/old0")).hasMessageContaining("UNAVAILABLE");
         await().atMost(TIMEOUT)
                 .untilAsserted(() -> assertThat(SiteCalls.status(source).getProblem())
-                        .contains("after revision " + shared, "set back"));
+                        .contains("after revision " + shared, "rolled back"));
     }
 
     @Test
