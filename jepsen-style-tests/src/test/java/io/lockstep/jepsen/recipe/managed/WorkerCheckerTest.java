@@ -101,7 +101,7 @@ final class WorkerCheckerTest {
     @Test
     void check_attemptAfterTheLast_isInvalid() {
         fail("good", 4);
-        assertViolation("an item has 3 attempts: Attempt");
+        assertViolation("an item has 3 attempts: HandlerAttempt");
     }
 
     @Test
