@@ -259,7 +259,7 @@ final class RevisionOrderCheckerTest {
         assertThat(result.problems())
                 .singleElement()
                 .asString()
-                .startsWith("at revision 4 the answer differs, expected 3 keys, got [Version[key=k0, ")
+                .startsWith("at revision 4 the answer differs, expected 3 keys, got [KeyVersion[key=k0, ")
                 .contains("]: #3 process 3 on n1 ");
     }
 
