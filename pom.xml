@@ -421,7 +421,8 @@
         </executions>
       </plugin>
       <!-- Tests keep their data in memory, where there is enough: synchronising files is a third of their work, and says nothing.
-           target/tmp links to a folder of the module's own, so that emptying it can't delete other programs' files. -->
+           target/tmp links to a folder of the module's own, so that emptying it can't delete other programs' files. A module
+           that needs a real disk sets tests.folder. -->
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-antrun-plugin</artifactId>
@@ -443,13 +444,13 @@
                   </or>
                 </condition>
                 <sequential unless:set="nothing.to.do">
-                  <condition property="shared" value="/dev/shm" else="${java.io.tmpdir}">
+                  <condition property="tests.folder" value="/dev/shm" else="${java.io.tmpdir}">
                     <and>
                       <available file="/dev/shm" type="dir"/>
                       <hasfreespace partition="/dev/shm" needed="3G"/>
                     </and>
                   </condition>
-                  <tempfile property="folder" destdir="${shared}" prefix="lockstep-tests-"/>
+                  <tempfile property="folder" destdir="${tests.folder}" prefix="lockstep-tests-"/>
                   <touch file="${folder}/.lockstep-tests" mkdirs="true" verbose="false"/>
                   <symlink link="${link}" resource="${folder}" overwrite="true"/>
                 </sequential>
