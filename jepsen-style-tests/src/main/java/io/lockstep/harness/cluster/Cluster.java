@@ -126,9 +126,10 @@ public final class Cluster implements AutoCloseable {
         injectors.install(spec.nodes());
         ResultFileOwnership.folder(spec.logFolder());
         for (ServerKind.Address address : addresses) {
+            int node = members.size() + 1;
             NodeDisk disk = injectors.disk(address.name());
             MemberProcess.Program program = new MemberProcess.Program(
-                    hosts.commandPrefix(members.size() + 1),
+                    injectors.commandPrefix(node, hosts.commandPrefix(node)),
                     spec.kind().command(launch(address, disk, false)),
                     injectors.environment(address.name()));
             members.add(new MemberProcess(address, program, spec.logFolder().resolve(address.name() + ".log"), disk));

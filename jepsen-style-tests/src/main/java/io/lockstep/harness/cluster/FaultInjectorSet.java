@@ -5,7 +5,10 @@ import io.lockstep.harness.agent.ReadPauseInjector;
 import io.lockstep.harness.disk.FsyncFaultInjector;
 import io.lockstep.harness.disk.LoopDeviceDisk;
 import io.lockstep.harness.disk.NodeDisk;
+import io.lockstep.harness.disk.SlowSyncInjector;
 import io.lockstep.harness.network.PacketFaultInjector;
+import io.lockstep.harness.network.PeerTraffic;
+import io.lockstep.harness.network.SlowLinkInjector;
 import io.lockstep.harness.process.ClusterFeature;
 import io.lockstep.harness.process.PreloadLibrary;
 import io.lockstep.harness.process.RequiredProgram;
@@ -26,6 +29,9 @@ public final class FaultInjectorSet {
     private @Nullable PacketFaultInjector links;
     private @Nullable ClockFaultInjector clocks;
     private @Nullable FsyncFaultInjector syncs;
+    private @Nullable SlowSyncInjector slowSyncs;
+    private @Nullable SlowLinkInjector slowLinks;
+    private @Nullable PeerTraffic traffic;
 
     FaultInjectorSet(Set<ClusterFeature> features, RunResources run) {
         this.features = features;
@@ -40,6 +46,11 @@ public final class FaultInjectorSet {
                 links.insert(node);
             }
         }
+        if (features.contains(ClusterFeature.SLOW_LINKS)) {
+            slowLinks = new SlowLinkInjector(run, nodes);
+            traffic = new PeerTraffic(run, nodes);
+        }
+        slowSyncs = features.contains(ClusterFeature.SLOW_SYNCS) ? new SlowSyncInjector(run.path(), nodes) : null;
         clocks = features.contains(ClusterFeature.CLOCKS) ? new ClockFaultInjector(run.path()) : null;
         syncs = features.contains(ClusterFeature.SYNCS) ? new FsyncFaultInjector(run.path()) : null;
     }
@@ -49,13 +60,14 @@ public final class FaultInjectorSet {
         if (features.contains(ClusterFeature.DISKS) && !UserNamespace.suffix().isEmpty()) {
             throw new IOException("disk faults need root, to mount file systems");
         }
-        if (features.contains(ClusterFeature.STANDBY) || features.contains(ClusterFeature.LINKS)) {
+        boolean packetFaults = features.contains(ClusterFeature.LINKS) || features.contains(ClusterFeature.SLOW_LINKS);
+        if (features.contains(ClusterFeature.STANDBY) || packetFaults) {
             RequiredProgram.require(RequiredProgram.of(List.of())); // their absence may be the reason for relays
         }
         if (features.containsAll(Set.of(ClusterFeature.STANDBY, ClusterFeature.RELAYS))) {
             throw new IOException("two sites need network namespaces, not relays: run as root, without --relays");
         }
-        if (features.containsAll(Set.of(ClusterFeature.LINKS, ClusterFeature.RELAYS))) {
+        if (packetFaults && features.contains(ClusterFeature.RELAYS)) {
             throw new IOException("packet faults need network namespaces, not relays: run as root, without --relays");
         }
     }
@@ -66,6 +78,15 @@ public final class FaultInjectorSet {
                 : new NodeDisk.Folder(run.path().resolve(member));
         disk.create();
         return disk;
+    }
+
+    /** Returns the prefix of a node's command: that of its host, followed by what the cluster's features need. */
+    List<String> commandPrefix(int node, List<String> hostPrefix) {
+        List<String> prefix = new ArrayList<>(hostPrefix);
+        if (slowSyncs != null) {
+            prefix.addAll(slowSyncs.commandPrefix(node));
+        }
+        return prefix;
     }
 
     /** Returns the environment variables that a member needs for the cluster's features. */
@@ -98,6 +119,18 @@ public final class FaultInjectorSet {
 
     public FsyncFaultInjector syncs() {
         return installed(syncs, ClusterFeature.SYNCS);
+    }
+
+    public SlowSyncInjector slowSyncs() {
+        return installed(slowSyncs, ClusterFeature.SLOW_SYNCS);
+    }
+
+    public SlowLinkInjector slowLinks() {
+        return installed(slowLinks, ClusterFeature.SLOW_LINKS);
+    }
+
+    public PeerTraffic traffic() {
+        return installed(traffic, ClusterFeature.SLOW_LINKS);
     }
 
     static <T> T installed(@Nullable T part, ClusterFeature needed) {

@@ -1,13 +1,17 @@
 package io.lockstep.harness.cluster;
 
 import io.lockstep.harness.disk.LoopDeviceDisk;
+import io.lockstep.harness.disk.SlowSyncInjector;
 import io.lockstep.harness.network.NamespaceNetwork;
 import io.lockstep.harness.network.PacketFaultInjector;
 import io.lockstep.harness.network.PartitionableNetwork;
+import io.lockstep.harness.network.PeerTraffic;
+import io.lockstep.harness.network.SlowLinkInjector;
 import io.lockstep.harness.process.ClusterFeature;
 import io.lockstep.harness.process.PreloadLibrary;
 import io.lockstep.harness.process.RequiredProgram;
 import io.lockstep.harness.process.RunResources;
+import io.lockstep.harness.process.Shell;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -26,8 +30,10 @@ public record MachineCapability(String name, boolean present, String detail) {
     public static final String DISKS = "disks";
     public static final String CLOCKS = "clocks";
     public static final String LINKS = "bad links";
+    public static final String SLOW_LINKS = "slow links";
+    public static final String SLOW_SYNCS = "slow syncs";
 
-    /** Tries out partitions, packet faults, disk faults and clock faults, which takes a few seconds. */
+    /** Tries out partitions, packet faults, slow links and syncs, disk faults and clock faults, which takes a few seconds. */
     public static List<MachineCapability> probe() {
         List<MachineCapability> found = new ArrayList<>();
         for (RequiredProgram tool : RequiredProgram.of(EnumSet.complementOf(EnumSet.of(ClusterFeature.RELAYS)))) {
@@ -43,6 +49,8 @@ public record MachineCapability(String name, boolean present, String detail) {
         }
         try {
             found.add(attempt(HOSTS, () -> probeHosts(run)));
+            found.add(attempt(SLOW_LINKS, () -> probeSlowLinks(run)));
+            found.add(attempt(SLOW_SYNCS, () -> probeSlowSyncs(run)));
             found.add(attempt(LINKS, () -> probeLinks(run)));
             found.add(attempt(DISKS, () -> probeDisks(run)));
             found.add(attempt(CLOCKS, () -> probeClocks(run)));
@@ -88,6 +96,27 @@ public record MachineCapability(String name, boolean present, String detail) {
         PacketFaultInjector links = new PacketFaultInjector(run);
         links.insert(1);
         return links.inject(1, PacketFaultInjector.PacketFault.DELAY);
+    }
+
+    /** Tries a far link, and counts its bytes. It uses the hosts that {@link #probeHosts} has created. */
+    private static String probeSlowLinks(RunResources run) throws IOException {
+        RequiredProgram.require(RequiredProgram.of(List.of(ClusterFeature.SLOW_LINKS)));
+        SlowLinkInjector links = new SlowLinkInjector(run, 2);
+        PeerTraffic traffic = new PeerTraffic(run, 2);
+        SlowLinkInjector.Shape far = SlowLinkInjector.Shape.far(Duration.ofMillis(50));
+        links.shape(1, 2, far);
+        String problems = links.verify(1, 2, far) + links.restore();
+        return problems.isEmpty() && traffic.bytesSent(1, 2) == 0 ? "the switch counts no bytes" : problems;
+    }
+
+    private static String probeSlowSyncs(RunResources run) throws IOException {
+        RequiredProgram.require(RequiredProgram.of(List.of(ClusterFeature.RELAYS, ClusterFeature.SLOW_SYNCS)));
+        SlowSyncInjector syncs = new SlowSyncInjector(run.path(), 1);
+        syncs.delay(1, Duration.ofMillis(1));
+        List<String> command = new ArrayList<>(syncs.commandPrefix(1));
+        command.addAll(List.of("sync", run.path().toString()));
+        Shell.Result result = Shell.attempt(command.toArray(String[]::new));
+        return result.ok() ? syncs.restore(1) : "a delayed sync failed: " + result.output();
     }
 
     /** Tries to shift the wall clock of a process that keeps reading it. */

@@ -1,5 +1,7 @@
 package io.lockstep.harness.network;
 
+import static io.lockstep.harness.network.NamespaceNetwork.nft;
+
 import io.lockstep.harness.process.RunResources;
 import io.lockstep.harness.process.Shell;
 import io.lockstep.harness.server.ServerKind;
@@ -71,10 +73,6 @@ public final class InterSiteLink {
                 + "  }\n"
                 + "}\n";
         nft(run, script);
-    }
-
-    private static void nft(RunResources run, String script) {
-        Shell.runWithInput(script, "nsenter", run.inside("sw"), "nft", "-f", "-");
     }
 
     private static void route(RunResources from, int nodes, RunResources to) {

@@ -2,7 +2,9 @@ package io.lockstep.harness.network;
 
 import io.lockstep.harness.process.RunResources;
 import io.lockstep.harness.process.Shell;
+import io.lockstep.harness.process.Wait;
 import io.lockstep.harness.server.ServerKind;
+import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
 import java.util.regex.Matcher;
@@ -18,6 +20,8 @@ public final class NamespaceNetwork implements PartitionableNetwork {
     private static final int CLIENT_HOST = 254;
     /** Matches nft's output, such as "198.18.3.1 . 198.18.3.2 counter packets 5 bytes 140". */
     private static final Pattern COUNTED = Pattern.compile("([\\d.]+) \\. ([\\d.]+) counter packets (\\d+)");
+    /** How long a probe may take to reach the switch, on a slow link. */
+    private static final Duration PROBE_ARRIVAL = Duration.ofSeconds(5);
 
     private final RunResources run;
     private final int nodes;
@@ -46,13 +50,15 @@ public final class NamespaceNetwork implements PartitionableNetwork {
         Shell.run("ip", "-n", bridge, "link", "set", "v-cl", "master", "br0", "up");
         Shell.run("ip", "addr", "add", run.address(CLIENT_HOST) + "/24", "dev", leg);
         Shell.run("ip", "link", "set", leg, "up");
-        nft("table bridge jepsen {\n"
-                + "  set cut { type ipv4_addr . ipv4_addr; counter; }\n"
-                + "  chain path {\n"
-                + "    type filter hook forward priority 0; policy accept;\n"
-                + "    ip saddr . ip daddr @cut drop\n"
-                + "  }\n"
-                + "}\n");
+        nft(
+                run,
+                "table bridge jepsen {\n"
+                        + "  set cut { type ipv4_addr . ipv4_addr; counter; }\n"
+                        + "  chain path {\n"
+                        + "    type filter hook forward priority 0; policy accept;\n"
+                        + "    ip saddr . ip daddr @cut drop\n"
+                        + "  }\n"
+                        + "}\n");
     }
 
     private void plug(String port, String device, String host) {
@@ -63,8 +69,9 @@ public final class NamespaceNetwork implements PartitionableNetwork {
         Shell.run("ip", "-n", bridge, "link", "set", port, "master", "br0", "up");
     }
 
-    private String nft(String script) {
-        return Shell.runWithInput(script, "nsenter", run.inside("sw"), "nft", "-f", "-");
+    /** Changes the rules of a run's switch. */
+    static void nft(RunResources run, String script) {
+        Shell.runWithInput(script, "nsenter", run.inside("sw"), "nft", "-f", "-");
     }
 
     @Override
@@ -83,8 +90,10 @@ public final class NamespaceNetwork implements PartitionableNetwork {
         String elements = links.stream()
                 .map(link -> run.address(link.from()) + " . " + run.address(link.to()))
                 .collect(Collectors.joining(", "));
-        nft("flush set bridge jepsen cut\n"
-                + (links.isEmpty() ? "" : "add element bridge jepsen cut { " + elements + " }\n"));
+        nft(
+                run,
+                "flush set bridge jepsen cut\n"
+                        + (links.isEmpty() ? "" : "add element bridge jepsen cut { " + elements + " }\n"));
     }
 
     /** Sends a packet along each link, and returns the links on which the switch did not drop it. */
@@ -93,6 +102,10 @@ public final class NamespaceNetwork implements PartitionableNetwork {
         for (Link link : links) {
             probe(link);
         }
+        return Wait.poll(PROBE_ARRIVAL, 50, () -> withoutDrops(links), List::isEmpty);
+    }
+
+    private List<Link> withoutDrops(Collection<Link> links) {
         String listed = Shell.run("nsenter", run.inside("sw"), "nft", "list", "set", "bridge", "jepsen", "cut");
         List<Link> dropping = COUNTED.matcher(listed)
                 .results()

@@ -12,6 +12,10 @@ public enum ClusterFeature {
     SYNCS,
     /** Packets between members can be delayed, lost, duplicated, reordered or corrupted. */
     LINKS,
+    /** The syncs of any server can take long, or hang. */
+    SLOW_SYNCS,
+    /** Links between members can be far or thin, single connections can be dropped, and the bytes are counted. */
+    SLOW_LINKS,
     /** Members share the loopback and talk through TCP relays. This works without network namespaces. */
     RELAYS,
     /** A second cluster follows the first one as its standby. */

@@ -1,14 +1,8 @@
 package io.lockstep.harness.process;
 
 import java.io.IOException;
-import java.io.InputStream;
 import java.nio.ByteBuffer;
-import java.nio.ByteOrder;
-import java.nio.MappedByteBuffer;
-import java.nio.channels.FileChannel;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
@@ -34,12 +28,7 @@ public final class PreloadLibrary {
     public PreloadLibrary(String name, Path folder) throws IOException {
         this.name = name;
         this.folder = folder;
-        this.library = folder.resolve(name + ".so");
-        Path source = folder.resolve(name + ".c");
-        try (InputStream text = Objects.requireNonNull(PreloadLibrary.class.getResourceAsStream(name + ".c"))) {
-            Files.copy(text, source);
-        }
-        Shell.run("gcc", "-O2", "-shared", "-fPIC", "-o", library.toString(), source.toString(), "-ldl");
+        this.library = NativeCode.compile(name, folder.resolve(name + ".so"), "-shared", "-fPIC", "-ldl");
     }
 
     /** Returns the environment variables that load these libraries into a member's process. */
@@ -58,12 +47,7 @@ public final class PreloadLibrary {
 
     private String share(String member) throws IOException {
         Path file = folder.resolve(member + "." + name);
-        try (FileChannel channel =
-                FileChannel.open(file, StandardOpenOption.CREATE, StandardOpenOption.READ, StandardOpenOption.WRITE)) {
-            MappedByteBuffer mapped = channel.map(FileChannel.MapMode.READ_WRITE, 0, BYTES);
-            mapped.order(ByteOrder.nativeOrder());
-            shared.put(member, mapped);
-        }
+        shared.put(member, NativeCode.mapControlFile(file, BYTES));
         return file.toString();
     }
 
