@@ -54,6 +54,10 @@ final class JRaftOptions {
         options.setRpcProcessorThreadPoolSize(9);
         options.setRpcConnectTimeoutMs(
                 (int) Math.max(20, config.electionTimeout().toMillis() / 10));
+        // The transport counts these two from the last progress. After its last chunk, a member still has to verify and
+        // install the snapshot.
+        options.setRpcDefaultTimeout(
+                (int) Math.max(5_000, config.deadPeerTimeout().toMillis()));
         options.setRpcInstallSnapshotTimeout((int) TimeUnit.MINUTES.toMillis(30));
         options.setLogUri(config.logDirectory().toString());
         options.setRaftMetaUri(config.voteDirectory().toString());

@@ -12,11 +12,11 @@ import java.util.stream.Collectors;
  * <p><b>Problem.</b> JRaft can lose a replicator without an error (#1271, #1274). Heartbeats continue, so nobody elects
  * another leader. One follower then falls behind forever, or, if a majority is affected, every write hangs.
  *
- * <p><b>Rule.</b> A peer is stuck if it is reachable and lacks entries, and if for a long time nothing was even sent to
+ * <p><b>Rule.</b> A peer is stuck if it is reachable and lacks entries, and if for a long time nothing was in flight to
  * it. Then leadership goes to a healthy voter, which starts new replicators. If there is none, or if this member keeps
  * leading and a peer stays stuck, the node stops.
  *
- * <p><b>Why it does no harm.</b> A peer that is merely slow is sent entries or a snapshot all the time, and so is never
+ * <p><b>Why it does no harm.</b> A peer that is merely slow always has entries or a snapshot in flight, and so is never
  * stuck. After a pause of the process the timeouts restart.
  *
  * <p>This class has no clock or I/O: one thread passes in the time and the peers' progress, and gets a verdict.
@@ -27,7 +27,7 @@ final class ReplicationWatchdog {
      *
      * @param votes whether the peer is a voter, and so may become leader
      * @param reachable whether the peer is connected and has accepted the handshake
-     * @param lastActivityNanos when the peer was last sent entries, a probe or a snapshot, or became reachable
+     * @param lastActivityNanos when the peer last had entries, a probe or a snapshot in flight, or became reachable
      */
     record PeerProgress(long memberId, boolean votes, boolean reachable, long matchedIndex, long lastActivityNanos) {}
 

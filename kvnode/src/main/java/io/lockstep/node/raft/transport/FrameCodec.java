@@ -40,6 +40,9 @@ final class FrameCodec {
     /** The id of a request that gets no response. Releases before 0.4.0 respond anyway, but nothing waits for that. */
     static final long NO_RESPONSE = 0;
 
+    /** The id of a ping: a call without a kind, which the event loop of every release refuses at once. */
+    static final long PING = -1;
+
     private FrameCodec() {}
 
     /** A frame that arrived, parsed on the event loop. */

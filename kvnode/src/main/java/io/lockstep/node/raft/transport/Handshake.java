@@ -146,6 +146,7 @@ final class Handshake {
 
     private HelloReply.Builder reply(boolean accepted, String refusal, boolean removed) {
         return HelloReply.newBuilder()
+                .setAcknowledgesData(true)
                 .setAccepted(accepted)
                 .setRefusal(refusal)
                 .setRemoved(removed)

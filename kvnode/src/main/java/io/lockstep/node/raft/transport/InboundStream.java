@@ -8,6 +8,7 @@ import io.lockstep.node.raft.LinkFaultInjector;
 import io.lockstep.node.raft.PeerMember;
 import io.lockstep.node.raft.PeerMetrics;
 import io.lockstep.node.raft.transport.FrameCodec.Inbound;
+import io.lockstep.proto.peer.CallReply;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
 import java.util.concurrent.ScheduledExecutorService;
@@ -56,7 +57,18 @@ final class InboundStream implements Connection {
 
     /** Sends a response. Drops it if the stream has ended, because the peer then fails the request itself. */
     void answer(long id, Message message) {
-        if (id == FrameCodec.NO_RESPONSE || isCut()) {
+        if (id != FrameCodec.NO_RESPONSE) {
+            send(id, message);
+        }
+    }
+
+    /** Tells the peer that its data is arriving, with a response that belongs to no request. */
+    void acknowledge() {
+        send(FrameCodec.NO_RESPONSE, CallReply.getDefaultInstance());
+    }
+
+    private void send(long id, Message message) {
+        if (isCut()) {
             return;
         }
         byte[] frame = FrameCodec.encode(id, message);

@@ -2,6 +2,7 @@ package io.lockstep.node.raft.transport;
 
 import com.alipay.sofa.jraft.error.InvokeTimeoutException;
 import com.alipay.sofa.jraft.error.RemotingException;
+import com.alipay.sofa.jraft.rpc.RpcRequests.InstallSnapshotRequest;
 import com.google.protobuf.Message;
 import io.grpc.CallOptions;
 import io.grpc.ClientCall;
@@ -12,13 +13,17 @@ import io.lockstep.node.raft.LinkFaultInjector;
 import io.lockstep.node.raft.PeerMetrics;
 import io.lockstep.node.raft.RaftConfig;
 import io.lockstep.node.raft.transport.FrameCodec.Inbound;
+import io.lockstep.proto.peer.Call;
 import io.lockstep.proto.peer.Hello;
 import io.lockstep.proto.peer.HelloReply;
+import io.lockstep.proto.peer.Lane;
 import io.lockstep.proto.peer.Testimony;
 import java.util.ArrayList;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
@@ -26,8 +31,17 @@ import org.jspecify.annotations.Nullable;
  * A stream that this member has opened to a peer, for one lane. It sends the handshake, then requests in the order in
  * which {@link #send} is called, and matches the responses with them. When the stream ends, {@link PeerLink} opens
  * another one.
+ *
+ * <p>A transfer of entries or of a snapshot times out on silence: its timeout restarts whenever it makes progress.
+ * Otherwise JRaft would send again what is still waiting for a thin link. Other requests have a fixed deadline.
  */
 final class OutboundStream {
+    /**
+     * Releases before 0.6.0 acknowledge no data. A frame to them counts as making progress for one second for each this
+     * many bytes, which suits links of 1 Mbit/s or more.
+     */
+    private static final int ASSUMED_BYTES_PER_SECOND = 100_000;
+
     /** Receives the events of a stream, on an event loop or on the timer thread. */
     interface Owner {
         /** Returns why a stream that the peer has accepted must not be used; null if it may be. */
@@ -44,6 +58,8 @@ final class OutboundStream {
 
         PeerMetrics metrics();
 
+        ReplicationProgress progress();
+
         ScheduledExecutorService timer();
     }
 
@@ -53,7 +69,11 @@ final class OutboundStream {
         ENDED
     }
 
+    private record Sent(PendingRequest request, boolean isSnapshot, int bytes, long atNanos) {}
+
     private final Owner owner;
+    private final Lane lane;
+    private final InboundMeter meter = new InboundMeter();
     private final int maxPending;
     private final int maxFrameBytes;
     private final LinkFaultInjector gate;
@@ -62,7 +82,7 @@ final class OutboundStream {
     private final DelayLine line;
 
     /** Requests in flight by id. Callers' threads add them; the event loop and the timer remove them. */
-    private final ConcurrentHashMap<Long, PendingRequest> pending = new ConcurrentHashMap<>();
+    private final ConcurrentHashMap<Long, Sent> pending = new ConcurrentHashMap<>();
 
     /** The last request id that was assigned. Incremented by callers' threads. */
     private final AtomicLong ids = new AtomicLong();
@@ -72,16 +92,28 @@ final class OutboundStream {
     private State state = State.HANDSHAKING;
 
     private @Nullable String refusal;
-    /** When the peer last sent something. Written by the event loop, read by the timer. */
-    private volatile long heardNanos = System.nanoTime();
+    /** Whether the peer has given a sign of life. Set by the event loop and the timer, cleared by the timer. */
+    private final AtomicBoolean heard = new AtomicBoolean();
+
+    /** When the last response or acknowledgement arrived. The event loop writes it and the next two, the timer reads. */
+    private volatile long answeredNanos = openedNanos;
+
+    /** The newest AppendEntries that was answered. Those are answered in order, so an older one in flight is lost. */
+    private volatile long answeredAppendId;
+
+    private volatile boolean peerAcknowledges;
+    /** When the timeouts were last checked. Timer thread only. */
+    private long checkedNanos = openedNanos;
 
     OutboundStream(ManagedChannel channel, Hello hello, RaftConfig config, Owner owner) {
         this.owner = owner;
+        this.lane = hello.getLane();
         this.maxPending = config.limits().maxPendingCalls();
         this.maxFrameBytes = config.maxFrameBytes();
         this.gate = config.port().gate();
         this.peer = hello.getToMember();
-        this.call = channel.newCall(FrameCodec.CONNECT, CallOptions.DEFAULT);
+        this.call =
+                channel.newCall(FrameCodec.CONNECT, CallOptions.DEFAULT.withStreamTracerFactory(meter.clientTracer()));
         this.line = new DelayLine(this, () -> gate.delayNanos(peer), owner.timer(), call::sendMessage);
         call.start(new Listener(), new Metadata());
         call.request(1);
@@ -108,7 +140,8 @@ final class OutboundStream {
             if (state != State.OPEN) {
                 throw new RemotingException("not connected");
             }
-            pending.put(id, answer);
+            pending.put(
+                    id, new Sent(answer, request instanceof InstallSnapshotRequest, frame.length, System.nanoTime()));
             if (!gate.isOpen(peer)) {
                 return; // a simulated partition drops the request: the caller only sees a timeout
             }
@@ -138,6 +171,16 @@ final class OutboundStream {
         }
     }
 
+    synchronized void ping() {
+        try {
+            if (state == State.OPEN && gate.isOpen(peer)) {
+                line.send(FrameCodec.encode(FrameCodec.PING, Call.getDefaultInstance()));
+            }
+        } catch (IllegalStateException cancelled) {
+            // The stream has just ended, and will be replaced.
+        }
+    }
+
     synchronized boolean isOpen() {
         return state == State.OPEN;
     }
@@ -154,25 +197,50 @@ final class OutboundStream {
         return openedNanos;
     }
 
-    long heardNanos() {
-        return heardNanos;
+    boolean hasPending() {
+        return !pending.isEmpty();
+    }
+
+    /** Returns whether the peer has given a sign of life since the last call. */
+    boolean pollHeard() {
+        return heard.getAndSet(false);
     }
 
     /** Fails the requests that have timed out, and returns their number. Called by the timer thread. */
     int expire(long nowNanos) {
+        boolean flows = (meter.pollProgress() || isAssumedToFlow(nowNanos)) && gate.isOpen(peer);
+        if (flows) {
+            heard.set(true);
+        }
+        boolean laneAdvances = lane == Lane.APPEND && (flows || answeredNanos - checkedNanos > 0);
+        boolean snapshotAdvances = owner.progress().chunkRequestedNanos() - checkedNanos > 0;
+        checkedNanos = nowNanos;
         int expired = 0;
-        for (Map.Entry<Long, PendingRequest> entry : pending.entrySet()) {
-            if (entry.getValue().isOverdue(nowNanos) && pending.remove(entry.getKey(), entry.getValue())) {
-                entry.getValue().complete(null, new InvokeTimeoutException("no answer in time"));
+        for (Map.Entry<Long, Sent> entry : pending.entrySet()) {
+            Sent sent = entry.getValue();
+            if (sent.isSnapshot ? snapshotAdvances : laneAdvances && entry.getKey() > answeredAppendId) {
+                sent.request.restartTimeout(nowNanos);
+            } else if (sent.request.isOverdue(nowNanos) && pending.remove(entry.getKey()) != null) {
+                sent.request.complete(null, new InvokeTimeoutException("no answer in time"));
                 expired++;
             }
         }
         return expired;
     }
 
-    /** Ends the stream. Requests in flight fail with "connection lost". */
-    void cancel(String why) {
-        call.cancel(why, null);
+    private boolean isAssumedToFlow(long nowNanos) {
+        return !peerAcknowledges
+                && pending.values().stream().anyMatch(sent -> {
+                    long waitedNanos = Math.min(nowNanos - sent.atNanos, nowNanos - answeredNanos);
+                    return TimeUnit.NANOSECONDS.toSeconds(waitedNanos) < sent.bytes / ASSUMED_BYTES_PER_SECOND;
+                });
+    }
+
+    /** Ends the stream if requests are still waiting for the network. All in flight fail with "connection lost". */
+    void discardBacklog(String why) {
+        if (isOpen() && !call.isReady()) {
+            call.cancel(why, null);
+        }
     }
 
     private void end(Status status) {
@@ -185,9 +253,9 @@ final class OutboundStream {
             refused = refusal;
         }
         for (Long id : new ArrayList<>(pending.keySet())) {
-            PendingRequest lost = pending.remove(id);
+            Sent lost = pending.remove(id);
             if (lost != null) {
-                lost.complete(null, new RemotingException("connection lost: " + status.getDescription()));
+                lost.request.complete(null, new RemotingException("connection lost: " + status.getDescription()));
             }
         }
         owner.ended(this, refused, status);
@@ -203,14 +271,19 @@ final class OutboundStream {
         }
 
         private void received(Inbound frame) {
-            heardNanos = System.nanoTime();
+            heard.set(true);
             if (frame.message() instanceof HelloReply reply) {
+                peerAcknowledges = reply.getAcknowledgesData();
                 greeted(reply);
-            } else {
+            } else if (frame.id() != FrameCodec.PING) {
+                answeredNanos = System.nanoTime();
+                if (frame.type() == MessageType.APPEND_ENTRIES_REPLY) {
+                    answeredAppendId = frame.id();
+                }
                 owner.metrics().received(frame.message().getSerializedSize());
-                PendingRequest answered = pending.remove(frame.id());
+                Sent answered = pending.remove(frame.id());
                 if (answered != null) {
-                    answered.complete(frame.message(), null);
+                    answered.request.complete(frame.message(), null);
                 }
             }
         }

@@ -8,6 +8,8 @@ import io.grpc.Status;
 import io.lockstep.node.raft.PeerMember;
 import io.lockstep.node.raft.PeerMetrics;
 import io.lockstep.node.raft.RaftConfig;
+import io.lockstep.node.raft.transport.FailureDetector.Demand;
+import io.lockstep.node.raft.transport.PeerConnection.Dialer;
 import io.lockstep.proto.peer.Lane;
 import io.lockstep.proto.peer.Testimony;
 import java.util.EnumMap;
@@ -21,8 +23,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The connections to one peer: one for consensus and one for calls that clients wait for, each with a stream per lane.
- * A timer opens missing streams, drops dead connections, and backs off after a refusal. Callers never wait for a
+ * The three connections to one peer, each with a stream per lane. Entries and snapshots have their own, so that they can
+ * fill the link while no heartbeat waits behind them. So do the calls that clients wait for, on the clients' event
+ * loops. A timer opens missing streams, drops dead connections, and backs off after a refusal. Callers never wait for a
  * connection.
  */
 final class PeerLink implements OutboundStream.Owner {
@@ -30,16 +33,14 @@ final class PeerLink implements OutboundStream.Owner {
     private static final long RETRY_MILLIS = 200;
     private static final long FIRST_REFUSED_RETRY_MILLIS = 5_000;
     private static final long MAX_REFUSED_RETRY_MILLIS = 60_000;
-    /** The maximum number of times that the handshake timeout doubles. */
-    private static final int MAX_DOUBLINGS = 4;
 
     private final PeerMember peer;
     private final Handshake handshake;
     private final RaftConfig config;
     private final PeerMetrics metrics;
     private final ScheduledExecutorService timer;
-    /** Two connections: one on the peer port's event loops, and one on the event loops that serve clients. */
-    private final List<Connection> connections;
+    private final PeerConnection control;
+    private final List<PeerConnection> connections;
 
     private final Consumer<PeerMember> onReady;
     private final Runnable onRemoved;
@@ -58,12 +59,6 @@ final class PeerLink implements OutboundStream.Owner {
     /** Whether a test had partitioned the peer at the last tick. Timer thread only. */
     private boolean cut;
 
-    /** Makes channels to the peer. */
-    interface Dialer {
-        /** @param plain without TLS, even if this member has certificates */
-        ManagedChannel dial(boolean plain);
-    }
-
     PeerLink(
             PeerMember peer,
             Handshake handshake,
@@ -79,9 +74,11 @@ final class PeerLink implements OutboundStream.Owner {
         this.config = config;
         this.metrics = metrics;
         this.timer = timer;
+        this.control = new PeerConnection(forConsensus, config.deadPeerTimeout(), Lane.CONTROL, Lane.CALLS);
         this.connections = List.of(
-                new Connection(forConsensus, List.of(Lane.APPEND, Lane.CONTROL, Lane.CALLS)),
-                new Connection(forClients, List.of(Lane.CLIENTS)));
+                control,
+                new PeerConnection(forConsensus, config.deadPeerTimeout(), Lane.APPEND),
+                new PeerConnection(forClients, config.deadPeerTimeout(), Lane.CLIENTS));
         this.onReady = onReady;
         this.onRemoved = onRemoved;
     }
@@ -103,7 +100,8 @@ final class PeerLink implements OutboundStream.Owner {
         return retryMillis;
     }
 
-    ReplicationProgress progress() {
+    @Override
+    public ReplicationProgress progress() {
         return progress;
     }
 
@@ -129,7 +127,7 @@ final class PeerLink implements OutboundStream.Owner {
     /** Whether the peer has accepted every lane. */
     synchronized boolean isComplete() {
         return connections.stream()
-                .allMatch(connection -> connection.lanes.stream().allMatch(this::isOpen));
+                .allMatch(connection -> connection.lanes().stream().allMatch(this::isOpen));
     }
 
     synchronized @Nullable OutboundStream stream(Lane lane) {
@@ -147,25 +145,12 @@ final class PeerLink implements OutboundStream.Owner {
     /** Expires overdue requests, drops dead connections and opens missing streams. Called by the timer thread. */
     void tick(long nowNanos) {
         followGate();
-        List<OutboundStream> open;
-        synchronized (this) {
-            open = List.copyOf(streams.values());
+        if (isAwaited(Lane.APPEND)) {
+            progress.begin(); // a replicator that waits for a response is alive
         }
-        int expired = 0;
-        long heardNanos = Long.MIN_VALUE;
-        for (OutboundStream stream : open) {
-            expired += stream.expire(nowNanos);
-            heardNanos = heardNanos == Long.MIN_VALUE || stream.heardNanos() - heardNanos > 0
-                    ? stream.heardNanos()
-                    : heardNanos;
-        }
-        metrics.failed(expired);
-        if (expired > 0 && nowNanos - heardNanos > config.deadPeerTimeout().toNanos()) {
-            // TCP would keep a silent connection for minutes, and its retransmissions would delay the first message
-            // after a partition has healed.
-            drop("no answer for " + config.deadPeerTimeout().toMillis() + " ms");
-        }
-        for (Connection connection : connections) {
+        dropDead(nowNanos);
+        for (PeerConnection connection : connections) {
+            streamsOf(connection).forEach(stream -> metrics.failed(stream.expire(nowNanos)));
             // A partition during the handshake leaves a TCP connection without HTTP/2 or our first frame, and neither
             // side has anything to resend. Each connection is checked separately, so that busy client event loops can't
             // cause Raft's connection to be dropped.
@@ -178,12 +163,50 @@ final class PeerLink implements OutboundStream.Owner {
         takeWrongChannels().forEach(ManagedChannel::shutdownNow);
     }
 
+    /**
+     * Judges each connection by what arrives on it. But connections often die together, so while one keeps a request
+     * waiting in silence, the idle ones are pinged too.
+     */
+    private void dropDead(long nowNanos) {
+        boolean checksAll =
+                connections.stream().anyMatch(connection -> connection.isSuspect() && isAwaited(connection));
+        for (PeerConnection connection : connections) {
+            Demand demand = checksAll || isAwaited(connection) ? Demand.NORMAL : Demand.NONE;
+            boolean isUrgent = connection == control && isAwaited(Lane.CONTROL);
+            if (connection.checkDead(streamsOf(connection), isUrgent ? Demand.URGENT : demand, nowNanos)) {
+                drop(
+                        isUrgent
+                                ? connections.stream()
+                                        .filter(PeerConnection::isSuspect)
+                                        .toList()
+                                : List.of(connection),
+                        "no answer for " + config.deadPeerTimeout().toMillis() + " ms");
+            }
+        }
+    }
+
+    private boolean isAwaited(PeerConnection connection) {
+        return connection.lanes().stream().anyMatch(this::isAwaited);
+    }
+
+    private boolean isAwaited(Lane lane) {
+        OutboundStream stream = stream(lane);
+        return stream != null && stream.hasPending();
+    }
+
+    private synchronized List<OutboundStream> streamsOf(PeerConnection connection) {
+        return connection.lanes().stream()
+                .map(streams::get)
+                .filter(Objects::nonNull)
+                .toList();
+    }
+
     /** Removes the channels that failed to connect while TLS is optional. Their next attempt switches TLS on or off. */
     private synchronized List<ManagedChannel> takeWrongChannels() {
-        List<Connection> failed = connections.stream()
-                .filter(connection -> connection.hasFailed && PeerTransport.isTlsOptional(config))
+        List<PeerConnection> failed = connections.stream()
+                .filter(connection -> connection.hasFailed() && PeerTransport.isTlsOptional(config))
                 .toList();
-        failed.forEach(connection -> connection.plain = !connection.plain);
+        failed.forEach(PeerConnection::toggleTls);
         return takeChannels(failed);
     }
 
@@ -200,28 +223,8 @@ final class PeerLink implements OutboundStream.Owner {
         return !config.port().gate().isOpen(peer.memberId());
     }
 
-    /**
-     * Returns whether a handshake has timed out. If so, it doubles the timeout, or an overloaded machine could never
-     * connect.
-     */
-    private synchronized boolean givesUpHandshake(Connection connection, long nowNanos) {
-        if (isStuck(connection, nowNanos)) {
-            connection.doublings = Math.min(MAX_DOUBLINGS, connection.doublings + 1);
-            return true;
-        }
-        if (connection.lanes.stream().allMatch(this::isOpen)) {
-            connection.doublings = 0;
-        }
-        return false;
-    }
-
-    private boolean isStuck(Connection connection, long nowNanos) {
-        return connection.isStuckConnecting(nowNanos)
-                || connection.lanes.stream()
-                        .map(streams::get)
-                        .anyMatch(stream -> stream != null
-                                && stream.isHandshaking()
-                                && nowNanos - stream.openedNanos() > connection.timeoutNanos());
+    private synchronized boolean givesUpHandshake(PeerConnection connection, long nowNanos) {
+        return connection.givesUpHandshake(streamsOf(connection), nowNanos);
     }
 
     private synchronized void openMissing(long nowNanos) {
@@ -229,34 +232,29 @@ final class PeerLink implements OutboundStream.Owner {
             return;
         }
         boolean due = nowNanos - nextAttemptNanos >= 0;
-        for (Connection connection : connections) {
-            if (!streams.keySet().containsAll(connection.lanes)) {
+        for (PeerConnection connection : connections) {
+            if (!streams.keySet().containsAll(connection.lanes())) {
                 openMissing(connection, due, nowNanos);
             }
         }
     }
 
-    private void openMissing(Connection connection, boolean due, long nowNanos) {
-        ManagedChannel current = connection.channel;
+    private void openMissing(PeerConnection connection, boolean due, long nowNanos) {
+        ManagedChannel current = connection.channel(due);
         if (current == null) {
-            if (!due) {
-                return;
-            }
-            current = connection.open.dial(connection.plain);
-            connection.channel = current;
+            return;
         }
         ConnectivityState state = current.getState(true);
         if (state == ConnectivityState.READY && due) {
-            nextAttemptNanos = nowNanos + retryMillis * 1_000_000;
-            openStreams(current, connection.lanes);
+            openStreams(current, connection.lanes());
         } else if (state == ConnectivityState.TRANSIENT_FAILURE && due) {
             nextAttemptNanos = nowNanos + retryMillis * 1_000_000;
             if (!saidUnreachable) {
                 // This stream fails at once, which logs why the peer is unreachable.
-                openStreams(current, connection.lanes.subList(0, 1));
+                openStreams(current, connection.lanes().subList(0, 1));
             }
             metrics.failed(1);
-            connection.hasFailed = true;
+            connection.failedToConnect();
             current.resetConnectBackoff();
         }
     }
@@ -284,7 +282,7 @@ final class PeerLink implements OutboundStream.Owner {
         drop(connections, why);
     }
 
-    private void drop(List<Connection> dropped, String why) {
+    private void drop(List<PeerConnection> dropped, String why) {
         List<ManagedChannel> old = takeChannels(dropped);
         if (!old.isEmpty()) {
             LOG.info("connection to peer {} dropped: {}", peer.address().hostPort(), why);
@@ -299,8 +297,8 @@ final class PeerLink implements OutboundStream.Owner {
         takeChannels(connections).forEach(ManagedChannel::shutdownNow);
     }
 
-    private synchronized List<ManagedChannel> takeChannels(List<Connection> from) {
-        return from.stream().map(Connection::take).filter(Objects::nonNull).toList();
+    private synchronized List<ManagedChannel> takeChannels(List<PeerConnection> from) {
+        return from.stream().map(PeerConnection::take).filter(Objects::nonNull).toList();
     }
 
     @Override
@@ -372,49 +370,5 @@ final class PeerLink implements OutboundStream.Owner {
         return cause == null || cause.getMessage() == null
                 ? String.valueOf(status.getDescription())
                 : cause.getMessage();
-    }
-
-    /** One gRPC channel to the peer, and the lanes that it carries. Guarded by the link's lock. */
-    private final class Connection {
-        private final Dialer open;
-        private final List<Lane> lanes;
-        private @Nullable ManagedChannel channel;
-        /** When the channel was first seen connecting; 0 if it is not connecting. */
-        private long connectingSinceNanos;
-        /** How many handshakes in a row have timed out, up to {@link #MAX_DOUBLINGS}. */
-        private int doublings;
-        /** Whether the channel has failed to connect. */
-        private boolean hasFailed;
-        /** Whether the next channel connects without TLS. It is never set unless TLS is optional. */
-        private boolean plain;
-
-        Connection(Dialer open, List<Lane> lanes) {
-            this.open = open;
-            this.lanes = lanes;
-        }
-
-        boolean isStuckConnecting(long nowNanos) {
-            if (channel == null || channel.getState(false) != ConnectivityState.CONNECTING) {
-                connectingSinceNanos = 0;
-                return false;
-            }
-            if (connectingSinceNanos == 0) {
-                connectingSinceNanos = nowNanos == 0 ? 1 : nowNanos;
-            }
-            return nowNanos - connectingSinceNanos > 2 * timeoutNanos();
-        }
-
-        long timeoutNanos() {
-            return config.deadPeerTimeout().toNanos() << doublings;
-        }
-
-        @Nullable
-        ManagedChannel take() {
-            ManagedChannel old = channel;
-            channel = null;
-            hasFailed = false;
-            connectingSinceNanos = 0;
-            return old;
-        }
     }
 }

@@ -19,6 +19,7 @@ import io.lockstep.proto.peer.PeerGrpc;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
@@ -47,7 +48,7 @@ final class PeerServer implements AutoCloseable {
     private final PeerAllowlist allowlist;
 
     /** The accepted streams. Event loops add and remove them; the timer drops those of removed members. */
-    private final Set<InboundStream> acceptedStreams = ConcurrentHashMap.newKeySet();
+    private final Map<InboundStream, InboundMeter> acceptedStreams = new ConcurrentHashMap<>();
 
     private final JoinHandler joins;
     private final Requests requests;
@@ -90,6 +91,7 @@ final class PeerServer implements AutoCloseable {
                         .addMethod(FrameCodec.SERVE, this::open)
                         .addMethod(PeerGrpc.getJoinMethod(), ServerCalls.asyncUnaryCall(this.joins::answer))
                         .build())
+                .addStreamTracerFactory(new InboundMeter.ServerTracers())
                 .directExecutor()
                 .maxInboundMessageSize(config.maxFrameBytes())
                 .flowControlWindow(PeerTransport.WINDOW_BYTES)
@@ -120,9 +122,18 @@ final class PeerServer implements AutoCloseable {
         return stream;
     }
 
+    /** Acknowledges the data that has arrived since the last call. Called by the timer thread. */
+    void acknowledgeData() {
+        acceptedStreams.forEach((stream, meter) -> {
+            if (meter.pollProgress()) {
+                stream.acknowledge();
+            }
+        });
+    }
+
     /** Ends the streams of members that were removed. */
     void dropRemovedMembers() {
-        acceptedStreams.forEach(this::dropIfRemoved);
+        acceptedStreams.keySet().forEach(this::dropIfRemoved);
     }
 
     private void dropIfRemoved(InboundStream stream) {
@@ -152,6 +163,7 @@ final class PeerServer implements AutoCloseable {
 
     private final class StreamListener extends ServerCall.Listener<Inbound> {
         private final ServerCall<Inbound, byte[]> call;
+        private final InboundMeter meter = InboundMeter.ofCurrentCall();
         /**
          * The accepted stream; null until the handshake is accepted. Written by the stream's event loop, read by the
          * timer to check the deadline.
@@ -205,7 +217,7 @@ final class PeerServer implements AutoCloseable {
                 call.sendMessage(FrameCodec.encode(0, handshake.accept(hello)));
                 InboundStream accepted = new InboundStream(call, from, gate, requests.metricsOf(from), timer);
                 stream = accepted;
-                acceptedStreams.add(accepted);
+                acceptedStreams.put(accepted, meter);
                 dropIfRemoved(accepted); // the timer missed this stream if its member was just removed
             } else {
                 logRefusal("refused a stream of member " + Long.toHexString(hello.getFromMember()) + ": " + refusal);

@@ -49,11 +49,10 @@ import org.slf4j.LoggerFactory;
  */
 public final class PeerTransport implements AutoCloseable {
     /**
-     * How many bytes a stream or connection may have in flight. The rest waits at the sender, where heartbeats overtake
-     * it: on a link of 1 MB/s a heartbeat is then half a second late instead of many seconds. A link with a round trip
-     * of 50 ms still carries 10 MB/s.
+     * How many bytes a stream or connection may have in flight. HTTP/2 renews the window when half of it is used, so
+     * this carries at least 50 MiB/s at a round trip of 150 ms. It takes no memory, because frames are read at once.
      */
-    static final int WINDOW_BYTES = 512 << 10;
+    static final int WINDOW_BYTES = 16 << 20;
 
     private static final Logger LOG = LoggerFactory.getLogger(PeerTransport.class);
     private static final long TICK_MILLIS = 20;
@@ -336,6 +335,7 @@ public final class PeerTransport implements AutoCloseable {
     private void tick() {
         try {
             lookAfterLinks();
+            server.acknowledgeData();
         } finally {
             boolean isCalm = linksByMember.values().stream().allMatch(PeerLink::isComplete);
             var unused = timer.schedule(this::tick, isCalm ? CALM_TICK_MILLIS : TICK_MILLIS, TimeUnit.MILLISECONDS);
@@ -416,6 +416,9 @@ public final class PeerTransport implements AutoCloseable {
             if (frame.message() instanceof Call call) {
                 calls.serve(stream, frame.id(), call);
                 return;
+            }
+            if (frame.type() == MessageType.GET_FILE) {
+                progress(stream.from().memberId()).ifPresent(ReplicationProgress::chunkRequested);
             }
             RaftService requests = raftRequests;
             if (requests == null) {

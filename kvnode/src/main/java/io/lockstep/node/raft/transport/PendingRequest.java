@@ -17,18 +17,24 @@ final class PendingRequest {
         void complete(@Nullable Message answer, @Nullable Throwable error);
     }
 
-    private final long deadlineNanos;
+    private final long timeoutNanos;
     private final Executor executor;
     private final Callback callback;
+    /** When the timeout began. Only the timer thread uses it once the request is sent. */
+    private long sinceNanos = System.nanoTime();
 
     PendingRequest(long timeoutMillis, Executor executor, Callback callback) {
-        this.deadlineNanos = System.nanoTime() + timeoutMillis * 1_000_000;
+        this.timeoutNanos = timeoutMillis * 1_000_000;
         this.executor = executor;
         this.callback = callback;
     }
 
     boolean isOverdue(long nowNanos) {
-        return nowNanos - deadlineNanos > 0;
+        return nowNanos - sinceNanos > timeoutNanos;
+    }
+
+    void restartTimeout(long nowNanos) {
+        sinceNanos = nowNanos;
     }
 
     /** Runs the callback. Never throws: an exception in JRaft's closure must not end an event loop or the timer. */

@@ -31,6 +31,13 @@ import org.jspecify.annotations.Nullable;
  * own threads handle those responses.
  */
 final class RaftRpcClient implements RpcClient {
+    /**
+     * How many election timeouts a vote or pre-vote may take, where JRaft allows one. A voter syncs its disk first, perhaps
+     * behind another vote. Waiting costs nothing: JRaft ignores the answers of past terms, and a ping finds a dead
+     * connection.
+     */
+    private static final int VOTE_TIMEOUTS = 60;
+
     private @Nullable PeerTransport transport;
     /** Written once by the thread that starts JRaft, read by workers of the transport. */
     private volatile @Nullable ReplicatorGroup replicators;
@@ -107,14 +114,17 @@ final class RaftRpcClient implements RpcClient {
         if (Objects.requireNonNull(transport).stallFilter().withholds(message)) {
             throw new RemotingException("this member is stalled");
         }
-        Lane lane = Lane.CONTROL;
+        Lane lane = message instanceof RpcRequests.GetFileRequest ? Lane.APPEND : Lane.CONTROL;
         Executor executor = callback.executor();
         PendingRequest.Callback done = callback::complete;
         if (message instanceof RpcRequests.AppendEntriesRequest append) {
             Objects.requireNonNull(transport).recordSentCommitIndex(append.getCommittedIndex());
             boolean heartbeat = RaftRequestDispatcher.isHeartbeat(append);
             done = offLoopIfDeposed(
-                    done, append.getTerm(), Objects.requireNonNull(transport).workers());
+                    done,
+                    append.getTerm(),
+                    link,
+                    Objects.requireNonNull(transport).workers());
             done = heartbeat ? timed(done, link.metrics()) : done;
             lane = heartbeat ? Lane.CONTROL : Lane.APPEND;
             executor = heartbeat || RaftRequestDispatcher.isSmall(append)
@@ -122,7 +132,7 @@ final class RaftRpcClient implements RpcClient {
                     : executor;
         }
         PendingRequest answer = new PendingRequest(
-                timeoutMillis,
+                message instanceof RpcRequests.RequestVoteRequest ? VOTE_TIMEOUTS * timeoutMillis : timeoutMillis,
                 executor == null ? Runnable::run : executor,
                 link.progress().observe(message, done));
         try {
@@ -133,11 +143,18 @@ final class RaftRpcClient implements RpcClient {
         }
     }
 
-    /** Moves a response with a newer term off the event loop, because JRaft syncs that term on the calling thread. */
+    /**
+     * Moves a response with a newer term off the event loop, because JRaft syncs that term on the calling thread. It also
+     * discards the entries that still wait for the link: the peer would reject them, and they delay the new leader's.
+     */
     private static PendingRequest.Callback offLoopIfDeposed(
-            PendingRequest.Callback callback, long term, Executor workers) {
+            PendingRequest.Callback callback, long term, PeerLink link, Executor workers) {
         return (answer, error) -> {
             if (answer instanceof RpcRequests.AppendEntriesResponse response && response.getTerm() > term) {
+                OutboundStream entries = link.stream(Lane.APPEND);
+                if (entries != null) {
+                    entries.discardBacklog("the term has ended");
+                }
                 try {
                     workers.execute(() -> callback.complete(answer, error));
                 } catch (RejectedExecutionException busyOrClosing) {

@@ -16,6 +16,9 @@ public final class ReplicationProgress {
     /** Written by the threads that send and by those that handle responses, read by the watchdog. */
     private volatile long lastSentNanos = System.nanoTime();
 
+    /** When the peer last asked for a chunk of a snapshot. Written by event loops, read by the transport's timer. */
+    private volatile long chunkRequestedNanos = System.nanoTime();
+
     /** Written under the lock by the threads that handle responses, read by the watchdog and the apply thread. */
     private volatile Match matched = new Match(0, 0);
 
@@ -78,6 +81,14 @@ public final class ReplicationProgress {
         }
     }
 
+    void chunkRequested() {
+        chunkRequestedNanos = System.nanoTime();
+    }
+
+    long chunkRequestedNanos() {
+        return chunkRequestedNanos;
+    }
+
     /** Whether the peer is being sent a snapshot. */
     public boolean isInstalling() {
         return installing.get() > 0;
@@ -88,7 +99,7 @@ public final class ReplicationProgress {
         return matched.index;
     }
 
-    /** When entries, a probe or a snapshot were last sent to the peer. */
+    /** When entries, a probe or a snapshot were last in flight to the peer. */
     public long lastActivityNanos() {
         return installing.get() > 0 ? System.nanoTime() : lastSentNanos;
     }

@@ -7,6 +7,9 @@ import java.io.OutputStream;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
+import java.util.Collections;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Semaphore;
 import org.jspecify.annotations.Nullable;
@@ -19,6 +22,9 @@ final class MeteredLink implements AutoCloseable {
     private final int farPort;
     private final Semaphore bytes = new Semaphore(Integer.MAX_VALUE / 2);
     private final ConcurrentLinkedQueue<Socket> sockets = new ConcurrentLinkedQueue<>();
+    private final Map<Socket, Long> carried = new ConcurrentHashMap<>();
+    /** The only connection that is metered; null for all. */
+    private volatile @Nullable Socket only;
 
     MeteredLink() throws IOException {
         farPort = TestPortAllocator.take();
@@ -37,6 +43,12 @@ final class MeteredLink implements AutoCloseable {
 
     void stop() {
         bytes.drainPermits();
+    }
+
+    /** Stops only the connection that has carried the most. */
+    void stopBusiest() {
+        only = Collections.max(carried.entrySet(), Map.Entry.comparingByValue()).getKey();
+        stop();
     }
 
     void pass(int count) {
@@ -66,14 +78,15 @@ final class MeteredLink implements AutoCloseable {
         }
     }
 
-    private static void relay(Socket from, Socket to, @Nullable Semaphore allowed) {
+    private void relay(Socket from, Socket to, @Nullable Semaphore allowed) {
         byte[] chunk = new byte[CHUNK_BYTES];
         try (from;
                 to) {
             InputStream in = from.getInputStream();
             OutputStream out = to.getOutputStream();
             for (int read = in.read(chunk); read >= 0; read = in.read(chunk)) {
-                if (allowed != null) {
+                carried.merge(from, (long) read, Long::sum);
+                if (allowed != null && (only == null || only == from)) {
                     allowed.acquireUninterruptibly(read);
                 }
                 out.write(chunk, 0, read);

@@ -121,28 +121,6 @@ class PeerTransportTest {
     }
 
     @Test
-    void heartbeat_behindMuchDataOnASlowLink_goesAheadOfMostOfIt() throws Exception {
-        ConcurrentLinkedQueue<Long> arrived = new ConcurrentLinkedQueue<>();
-        int dataRequests = 16;
-        long heartbeat = 99;
-        try (MeteredLink link = new MeteredLink()) {
-            PeerMember behindIt = new PeerMember(2, new PeerAddress("127.0.0.1", link.port(), 3));
-            List<PeerMember> members = List.of(one, behindIt);
-            PeerTransport sender = start(one, 7, members, null);
-            start(behindIt, link.farPort(), 7, members, null).serve(new Recorder(arrived, true));
-            await().atMost(TIMEOUT).until(() -> sender.isUsable(2));
-            link.stop();
-            for (long index = 0; index < dataRequests; index++) {
-                sender.send(2, Lane.APPEND, append(index, 1 << 20), patient());
-            }
-            sender.send(2, Lane.CONTROL, append(heartbeat, 0), patient());
-            link.pass(2 << 20);
-            await().atMost(TIMEOUT).until(() -> arrived.contains(heartbeat));
-            assertThat(arrived).hasSizeLessThan(4);
-        }
-    }
-
-    @Test
     void notices_toAPeerThatDoesNotRead_areDroppedInsteadOfQueued() throws Exception {
         AtomicInteger arrived = new AtomicInteger();
         int notices = 40;
@@ -617,10 +595,6 @@ class PeerTransportTest {
                 .isInstanceOfSatisfying(
                         KvException.class, e -> assertThat(e.error()).isEqualTo(error))
                 .isInstanceOf(kind);
-    }
-
-    private static PendingRequest patient() {
-        return new PendingRequest(TIMEOUT.toMillis(), Runnable::run, (answer, error) -> {});
     }
 
     private static PendingRequest ignored() {

@@ -1,0 +1,63 @@
+package io.lockstep.node.raft.transport;
+
+/**
+ * Tells a dead connection from a slow one.
+ *
+ * <p><b>Problem.</b> TCP keeps a connection for minutes after a firewall has forgotten it. But a late response proves
+ * nothing, because the peer may be waiting for its disk, and neither does a response on another connection.
+ *
+ * <p><b>Rule.</b> A connection that is needed and has fallen silent gets a ping, which the peer's event loop answers at
+ * once. The connection is dead if nothing at all arrives within the timeout. A ping may wait behind much data, but then
+ * the peer acknowledges that data as it arrives: see {@link InboundMeter}.
+ *
+ * <p>This class has no clock or I/O: the timer thread passes in the time, and gets a verdict.
+ */
+final class FailureDetector {
+    /** What waits for the connection. */
+    enum Demand {
+        NONE,
+        NORMAL,
+        /** A vote or a heartbeat. To speed up a failover, the silence before the ping counts for up to half the timeout. */
+        URGENT
+    }
+
+    enum Verdict {
+        WAIT,
+        PING,
+        DEAD
+    }
+
+    private final long timeoutNanos;
+    private long checkedNanos;
+    private long silentNanos;
+    /** The length of the silence when the ping was sent; 0 if no ping is in flight. */
+    private long pingedAfterNanos;
+
+    FailureDetector(long timeoutNanos, long nowNanos) {
+        this.timeoutNanos = timeoutNanos;
+        this.checkedNanos = nowNanos;
+    }
+
+    /** @param heard whether anything has arrived since the last check */
+    Verdict check(long nowNanos, boolean heard, Demand demand) {
+        // A long gap between checks is a pause of this process, in which it could hear nothing.
+        silentNanos += Math.min(nowNanos - checkedNanos, timeoutNanos / 4);
+        checkedNanos = nowNanos;
+        if (heard) {
+            silentNanos = 0;
+            pingedAfterNanos = 0;
+        } else if (isSuspect()) {
+            long countedNanos = demand == Demand.URGENT ? Math.min(pingedAfterNanos, timeoutNanos / 2) : 0;
+            return silentNanos - pingedAfterNanos + countedNanos >= timeoutNanos ? Verdict.DEAD : Verdict.WAIT;
+        } else if (demand != Demand.NONE && silentNanos > timeoutNanos / 8) {
+            pingedAfterNanos = silentNanos;
+            return Verdict.PING;
+        }
+        return Verdict.WAIT;
+    }
+
+    /** Whether nothing has arrived since a ping was sent. */
+    boolean isSuspect() {
+        return pingedAfterNanos > 0;
+    }
+}

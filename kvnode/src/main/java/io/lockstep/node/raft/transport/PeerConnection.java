@@ -1,0 +1,128 @@
+package io.lockstep.node.raft.transport;
+
+import io.grpc.ConnectivityState;
+import io.grpc.ManagedChannel;
+import io.lockstep.node.raft.transport.FailureDetector.Demand;
+import io.lockstep.node.raft.transport.FailureDetector.Verdict;
+import io.lockstep.proto.peer.Lane;
+import java.time.Duration;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** One gRPC channel to a peer, with its timeouts. Guarded by the lock of its {@link PeerLink}, which has the streams. */
+final class PeerConnection {
+    /** The maximum number of times that the handshake timeout doubles. */
+    private static final int MAX_DOUBLINGS = 4;
+
+    /** Makes channels to the peer. */
+    interface Dialer {
+        /** @param plain without TLS, even if this member has certificates */
+        ManagedChannel dial(boolean plain);
+    }
+
+    private final Dialer dialer;
+    private final List<Lane> lanes;
+    private final long timeoutNanos;
+    /** Timer thread only, so it needs no lock. */
+    private final FailureDetector detector;
+
+    private @Nullable ManagedChannel channel;
+    /** When the channel was first seen connecting; 0 if it is not connecting. */
+    private long connectingSinceNanos;
+    /** How many handshakes in a row have timed out, up to {@link #MAX_DOUBLINGS}. */
+    private int doublings;
+    /** Whether the channel has failed to connect. */
+    private boolean hasFailed;
+    /** Whether the next channel connects without TLS. It is never set unless TLS is optional. */
+    private boolean plain;
+
+    PeerConnection(Dialer dialer, Duration timeout, Lane... lanes) {
+        this.dialer = dialer;
+        this.lanes = List.of(lanes);
+        this.timeoutNanos = timeout.toNanos();
+        this.detector = new FailureDetector(timeoutNanos, System.nanoTime());
+    }
+
+    List<Lane> lanes() {
+        return lanes;
+    }
+
+    /** Returns the channel. If there is none, it makes one if it may, and returns null otherwise. */
+    @Nullable
+    ManagedChannel channel(boolean mayDial) {
+        if (channel == null && mayDial) {
+            channel = dialer.dial(plain);
+        }
+        return channel;
+    }
+
+    void failedToConnect() {
+        hasFailed = true;
+    }
+
+    boolean hasFailed() {
+        return hasFailed;
+    }
+
+    void toggleTls() {
+        plain = !plain;
+    }
+
+    /** Pings the peer if it is silent, and returns whether the connection is dead. */
+    boolean checkDead(List<OutboundStream> streams, Demand demand, long nowNanos) {
+        List<OutboundStream> open =
+                streams.stream().filter(OutboundStream::isOpen).toList();
+        boolean heard = open.isEmpty(); // a handshake has its own timeout
+        for (OutboundStream stream : open) {
+            heard |= stream.pollHeard();
+        }
+        Verdict verdict = detector.check(nowNanos, heard, demand);
+        if (verdict == Verdict.PING) {
+            open.get(0).ping();
+        }
+        return verdict == Verdict.DEAD;
+    }
+
+    boolean isSuspect() {
+        return detector.isSuspect();
+    }
+
+    /**
+     * Returns whether a handshake has timed out. If so, it doubles the timeout, or an overloaded machine could never
+     * connect.
+     */
+    boolean givesUpHandshake(List<OutboundStream> streams, long nowNanos) {
+        long limitNanos = timeoutNanos << doublings;
+        if (connectingNanos(nowNanos) > 2 * limitNanos
+                || streams.stream()
+                        .anyMatch(stream -> stream.isHandshaking() && nowNanos - stream.openedNanos() > limitNanos)) {
+            doublings = Math.min(MAX_DOUBLINGS, doublings + 1);
+            return true;
+        }
+        if (streams.stream().filter(OutboundStream::isOpen).count() == lanes.size()) {
+            doublings = 0;
+        }
+        return false;
+    }
+
+    private long connectingNanos(long nowNanos) {
+        if (channel == null || channel.getState(false) != ConnectivityState.CONNECTING) {
+            connectingSinceNanos = 0;
+            return 0;
+        }
+        if (connectingSinceNanos == 0) {
+            connectingSinceNanos = nowNanos == 0 ? 1 : nowNanos;
+        }
+        return nowNanos - connectingSinceNanos;
+    }
+
+    /** Removes the channel, which the caller shuts down. */
+    @Nullable
+    ManagedChannel take() {
+        ManagedChannel old = channel;
+        channel = null;
+        hasFailed = false;
+        connectingSinceNanos = 0;
+        return old;
+    }
+}

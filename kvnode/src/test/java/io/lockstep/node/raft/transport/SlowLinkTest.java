@@ -1,0 +1,237 @@
+package io.lockstep.node.raft.transport;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import com.alipay.sofa.jraft.entity.RaftOutter.SnapshotMeta;
+import com.alipay.sofa.jraft.error.InvokeTimeoutException;
+import com.alipay.sofa.jraft.error.RemotingException;
+import com.alipay.sofa.jraft.rpc.RpcRequests;
+import com.google.protobuf.ByteString;
+import com.google.protobuf.Message;
+import io.lockstep.node.base.loops.TestLoops;
+import io.lockstep.node.boot.ports.TestPortAllocator;
+import io.lockstep.node.raft.LinkFaultInjector;
+import io.lockstep.node.raft.PeerAddress;
+import io.lockstep.node.raft.PeerMember;
+import io.lockstep.node.raft.RaftConfig;
+import io.lockstep.node.raft.RaftLimits;
+import io.lockstep.node.raft.transport.FrameCodec.Inbound;
+import io.lockstep.proto.peer.Lane;
+import java.net.InetSocketAddress;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** Member 1 reaches member 2 through a relay that can slow or stop a connection. */
+@Tag("timing")
+class SlowLinkTest {
+    private static final Duration TIMEOUT = Duration.ofSeconds(30);
+    /** The timeout of requests and of a silent connection. */
+    private static final long SILENCE_MILLIS = 2_000;
+    /** Steps of 100 ms that outlast that timeout. */
+    private static final int STEPS = 32;
+
+    private static final Message ANSWER = RpcRequests.AppendEntriesResponse.newBuilder()
+            .setTerm(1)
+            .setSuccess(true)
+            .build();
+
+    private final Queue<Runnable> heldAnswers = new ConcurrentLinkedQueue<>();
+    private volatile boolean holdsAnswers;
+    private volatile Message answer = ANSWER;
+    private MeteredLink relay;
+    private PeerTransport near;
+    private PeerTransport far;
+    private PeerLink link;
+    private final RaftRpcClient client = new RaftRpcClient();
+
+    @BeforeEach
+    void connect() throws Exception {
+        relay = new MeteredLink();
+        int port = TestPortAllocator.take();
+        List<PeerMember> members = List.of(
+                new PeerMember(1, new PeerAddress("127.0.0.1", port, 0)),
+                new PeerMember(2, new PeerAddress("127.0.0.1", relay.port(), 0)));
+        far = start(members.get(1), relay.farPort(), members);
+        near = start(members.get(0), port, members);
+        far.calls().handle("k", (from, payload) -> CompletableFuture.completedFuture(ByteString.EMPTY));
+        far.serve(new RaftService() {
+            @Override
+            void serve(InboundStream stream, Inbound frame) {
+                if (holdsAnswers) {
+                    heldAnswers.add(() -> stream.answer(frame.id(), answer));
+                } else {
+                    stream.answer(frame.id(), answer);
+                }
+            }
+
+            @Override
+            public void close() {}
+        });
+        client.bind(near);
+        link = near.linkTo(members.get(1).address().hostPort());
+        await().atMost(TIMEOUT).until(() -> link.isComplete() && far.isUsable(1));
+    }
+
+    @AfterEach
+    void close() throws Exception {
+        near.close();
+        far.close();
+        relay.close();
+    }
+
+    @Test
+    void entries_thatTrickleForLongerThanTheirTimeout_arrive_andNoHeartbeatWaitsForThem() throws Exception {
+        stopEntries();
+        CompletableFuture<Object> large = send(entries(2 << 20));
+        CompletableFuture<Object> behindIt = send(entries(1));
+        long sentNanos = link.progress().lastActivityNanos();
+        for (int step = 0; step < STEPS; step++) {
+            assertThat(send(heartbeat().build()).join()).isEqualTo(ANSWER);
+            relay.pass(32 << 10);
+            Thread.sleep(100);
+        }
+        assertThat(large).isNotDone();
+        assertThat(link.progress().lastActivityNanos() - sentNanos)
+                .as("activity for the watchdog")
+                .isPositive();
+        relay.pass(2 << 20);
+        assertThat(List.of(large.join(), behindIt.join())).containsOnly(ANSWER);
+    }
+
+    @Test
+    void entries_whoseAnswerIsLost_timeOut_althoughLaterOnesAreAnswered() throws Exception {
+        holdsAnswers = true;
+        CompletableFuture<Object> lost = send(entries(1));
+        await().atMost(TIMEOUT).until(() -> !heldAnswers.isEmpty());
+        holdsAnswers = false;
+        await().atMost(TIMEOUT).until(() -> send(entries(1)).join().equals(ANSWER) && lost.isDone());
+        assertThat(lost.join()).isInstanceOf(InvokeTimeoutException.class);
+    }
+
+    @Test
+    void entries_ofAnEndedTerm_leaveTheLink() throws Exception {
+        stopEntries();
+        CompletableFuture<Object> waiting = send(entries(16 << 20));
+        answer = RpcRequests.AppendEntriesResponse.newBuilder()
+                .setTerm(2)
+                .setSuccess(false)
+                .build();
+        send(heartbeat().build()).join();
+        relay.pass(32 << 20);
+        assertThat(waiting.join().toString()).contains("the term has ended");
+    }
+
+    @Test
+    void oneDroppedConnection_isReplaced_whileTheOthersAnswerAndStay() throws Exception {
+        near.clientCalls()
+                .call(2, "k", ByteString.copyFrom(new byte[10_000]), TIMEOUT)
+                .join();
+        relay.stopBusiest();
+        OutboundStream control = link.stream(Lane.CONTROL);
+        await().atMost(TIMEOUT).ignoreExceptions().until(() -> {
+            send(heartbeat().build()).join();
+            return near.clientCalls()
+                    .call(2, "k", ByteString.EMPTY, Duration.ofMillis(500))
+                    .join()
+                    .isEmpty();
+        });
+        assertThat(link.stream(Lane.CONTROL)).isSameAs(control);
+    }
+
+    @Test
+    void vote_thatWaitsSecondsForTheDisk_isAnswered() throws Exception {
+        holdsAnswers = true;
+        CompletableFuture<Object> vote = send(RpcRequests.RequestVoteRequest.newBuilder()
+                .setGroupId("g")
+                .setServerId("a")
+                .setPeerId("b")
+                .setTerm(1)
+                .setLastLogIndex(1)
+                .setLastLogTerm(1)
+                .setPreVote(false)
+                .build());
+        Thread.sleep(STEPS * 100);
+        heldAnswers.remove().run();
+        assertThat(vote.join()).isEqualTo(ANSWER);
+    }
+
+    @Test
+    void snapshot_timesOutOnlyOnceThePeerAsksForNoMoreChunks() throws Exception {
+        holdsAnswers = true;
+        CompletableFuture<Object> install = send(RpcRequests.InstallSnapshotRequest.newBuilder()
+                .setGroupId("g")
+                .setServerId("a")
+                .setPeerId("b")
+                .setTerm(1)
+                .setUri("u")
+                .setMeta(SnapshotMeta.newBuilder().setLastIncludedIndex(1).setLastIncludedTerm(1))
+                .build());
+        Message chunk = RpcRequests.GetFileRequest.newBuilder()
+                .setReaderId(1)
+                .setFilename("f")
+                .setOffset(0)
+                .setCount(1)
+                .build();
+        for (int step = 0; step < STEPS; step++) {
+            far.send(1, Lane.APPEND, chunk, new PendingRequest(SILENCE_MILLIS, Runnable::run, (data, error) -> {}));
+            Thread.sleep(100);
+        }
+        assertThat(install).isNotDone();
+        assertThat(install).succeedsWithin(TIMEOUT).isInstanceOf(InvokeTimeoutException.class);
+    }
+
+    private void stopEntries() throws RemotingException {
+        send(entries(10_000)).join();
+        relay.stopBusiest();
+    }
+
+    /** Sends a request as JRaft does, and returns the response or the error. */
+    private CompletableFuture<Object> send(Message request) throws RemotingException {
+        CompletableFuture<Object> outcome = new CompletableFuture<>();
+        client.invokeAsync(
+                PeerIds.of(link.peer().address()).getEndpoint(),
+                request,
+                null,
+                (response, error) -> outcome.complete(error == null ? response : error),
+                SILENCE_MILLIS);
+        return outcome;
+    }
+
+    private static Message entries(int bytes) {
+        return heartbeat().setData(ByteString.copyFrom(new byte[bytes])).build();
+    }
+
+    private static RpcRequests.AppendEntriesRequest.Builder heartbeat() {
+        return RpcRequests.AppendEntriesRequest.newBuilder()
+                .setGroupId("g")
+                .setServerId("a")
+                .setPeerId("b")
+                .setTerm(1)
+                .setPrevLogIndex(1)
+                .setPrevLogTerm(1)
+                .setCommittedIndex(0);
+    }
+
+    private static PeerTransport start(PeerMember self, int port, List<PeerMember> members) throws Exception {
+        RaftConfig config = new RaftConfig(
+                self,
+                "test",
+                "test",
+                RaftConfig.Cluster.of(7, members),
+                Path.of("unused"),
+                new RaftConfig.Port(new InetSocketAddress("127.0.0.1", port), Optional.empty(), LinkFaultInjector.OPEN),
+                new RaftConfig.Timing(Duration.ofMillis(100), Duration.ofMillis(SILENCE_MILLIS / 2)),
+                RaftLimits.DEFAULTS);
+        return PeerTransport.start(config, guest -> true, TestLoops.CLIENTS);
+    }
+}
