@@ -6,6 +6,9 @@ package io.lockstep.node.serve.propose;
  * <p>Admitting more would not raise throughput. Calls would only wait longer and eventually miss their deadlines, and
  * the node would work on commands whose callers have given up. So the limit shrinks while the mean wait is above a
  * second, and grows while it is below half a second and calls are being refused.
+ *
+ * <p>The delay of far links and slow disks does not count as waiting, because fewer calls would not shorten it. A low
+ * limit does not outlast its cause: it returns to its initial value without refusals, and at once under a new leader.
  */
 final class AdaptivePendingLimit {
     static final int MIN = 64;
@@ -24,6 +27,7 @@ final class AdaptivePendingLimit {
 
     private long refusedBefore;
     private long sinceNanos;
+    private long term;
 
     /** The number of results since the node started, and the total time that their callers waited. */
     record Results(long count, long waitedNanos) {
@@ -44,17 +48,29 @@ final class AdaptivePendingLimit {
         return limit;
     }
 
-    /** @param refused how many calls were refused since the start */
-    void onTick(Results results, long refused, long nowNanos) {
+    void onTerm(long currentTerm) {
+        if (currentTerm > term) {
+            term = currentTerm;
+            limit = Math.max(limit, Math.min(START, max));
+        }
+    }
+
+    /**
+     * @param refused how many calls were refused since the start
+     * @param delayNanos how long a call may take without any overload
+     */
+    void onTick(Results results, long refused, long delayNanos, long nowNanos) {
         long count = results.count - before.count;
         if (nowNanos - sinceNanos < WINDOW_NANOS || count == 0) {
             return;
         }
-        long meanNanos = (results.waitedNanos - before.waitedNanos) / count;
+        long meanNanos = (results.waitedNanos - before.waitedNanos) / count - delayNanos;
         if (meanNanos > TARGET_NANOS) {
             limit = Math.max(Math.min(MIN, max), limit * 4 / 5);
         } else if (refused > refusedBefore && meanNanos < TARGET_NANOS / 2) {
             limit = Math.min(max, limit * 5 / 4);
+        } else if (limit < START && meanNanos < TARGET_NANOS / 2) {
+            limit = Math.min(Math.min(START, max), limit * 5 / 4);
         }
         before = results;
         refusedBefore = refused;

@@ -24,14 +24,17 @@ final class ProposalBatch {
     private final long sentNanos;
     private final List<Proposal> proposals = new ArrayList<>();
     private int bytes;
+    private long windowBytes;
     private int featureLevel = FeatureLevel.FIRST;
     private long timeMillis;
 
     /**
      * The facts that {@link SendQueue} needs when a batch is no longer in flight. The queue may process that event much
      * later. If the event held the batch itself, the results of its commands would stay in memory until then.
+     *
+     * @param windowBytes the bytes in flight just after this batch was sent
      */
-    record InFlight(long term, int bytes, long sentNanos, boolean announcesTerm) {}
+    record InFlight(long term, int bytes, long windowBytes, long sentNanos, boolean announcesTerm) {}
 
     ProposalBatch(Attempt attempt, long sentNanos) {
         this.attempt = attempt;
@@ -48,8 +51,13 @@ final class ProposalBatch {
         return proposals;
     }
 
+    /** Counts this batch as in flight. */
+    void enter(SendWindow window) {
+        windowBytes = window.sent(bytes);
+    }
+
     InFlight inFlight() {
-        return new InFlight(attempt.term, bytes, sentNanos, isEmpty());
+        return new InFlight(attempt.term, bytes, windowBytes, sentNanos, isEmpty());
     }
 
     boolean isEmpty() {

@@ -53,6 +53,9 @@ final class ProposalSender {
     /** Written by {@link #start}, read by any thread. */
     private volatile @Nullable ScheduledExecutorService thread;
 
+    /** Written by the sender, read by the node's clock. */
+    private volatile long delayNanos;
+
     ProposalSender(ProposerLimits.Sending limits, ReplicatedLog replication, FeatureLevelGate levels) {
         this.replication = replication;
         this.levels = levels;
@@ -86,6 +89,11 @@ final class ProposalSender {
         if (wakeFromBytes > 0) {
             wake();
         }
+    }
+
+    /** See {@link SendWindow#delayNanos}. */
+    long delayNanos() {
+        return delayNanos;
     }
 
     /** Makes the sender thread check its queue. */
@@ -125,6 +133,9 @@ final class ProposalSender {
         Leadership leader = replication.leadership();
         ClusterFeatureLevel level = levels.cluster();
         List<ProposalBatch> batches = queue.next(leader, level, System.nanoTime());
+        if (delayNanos != queue.delayNanos()) {
+            delayNanos = queue.delayNanos();
+        }
         for (ProposalBatch batch : batches) {
             if (leader.self()) {
                 batch.stamp(level.allows(FeatureLevel.STAMPS) ? replication.wallMillis() : 0);

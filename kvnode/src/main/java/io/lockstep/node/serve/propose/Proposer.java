@@ -295,7 +295,8 @@ public final class Proposer implements AutoCloseable {
 
     /** Adjusts the pending limit and ends overdue calls. The clock thread calls this on every tick. */
     public void onTick(long nowNanos) {
-        limit.onTick(results, total(Total.REFUSED), nowNanos);
+        limit.onTerm(replication.leadership().term());
+        limit.onTick(results, total(Total.REFUSED), sender.delayNanos(), nowNanos);
         calls.onTick(isLeaderKnown(), nowNanos);
     }
 

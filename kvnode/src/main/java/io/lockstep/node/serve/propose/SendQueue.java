@@ -47,7 +47,7 @@ final class SendQueue {
     private long queuedBytes;
     private long missingBytes;
 
-    /** The send window of {@link #term}. Each term gets a new one, because older entries may never be answered. */
+    /** The send window of {@link #term}. Each term gets a new one: older entries may never be answered, and the new leader may be faster. */
     private SendWindow window;
 
     private long term;
@@ -106,7 +106,7 @@ final class SendQueue {
             return waitFor(opensFrom - queuedBytes);
         }
         List<ProposalBatch> batches = collect(leader, level, nowNanos);
-        batches.forEach(batch -> window.sent(batch.inFlight().bytes()));
+        batches.forEach(batch -> batch.enter(window));
         return batches.isEmpty() ? waitFor(0) : batches;
     }
 
@@ -121,6 +121,11 @@ final class SendQueue {
      */
     long missingBytes() {
         return missingBytes;
+    }
+
+    /** See {@link SendWindow#delayNanos}. */
+    long delayNanos() {
+        return window.delayNanos();
     }
 
     /** Removes as many commands from the queue as fit into one entry. */
@@ -194,7 +199,7 @@ final class SendQueue {
 
     /** The error with which to refuse a proposal that has waited too long; null if it may keep waiting. */
     private @Nullable KvError overdue(Proposal proposal, long nowNanos) {
-        long maxNanos = limits.maxQueueWait().toNanos();
+        long maxNanos = limits.maxQueueWait().toNanos() + delayNanos();
         if (nowNanos - proposal.arrivedNanos > maxNanos && nowNanos - servedSinceNanos > maxNanos) {
             return KvError.TOO_MANY_REQUESTS;
         }
@@ -204,8 +209,7 @@ final class SendQueue {
     /** Records that the entry is committed, which frees its space in the window. */
     void committed(InFlight entry, long nowNanos) {
         if (!entry.announcesTerm() && entry.term() == term) {
-            window.round(nowNanos - entry.sentNanos());
-            window.done(entry.bytes(), nowNanos);
+            window.committed(entry, nowNanos);
         }
     }
 
@@ -216,7 +220,7 @@ final class SendQueue {
             announceAgain();
             pauseUntilNanos = nowNanos + PAUSE_NANOS;
         } else if (entry.term() == term) {
-            window.done(entry.bytes(), nowNanos);
+            window.done(entry, nowNanos);
         }
     }
 

@@ -10,6 +10,7 @@ class AdaptivePendingLimitTest {
     private final AdaptivePendingLimit limit = new AdaptivePendingLimit(MAX, 0);
     private AdaptivePendingLimit.Results results = AdaptivePendingLimit.Results.NONE;
     private long refused;
+    private long delayNanos;
     private long nowNanos;
 
     private void windows(int count, long waitedNanos, boolean refusing) {
@@ -17,7 +18,7 @@ class AdaptivePendingLimitTest {
             nowNanos += AdaptivePendingLimit.WINDOW_NANOS;
             refused += refusing ? 1 : 0;
             results = results.plus(10, 10 * waitedNanos);
-            limit.onTick(results, refused, nowNanos);
+            limit.onTick(results, refused, delayNanos, nowNanos);
         }
     }
 
@@ -49,8 +50,35 @@ class AdaptivePendingLimitTest {
         for (int i = 0; i < 50; i++) {
             nowNanos += AdaptivePendingLimit.WINDOW_NANOS;
             refused++;
-            limit.onTick(results, refused, nowNanos);
+            limit.onTick(results, refused, delayNanos, nowNanos);
         }
+        assertThat(limit.limit()).isEqualTo(before);
+    }
+
+    @Test
+    void limit_slowDisksExplainTheWait_staysAsItIs() {
+        int before = limit.limit();
+        delayNanos = 2 * AdaptivePendingLimit.TARGET_NANOS;
+        windows(50, delayNanos, false);
+        assertThat(limit.limit()).isEqualTo(before);
+    }
+
+    @Test
+    void limit_slowPhaseIsOver_recoversWithoutRefusals() {
+        int before = limit.limit();
+        windows(50, 2 * AdaptivePendingLimit.TARGET_NANOS, true);
+        windows(15, AdaptivePendingLimit.TARGET_NANOS / 10, false);
+        assertThat(limit.limit()).isEqualTo(before);
+    }
+
+    @Test
+    void limit_slowLeaderHandsOver_recoversAtOnce() {
+        int before = limit.limit();
+        limit.onTerm(1);
+        windows(50, 2 * AdaptivePendingLimit.TARGET_NANOS, true);
+        limit.onTerm(1);
+        assertThat(limit.limit()).isEqualTo(AdaptivePendingLimit.MIN);
+        limit.onTerm(2);
         assertThat(limit.limit()).isEqualTo(before);
     }
 }

@@ -135,6 +135,9 @@ class SendQueueTest {
     @Test
     void next_waitedForTooLongWhenTheWindowOpens_isRefusedAndNotSent() {
         jam();
+        sender.commit(); // the log is known to be fast
+        sender.put();
+        sender.send();
         PendingCall second = sender.put();
         sender.pass(1_001);
         sender.commit();

@@ -1,19 +1,26 @@
 package io.lockstep.node.serve.propose;
 
+import static java.util.Collections.nCopies;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.lockstep.node.serve.propose.ProposalBatch.InFlight;
+import io.lockstep.node.serve.propose.SimulatedLog.Outcome;
+import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class SendWindowTest {
     private static final int ENTRY = 16 << 10;
+    private static final int LARGE = 100 << 10;
 
     private final SendWindow window = farApart(1_000);
-    private long nowNanos;
+    private final SimulatedLog log = new SimulatedLog();
 
     /** A window of so many entries. */
     private static SendWindow farApart(int entries) {
         SendWindow window = new SendWindow(entries, 0);
-        window.round(entries * SendWindow.NANOS_PER_ENTRY);
+        round(window, entries * SendWindow.NANOS_PER_ENTRY);
         return window;
     }
 
@@ -21,27 +28,20 @@ class SendWindowTest {
         return window.opensFrom() != SendWindow.CLOSED;
     }
 
-    /** Fills the window and has it come back at a rate, for so many samples; tells how much was out at the end. */
-    private long full(long bytesPerSecond, int samples) {
-        long out = 0;
-        long endNanos = nowNanos + samples * SendWindow.SAMPLE_NANOS;
-        while (nowNanos < endNanos) {
-            while (isOpen(window)) {
-                window.sent(ENTRY);
-                out += ENTRY;
-            }
-            nowNanos += ENTRY * 1_000_000_000L / bytesPerSecond;
-            window.done(ENTRY, nowNanos);
-            out -= ENTRY;
-        }
-        return out;
+    private static InFlight alone(int bytes) {
+        return new InFlight(1, bytes, bytes, 0, false);
+    }
+
+    private static void round(SendWindow window, long nanos) {
+        window.sent(1);
+        window.committed(alone(1), nanos);
     }
 
     @Test
     void opensFrom_entriesOut_closesAtItsEntries() {
         SendWindow few = farApart(32);
         assertThat(sendAll(few)).isEqualTo(32);
-        few.done(1, 1);
+        few.done(alone(1), 1);
         assertThat(isOpen(few)).isTrue();
     }
 
@@ -65,22 +65,22 @@ class SendWindowTest {
         assertThat(near.opensFrom()).isZero();
         near.sent(ENTRY);
         assertThat(near.opensFrom()).isEqualTo(ENTRY / 2);
-        near.done(ENTRY, 1);
+        near.done(alone(ENTRY), 1);
         assertThat(near.opensFrom()).isZero();
     }
 
     @Test
     void opensFrom_membersFarApart_holdsAnEntryForEachBitOfTheRound() {
         SendWindow far = new SendWindow(32, 0);
-        far.round(20 * SendWindow.NANOS_PER_ENTRY);
+        round(far, 20 * SendWindow.NANOS_PER_ENTRY);
         assertThat(sendAll(far)).isEqualTo(20);
     }
 
     @Test
     void opensFrom_roundsGrowLongUnderLoad_holdsNoMoreThanTheShortestAllows() {
         SendWindow loaded = new SendWindow(32, 0);
-        loaded.round(SendWindow.NANOS_PER_ENTRY);
-        loaded.round(50 * SendWindow.NANOS_PER_ENTRY);
+        round(loaded, SendWindow.NANOS_PER_ENTRY);
+        round(loaded, 50 * SendWindow.NANOS_PER_ENTRY);
         assertThat(sendAll(loaded)).isEqualTo(SendWindow.MIN_ENTRIES);
     }
 
@@ -89,50 +89,90 @@ class SendWindowTest {
         assertThat(isOpen(window)).isTrue();
         window.sent(SendWindow.MAX_BYTES);
         assertThat(isOpen(window)).isFalse();
-        window.done(SendWindow.MAX_BYTES, 1);
+        window.done(alone(SendWindow.MAX_BYTES), 1);
         assertThat(isOpen(window)).isTrue();
     }
 
-    private static long inARound(long bytesPerSecond) {
-        return bytesPerSecond * SendWindow.ROUND_NANOS / 1_000_000_000;
-    }
-
-    @Test
-    void opensFrom_slowLog_holdsWhatComesBackInARound() {
-        long rate = 4 << 20;
-        assertThat(full(rate, 30)).isBetween(inARound(rate) - 2 * ENTRY, inARound(rate) + ENTRY);
-    }
-
-    @Test
-    void opensFrom_verySlowLog_holdsTheLeast() {
-        assertThat(full(256 << 10, 100)).isBetween((long) SendWindow.MIN_BYTES - ENTRY, (long) SendWindow.MIN_BYTES);
-    }
-
-    @Test
-    void opensFrom_quickLogAgain_growsToTheMost() {
-        emptyAgain(full(256 << 10, 100));
-        assertThat(full(100 << 20, 30)).isBetween((long) SendWindow.MAX_BYTES - ENTRY, (long) SendWindow.MAX_BYTES);
-    }
-
-    @Test
-    void opensFrom_oneSlowMoment_changesNothing() {
-        long rate = 16 << 20;
-        emptyAgain(full(rate, 30));
-        emptyAgain(full(256 << 10, 2));
-        assertThat(full(rate, 1)).isGreaterThan(inARound(rate) - 2 * ENTRY);
-    }
-
-    @Test
-    void entryBytes_smallWindow_leavesRoomForSeveral() {
-        long rate = 4 << 20;
-        full(rate, 30);
-        assertThat((long) window.entryBytes()).isLessThanOrEqualTo(inARound(rate) / 4);
-    }
-
-    /** At once, so that the rate at which it comes back is not that of a sample. */
-    private void emptyAgain(long out) {
-        for (long rest = out; rest > 0; rest -= ENTRY) {
-            window.done(ENTRY, nowNanos);
+    /** Commits entries of these sizes one after the other, each in the given time. Returns the time at the end. */
+    private static long commit(SendWindow window, List<Integer> sizes, long roundMillis, long startNanos) {
+        long nowNanos = startNanos;
+        for (int bytes : sizes) {
+            InFlight entry = new InFlight(1, bytes, window.sent(bytes), nowNanos, false);
+            nowNanos += roundMillis * 1_000_000;
+            window.committed(entry, nowNanos);
         }
+        return nowNanos;
+    }
+
+    @Test
+    void entryBytes_loadChanges_staysAQuarterOfABoundedWindow() {
+        SendWindow near = new SendWindow(32, 0);
+        long nowNanos = commit(near, nCopies(2_000, 100), 1, 0);
+        assertThat(near.entryBytes()).isEqualTo(SendWindow.MIN_BYTES / 4);
+        nowNanos = commit(near, List.of(2 << 20), 1, nowNanos);
+        assertThat(near.entryBytes()).isEqualTo(SendWindow.MAX_BYTES / 4);
+        commit(near, nCopies(2, ENTRY), 250, nowNanos);
+        assertThat(near.entryBytes()).as("after one slow moment").isEqualTo(SendWindow.MAX_BYTES / 4);
+    }
+
+    @Test
+    void opensFrom_busyCpusAfterAStall_holdsAFewEntriesAgain() {
+        SendWindow near = new SendWindow(32, 0);
+        long nowNanos = commit(near, List.of(1), 1, 0);
+        nowNanos = commit(near, nCopies(10, 1), 200, nowNanos);
+        commit(near, List.of(1), 15, nowNanos);
+        assertThat(sendAll(near)).isEqualTo(SendWindow.MIN_ENTRIES);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {10, 150, 300})
+    void opensFrom_slowLog_holdsWhatComesBackInARound(int roundTripMillis) {
+        log.roundTripMillis = roundTripMillis;
+        log.bytesPerSecond = 1_250_000;
+        log.run(300, ENTRY, 30_000);
+        Outcome overload = log.run(300, ENTRY, 20_000);
+        assertThat(overload.refused()).isPositive();
+        assertThat(overload.longestRoundMillis()).isLessThan(4 * roundTripMillis + 300);
+        assertThat(overload.puts() * ENTRY).as("the link stays busy").isGreaterThan(18 * log.bytesPerSecond);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {150, 300})
+    void largePuts_membersBecomeFarUnderLoad_takeOneRoundTripAndNoneIsRefused(int roundTripMillis) {
+        log.run(16, LARGE, 2_000);
+        log.roundTripMillis = roundTripMillis;
+        assertThat(log.run(16, LARGE, 3_000).refused()).isZero();
+        Outcome far = log.run(16, LARGE, 50L * roundTripMillis);
+        assertThat(far.refused()).isZero();
+        assertThat(far.puts()).isGreaterThan(16 * 45);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {150, 300})
+    void largePuts_burstAtQuietFarMembers_noneIsRefused(int roundTripMillis) {
+        log.roundTripMillis = roundTripMillis;
+        log.run(1, 100, 5_000);
+        assertThat(log.run(64, LARGE, 5_000).refused()).isZero();
+    }
+
+    @Test
+    void largePuts_fsyncTakesASecond_noneIsRefused() {
+        log.syncMillis = 1_000;
+        log.run(1, 100, 10_000);
+        Outcome slow = log.run(16, LARGE, 60_000);
+        assertThat(slow.refused()).isZero();
+        assertThat(slow.puts()).isGreaterThan(16 * 25);
+    }
+
+    @Test
+    void puts_slowLeaderHasHandedOver_areAtOnceAsWithoutTheFault() {
+        log.syncMillis = 300;
+        log.run(16, LARGE, 10_000);
+        log.run(0, 0, 2_000);
+        log.syncMillis = 0;
+        log.driver.leads(2, 2);
+        SimulatedLog healthy = new SimulatedLog();
+        healthy.driver.leads(2, 2);
+        assertThat(log.run(16, LARGE, 100)).isEqualTo(healthy.run(16, LARGE, 100));
     }
 }
