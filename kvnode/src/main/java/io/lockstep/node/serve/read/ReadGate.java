@@ -131,7 +131,7 @@ public final class ReadGate implements ReadBarrier, AutoCloseable {
         }
     }
 
-    /** Restarts the round in flight after a leader was lost, found or replaced. Any thread may call. */
+    /** Restarts the rounds in flight after a leader was lost, found or replaced. Any thread may call. */
     public void onLeadershipChanged() {
         long nowNanos = System.nanoTime();
         askElsewhere(step(nowNanos, to -> to.leadershipChanged(nowNanos)));

@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -14,9 +15,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A linearizable read must see every write that was acknowledged before the read arrived. So a <em>round</em> asks
  * for the commit index after the read has arrived, and the read waits until this node has applied that index
- * (ReadIndex, Raft thesis §6.4). One round is in flight at a time, and serves all reads that were waiting when it
- * began. A read that arrives later joins the next round, because the one in flight may have noted its index before a
- * write that this read must see.
+ * (ReadIndex, Raft thesis §6.4). A round serves all reads that were waiting when it began. A read that arrives later
+ * joins the next round, because one in flight may have noted its index before a write that this read must see. Long
+ * rounds overlap ({@link RoundsInFlight}). An answer serves only its own round, so answers may come in any order.
  *
  * <p>An example: the log is committed up to 10 when read A arrives and round 1 begins. A write is committed as 11, and
  * then read B arrives. Round 1 answers 10, and A waits until 10 is applied here. Round 2 begins for B, and answers 11.
@@ -39,7 +40,7 @@ class ReadRounds {
     /** Reads that the next round serves. */
     private List<WaitingRead> next = new ArrayList<>();
 
-    private ReadRound.@Nullable Asking inFlight;
+    private final RoundsInFlight inFlight = new RoundsInFlight();
     /** Rounds that wait for their index to be applied. They then wait in {@link #unpublished} for their revision. */
     private final ThresholdWaitQueue<ReadRound> unapplied = new ThresholdWaitQueue<>();
 
@@ -48,7 +49,6 @@ class ReadRounds {
     private int waiting;
     private boolean probing;
     private boolean stopped;
-    private long begunNanos;
     private long pausedUntilNanos;
     private boolean leaderKnown;
 
@@ -61,7 +61,6 @@ class ReadRounds {
     ReadRounds(ReadLimits limits, long nowNanos) {
         this.limits = limits;
         this.leaderTimeout = new LeaderPatience(limits.electionTimeout(), nowNanos);
-        begunNanos = nowNanos;
         pausedUntilNanos = nowNanos;
     }
 
@@ -112,19 +111,18 @@ class ReadRounds {
     }
 
     boolean isRoundDue(long nowNanos) {
-        return inFlight == null
+        return inFlight.allowsAnother(nowNanos)
                 && (probing || !next.isEmpty())
                 && nowNanos - pausedUntilNanos >= 0
-                && unapplied.size() < limits.maxUnapplied();
+                && unapplied.size() + inFlight.size() < limits.maxUnapplied();
     }
 
     /** Starts a round. Its questions must be asked after this call, so that all its reads arrived before them. */
     ReadRound.Asking begin(long nowNanos, StalenessBound.Timestamp timestamp) {
         ReadRound.Asking round = newRound(next, timestamp, nowNanos);
         next = new ArrayList<>();
-        inFlight = round;
+        inFlight.add(round, nowNanos);
         probing = false;
-        begunNanos = nowNanos;
         begunTotal++;
         return round;
     }
@@ -136,9 +134,8 @@ class ReadRounds {
 
     /** Records the answer to a round's question: its reads now wait until this node reaches {@code needed}. */
     void answered(ReadRound round, ReadPosition needed, long nowNanos) {
-        if (round == inFlight) {
-            inFlight = null;
-            if (round.hasReads()) {
+        if (inFlight.answered(round, nowNanos)) {
+            if (round.hasReads() && !inFlight.overlaps()) {
                 // The pause makes a busy node run fewer rounds, each with more reads.
                 pause(nowNanos);
             }
@@ -163,23 +160,22 @@ class ReadRounds {
 
     void failed(ReadRound round, long nowNanos) {
         failedTotal++;
-        if (round == inFlight) {
-            abandon(nowNanos + limits.pause().toNanos());
+        if (inFlight.remove(round)) {
+            pause(nowNanos);
+            requeue(round);
         }
     }
 
-    /** Abandons the round in flight after a leadership change, instead of waiting for the old leader's answer. */
+    /** Abandons the rounds in flight after a leadership change, instead of waiting for the old leader's answer. */
     void leadershipChanged(long nowNanos) {
         abandon(nowNanos);
     }
 
-    /** Abandons the round in flight, if there is one. The next round starts at the given time or later. */
-    final void abandon(long pauseUntilNanos) {
-        pausedUntilNanos = pauseUntilNanos;
-        if (inFlight != null) {
-            requeue(inFlight);
-            inFlight = null;
-        }
+    /** Abandons all rounds in flight. The next one may start at once. */
+    final void abandon(long nowNanos) {
+        pausedUntilNanos = nowNanos;
+        inFlight().forEach(this::requeue);
+        inFlight.clear();
     }
 
     /** Moves the reads of a round to the next round. */
@@ -230,9 +226,7 @@ class ReadRounds {
     }
 
     void abandonOverdueRounds(long nowNanos) {
-        if (inFlight != null && nowNanos - begunNanos > limits.roundTimeout().toNanos()) {
-            abandon(nowNanos);
-        }
+        inFlight.removeBegunBefore(nowNanos - limits.roundTimeout().toNanos()).forEach(this::requeue);
     }
 
     void failOverdueReads(long nowNanos) {
@@ -265,9 +259,7 @@ class ReadRounds {
     /** Applies {@link #fail} to the reads that still lack their index. */
     final void failUnanswered(Function<WaitingRead, @Nullable KvException> reason) {
         fail(next, reason);
-        if (inFlight != null) {
-            fail(inFlight.reads, reason);
-        }
+        inFlight().forEach(round -> fail(round.reads, reason));
     }
 
     /** Applies {@link #fail} to the reads that only wait for this node to reach their position. */
@@ -318,8 +310,8 @@ class ReadRounds {
         return taken;
     }
 
-    final ReadRound.@Nullable Asking inFlight() {
-        return inFlight;
+    final Stream<ReadRound.Asking> inFlight() {
+        return inFlight.stream();
     }
 
     /** Whether {@link #probe} has requested the next round. */

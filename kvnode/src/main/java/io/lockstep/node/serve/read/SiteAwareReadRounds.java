@@ -108,9 +108,8 @@ final class SiteAwareReadRounds extends ReadRounds {
     /** @param round a round returned by {@link #begin}, or the part of it that also asked the source */
     @Override
     void answered(ReadRound round, ReadPosition needed, long nowNanos) {
-        if (round == inFlight()) {
-            super.answered(round, needed, nowNanos);
-        } else if (atSource.remove(round) != null) {
+        super.answered(round, needed, nowNanos);
+        if (atSource.remove(round) != null) {
             sourceWait.observe(true, nowNanos);
             awaitPosition(round, needed);
         }
@@ -184,8 +183,7 @@ final class SiteAwareReadRounds extends ReadRounds {
 
     /** Whether the round that {@code ofSource} is part of is still waiting for the commit index. */
     private boolean lacksIndex(ReadRound ofSource) {
-        ReadRound.Asking inFlight = inFlight();
-        return inFlight != null && inFlight.ofSource() == ofSource;
+        return inFlight().anyMatch(round -> round.ofSource() == ofSource);
     }
 
     @Override

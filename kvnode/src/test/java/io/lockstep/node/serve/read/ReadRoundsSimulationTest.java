@@ -31,11 +31,14 @@ class ReadRoundsSimulationTest {
     private int answered;
     private int refused;
     private int late;
+    private int overtaking;
+    private boolean far;
 
     @ParameterizedTest
-    @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8})
+    @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12})
     void randomSteps_noReadIsStaleOrForgotten(long seed) {
         random = new Random(seed);
+        far = seed > 8;
         for (int step = 0; step < STEPS; step++) {
             step();
             for (; asked < reads.begun.size(); asked++) {
@@ -46,6 +49,9 @@ class ReadRoundsSimulationTest {
         assertThat(List.of(answered, refused, late))
                 .as("answered, refused, late answers")
                 .allMatch(count -> count > 50);
+        if (far) {
+            assertThat(overtaking).as("answers out of order").isGreaterThan(50);
+        }
         reads.pass(10_000);
         open.removeIf(this::isOver);
         assertThat(open).isEmpty();
@@ -83,8 +89,14 @@ class ReadRoundsSimulationTest {
         if (questions.isEmpty()) {
             return;
         }
+        if (far) {
+            reads.pass(20);
+        }
         Question question = questions.remove(random.nextInt(questions.size()));
-        boolean isAbandoned = question.round != reads.newest();
+        boolean isAbandoned = reads.rounds.inFlight().noneMatch(round -> round == question.round);
+        if (!isAbandoned && reads.rounds.inFlight().findFirst().orElseThrow() != question.round) {
+            overtaking++;
+        }
         long endedBefore = ended();
         if (random.nextInt(5) == 0) {
             reads.fail(question.round);

@@ -45,10 +45,14 @@ class ReadsAcrossSitesSimulationTest {
     private int answered;
     private int answeredAtStandby;
 
+    /** Whether all rounds are long, so that they overlap. */
+    private boolean far;
+
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8})
     void randomSteps_noReadMissesWhatEitherSiteAcknowledged(long seed) {
         random = new Random(seed);
+        far = seed % 2 == 0;
         for (int step = 0; step < STEPS; step++) {
             step();
             noteQuestions();
@@ -80,7 +84,10 @@ class ReadsAcrossSitesSimulationTest {
             case 2, 3 -> write();
             case 4, 5 -> follow();
             case 6, 7, 8 -> apply();
-            case 9, 10, 11 -> answer();
+            case 9, 10, 11 -> {
+                reads.pass(far ? 20 : 0);
+                answer();
+            }
             case 12 -> reads.pass(20);
             default -> takeOver();
         }

@@ -15,7 +15,7 @@ final class SimulatedReads {
             new ReadLimits(100, 5, Duration.ofSeconds(1), Duration.ofMillis(1_500), Duration.ofMillis(10));
 
     final SiteAwareReadRounds rounds;
-    /** In the order in which they began; the newest may be in flight. */
+    /** In the order in which they began; the newest ones may be in flight. */
     final List<ReadRound.Asking> begun = new ArrayList<>();
 
     private final StalenessBound bound = new StalenessBound(0);
@@ -43,6 +43,17 @@ final class SimulatedReads {
 
     WaitingRead read() {
         return read(0, 7_000);
+    }
+
+    /** Runs enough long rounds that the next ones overlap. They leave no trace in {@link #begun} or {@link #proven}. */
+    void learnLongRounds() {
+        for (int i = 0; i < RoundsInFlight.LONG_IN_A_ROW; i++) {
+            read(WaitingRead.OF_CLUSTER, 7_000);
+            pass(160);
+            answer(newest(), 0);
+        }
+        begun.clear();
+        proven.clear();
     }
 
     ReadRound.Asking newest() {
