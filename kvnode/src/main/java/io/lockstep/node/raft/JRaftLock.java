@@ -2,7 +2,6 @@ package io.lockstep.node.raft;
 
 import com.alipay.sofa.jraft.core.NodeImpl;
 import com.google.common.util.concurrent.Uninterruptibles;
-import java.lang.reflect.Field;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Lock;
 
@@ -19,13 +18,7 @@ final class JRaftLock {
 
     JRaftLock(NodeImpl jraft, StepTracker voteWrites) {
         this.voteWrites = voteWrites;
-        try {
-            Field field = NodeImpl.class.getDeclaredField("writeLock");
-            field.setAccessible(true);
-            lock = (Lock) field.get(jraft);
-        } catch (ReflectiveOperationException e) {
-            throw new IllegalStateException("this is not the JRaft that Lockstep needs: use jraft-core 1.4.1", e);
-        }
+        this.lock = JRaftFields.read(jraft, "writeLock", Lock.class);
     }
 
     /** Runs the call under the lock. Returns false without running it if that would mean waiting for the disk. */

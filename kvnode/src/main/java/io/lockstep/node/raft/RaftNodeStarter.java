@@ -1,7 +1,6 @@
 package io.lockstep.node.raft;
 
 import com.alipay.sofa.jraft.NodeManager;
-import com.alipay.sofa.jraft.core.NodeImpl;
 import com.alipay.sofa.jraft.entity.PeerId;
 import com.alipay.sofa.jraft.option.RaftOptions;
 import io.lockstep.node.raft.log.GuardedLogStorage;
@@ -47,14 +46,14 @@ final class RaftNodeStarter implements GroupLifecycle.Starter {
     public RaftNode start() throws RaftStartException {
         RaftOptions raftOptions = JRaftOptions.raft(config);
         GuardedLogStorage log = openLog(raftOptions);
+        PeerId self = PeerIds.of(config.me().address());
+        SlowDiskElectionNode jraft = new SlowDiskElectionNode(config, self);
         GuardedStorageFactory storages =
-                new GuardedStorageFactory(log, context.state().appliedIndex(), this::fail, snapshots.checks());
+                new GuardedStorageFactory(log, context.state().appliedIndex(), this::fail, snapshots.checks(), jraft);
         RaftNodeOptions options = JRaftOptions.node(config, transport, raftOptions, storages);
         options.setFsm(new JRaftStateMachineAdapter(context, log, notifier, snapshots));
 
-        PeerId self = PeerIds.of(config.me().address());
         NodeManager.getInstance().addAddress(self.getEndpoint());
-        NodeImpl jraft = new NodeImpl(config.groupId(), self);
         RaftRequestDispatcher requests = new RaftRequestDispatcher(
                 config.groupId(),
                 config.me(),

@@ -18,6 +18,7 @@ public final class GuardedStorageFactory extends DefaultJRaftServiceFactory {
     private final long stateAppliedIndex;
     private final Consumer<String> onBroken;
     private final VerifyingSnapshotStorage.Contents snapshots;
+    private final VoteWriteListener voteListener;
     private final StepTracker voteWrites = new StepTracker();
     /** Written by the thread that starts JRaft, read by any thread that needs the term. */
     private volatile @Nullable GuardedVoteStorage votes;
@@ -26,7 +27,9 @@ public final class GuardedStorageFactory extends DefaultJRaftServiceFactory {
             GuardedLogStorage log,
             long stateAppliedIndex,
             Consumer<String> onBroken,
-            VerifyingSnapshotStorage.Contents snapshots) {
+            VerifyingSnapshotStorage.Contents snapshots,
+            VoteWriteListener voteListener) {
+        this.voteListener = voteListener;
         this.snapshots = snapshots;
         this.log = log;
         this.stateAppliedIndex = stateAppliedIndex;
@@ -52,7 +55,7 @@ public final class GuardedStorageFactory extends DefaultJRaftServiceFactory {
     @Override
     public RaftMetaStorage createRaftMetaStorage(String uri, RaftOptions options) {
         GuardedVoteStorage storage =
-                new GuardedVoteStorage(super.createRaftMetaStorage(uri, options), voteWrites, onBroken);
+                new GuardedVoteStorage(super.createRaftMetaStorage(uri, options), voteWrites, voteListener, onBroken);
         votes = storage;
         return storage;
     }

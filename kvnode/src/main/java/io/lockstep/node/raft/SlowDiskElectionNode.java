@@ -1,0 +1,109 @@
+package io.lockstep.node.raft;
+
+import com.alipay.sofa.jraft.core.NodeImpl;
+import com.alipay.sofa.jraft.entity.LogId;
+import com.alipay.sofa.jraft.entity.PeerId;
+import com.alipay.sofa.jraft.rpc.RpcRequestClosure;
+import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesRequest;
+import com.alipay.sofa.jraft.rpc.RpcRequests.RequestVoteRequest;
+import com.alipay.sofa.jraft.rpc.RpcRequests.RequestVoteResponse;
+import com.alipay.sofa.jraft.storage.LogManager;
+import com.alipay.sofa.jraft.util.RepeatedTimer;
+import com.google.protobuf.Message;
+import io.lockstep.node.raft.log.VoteWriteListener;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * JRaft's node, with elections that also succeed on slow disks.
+ *
+ * <ul>
+ *   <li>A voter stores the new term and its vote in one write, where JRaft makes two.
+ *   <li>The election timers stand still during that write, and then run for the time of {@link ElectionBackoff}. They
+ *       return to the election timeout as soon as there is a leader.
+ * </ul>
+ *
+ * <p>Timers only decide when an election starts, so they do not affect Raft's safety.
+ */
+final class SlowDiskElectionNode extends NodeImpl implements VoteWriteListener {
+    /** JRaft's timers can't pause, so they are set to a time that outlasts a slow write. */
+    private static final int PAUSED_MILLIS = 60_000;
+
+    private final int electionTimeoutMillis;
+
+    /** The newest request for a real vote. Written by the threads that serve peers, read under JRaft's lock. */
+    private volatile @Nullable RequestVoteRequest newestRequest;
+
+    /** The terms since there was a leader. Written under this object's lock, read by the threads that serve peers. */
+    private volatile int leaderlessTerms;
+
+    /** The term of the newest write. Guarded by this object's lock. */
+    private long term;
+
+    SlowDiskElectionNode(RaftConfig config, PeerId self) {
+        super(config.groupId(), self);
+        this.electionTimeoutMillis = (int) config.electionTimeout().toMillis();
+    }
+
+    @Override
+    public Message handleRequestVoteRequest(RequestVoteRequest request) {
+        newestRequest = request;
+        return super.handleRequestVoteRequest(request);
+    }
+
+    /** Applies Raft's rule for a vote. The log in memory has every entry that this member has acknowledged. */
+    @Override
+    public PeerId eligibleCandidate(long newTerm) {
+        RequestVoteRequest request = newestRequest;
+        if (request == null || request.getTerm() != newTerm) {
+            return PeerId.emptyPeer();
+        }
+        LogId own = JRaftFields.read(this, "logManager", LogManager.class).getLastLogId(false);
+        boolean isUpToDate = new LogId(request.getLastLogIndex(), request.getLastLogTerm()).compareTo(own) >= 0;
+        return isUpToDate ? PeerId.parsePeer(request.getServerId()) : PeerId.emptyPeer();
+    }
+
+    @Override
+    public synchronized void beforeWrite(long newTerm) {
+        leaderlessTerms = leaderlessTerms + (newTerm > term ? 1 : 0);
+        term = newTerm;
+        resetTimers(PAUSED_MILLIS);
+    }
+
+    @Override
+    public synchronized void afterWrite(long millis) {
+        resetTimers(
+                leaderlessTerms == 0
+                        ? electionTimeoutMillis
+                        : ElectionBackoff.timeoutMillis(electionTimeoutMillis, leaderlessTerms - 1, millis));
+    }
+
+    @Override
+    public @Nullable Message handleAppendEntriesRequest(AppendEntriesRequest request, RpcRequestClosure done) {
+        Message response = super.handleAppendEntriesRequest(request, done);
+        if (leaderlessTerms > 0) {
+            onLeader(request.getTerm());
+        }
+        return response;
+    }
+
+    @Override
+    public void handleRequestVoteResponse(PeerId voter, long ofTerm, RequestVoteResponse response) {
+        super.handleRequestVoteResponse(voter, ofTerm, response);
+        if (isLeader(false)) {
+            onLeader(ofTerm);
+        }
+    }
+
+    private synchronized void onLeader(long leaderTerm) {
+        if (leaderTerm == term) {
+            leaderlessTerms = 0;
+            resetTimers(electionTimeoutMillis);
+        }
+    }
+
+    /** Restarts whichever timer runs: the follower's or the candidate's. JRaft adds its random delay. */
+    private void resetTimers(int millis) {
+        JRaftFields.read(this, "electionTimer", RepeatedTimer.class).reset(millis);
+        JRaftFields.read(this, "voteTimer", RepeatedTimer.class).reset(millis);
+    }
+}
