@@ -6,7 +6,7 @@ import java.util.concurrent.ExecutionException;
 
 /** Waits for futures on the resync thread, which may block. */
 final class BlockingWait {
-    /** The timeout of a call during a copy. It allows for an answer of several megabytes over a slow link. */
+    /** How long the source may be silent during a call of a copy. It may have to scan many keys before it answers. */
     static final Duration TIMEOUT = Duration.ofMinutes(1);
 
     private BlockingWait() {}

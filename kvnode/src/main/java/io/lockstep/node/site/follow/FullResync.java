@@ -219,7 +219,7 @@ final class FullResync {
                 .setLimit(PAGE_KEYS)
                 .setKeysOnly(true)
                 .build();
-        return BlockingWait.await(link.source().call(KVGrpc.getRangeMethod(), page, BlockingWait.TIMEOUT));
+        return BlockingWait.await(link.source().download(KVGrpc.getRangeMethod(), page, BlockingWait.TIMEOUT));
     }
 
     private void compare(KeyValue theirs, LocalKeyIterator own) throws InterruptedException {

@@ -182,7 +182,7 @@ final class ResyncKeyTransfer {
         TxnRequest.Builder txn = TxnRequest.newBuilder();
         requests.forEach(range -> txn.addSuccess(RequestOp.newBuilder().setRequestRange(range)));
         return link.source()
-                .call(KVGrpc.getTxnMethod(), txn.build(), BlockingWait.TIMEOUT)
+                .download(KVGrpc.getTxnMethod(), txn.build(), BlockingWait.TIMEOUT)
                 .thenApply(answer -> answer.getResponsesList().stream()
                         .map(ResponseOp::getResponseRange)
                         .toList())
@@ -198,7 +198,7 @@ final class ResyncKeyTransfer {
 
     private CompletableFuture<List<RangeResponse>> readEach(List<RangeRequest> requests) {
         List<CompletableFuture<RangeResponse>> answers = requests.stream()
-                .map(range -> link.source().call(KVGrpc.getRangeMethod(), range, BlockingWait.TIMEOUT))
+                .map(range -> link.source().download(KVGrpc.getRangeMethod(), range, BlockingWait.TIMEOUT))
                 .toList();
         return CompletableFuture.allOf(answers.toArray(CompletableFuture[]::new))
                 .thenApply(all -> answers.stream().map(CompletableFuture::join).toList());

@@ -28,7 +28,7 @@ final class EtcdLeaseFetcher {
      * Returns the leases without keys. The future fails with {@link io.grpc.StatusRuntimeException} if a call fails.
      */
     CompletableFuture<List<SourceLease>> of(SourceClient etcd, LocalSiteContext self) {
-        return etcd.call(LeaseGrpc.getLeaseLeasesMethod(), LeaseLeasesRequest.getDefaultInstance(), ANSWER)
+        return etcd.download(LeaseGrpc.getLeaseLeasesMethod(), LeaseLeasesRequest.getDefaultInstance(), ANSWER)
                 .thenApplyAsync(
                         answer -> {
                             Set<Long> known = withKeys(self);

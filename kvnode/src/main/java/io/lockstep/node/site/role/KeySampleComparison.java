@@ -76,7 +76,7 @@ final class KeySampleComparison {
         // refuse a linearizable read.
         RangeRequest read =
                 probe.read().setRevision(revision).setSerializable(true).build();
-        return source.call(KVGrpc.getRangeMethod(), read, SourceClient.ANSWER_TIMEOUT)
+        return source.download(KVGrpc.getRangeMethod(), read, SourceClient.ANSWER_TIMEOUT)
                 .thenApply(answer -> answer.getKvsList().equals(probe.expected()) ? Content.SAME : Content.DIFFERENT)
                 .exceptionallyCompose(
                         failure -> CallFailureMessages.reason(failure).equals(KvError.COMPACTED.text())

@@ -72,7 +72,7 @@ public final class PlannedSwitchover {
     }
 
     private CompletableFuture<SetSite> ask(SourceClient source, SiteState here, long deadlineNanos) {
-        return source.call(SitesGrpc.getLeasesMethod(), SiteLeasesRequest.getDefaultInstance(), ANSWER)
+        return source.download(SitesGrpc.getLeasesMethod(), SiteLeasesRequest.getDefaultInstance(), ANSWER)
                 .handle((answer, failure) -> {
                     if (failure == null) {
                         return decide(source, here, yielded(answer, here), deadlineNanos);

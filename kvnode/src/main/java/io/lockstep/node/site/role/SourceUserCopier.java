@@ -48,7 +48,7 @@ public final class SourceUserCopier {
         }
         SiteUsersRequest request =
                 SiteUsersRequest.newBuilder().setKnownDigest(digest(own)).build();
-        return source.call(SitesGrpc.getUsersMethod(), request, ANSWER)
+        return source.download(SitesGrpc.getUsersMethod(), request, ANSWER)
                 .thenCompose(answer -> store(self, record, answer))
                 .handle((done, failure) -> failure == null ? "" : "the users can't be copied: " + why(failure));
     }

@@ -15,13 +15,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * Pulls pages from the members of one peer. The share thread calls it, with one pull at a time.
  *
- * <p>The timeout is short, so that the link soon moves from a frozen member to the next one. On a slow network a large
- * page needs more time. So the timeout doubles whenever a pull fails after a part of its page has arrived, until the
- * link has caught up.
+ * <p>The timeout is short, so that the link soon moves from a frozen member to the next one. It counts only silence, so a large page may take any time.
  */
 final class PeerPullClient implements AutoCloseable {
     private static final Duration TIMEOUT = Duration.ofSeconds(4);
-    private static final Duration LONGEST_TIMEOUT = Duration.ofSeconds(256);
 
     private final BiFunction<List<String>, LongAdder, SourceClient> clients;
 
@@ -30,9 +27,6 @@ final class PeerPullClient implements AutoCloseable {
 
     private List<String> endpoints = List.of();
     private @Nullable SourceClient client;
-
-    /** Written by the event loop that ends a pull, read by the share thread before the next one. */
-    private volatile Duration timeout = TIMEOUT;
 
     PeerPullClient(BiFunction<List<String>, LongAdder, SourceClient> clients) {
         this.clients = clients;
@@ -55,17 +49,7 @@ final class PeerPullClient implements AutoCloseable {
                 return CompletableFuture.failedFuture(e);
             }
         }
-        long bytesBefore = received.sum();
-        Duration allowed = timeout;
-        return client.call(SharesGrpc.getPullMethod(), request, allowed)
-                .thenApply(PullResponse::getPage)
-                .whenComplete((page, failure) -> {
-                    if (failure == null && page.getComplete()) {
-                        timeout = TIMEOUT;
-                    } else if (failure != null && received.sum() > bytesBefore && !allowed.equals(LONGEST_TIMEOUT)) {
-                        timeout = allowed.multipliedBy(2);
-                    }
-                });
+        return client.download(SharesGrpc.getPullMethod(), request, TIMEOUT).thenApply(PullResponse::getPage);
     }
 
     long receivedBytes() {

@@ -59,6 +59,7 @@ public final class SourceClient implements AutoCloseable {
     private final List<SourceEndpoint> endpoints;
     private final SourceLogIn logIn;
     private final CallOptions options;
+    private final EventLoops loops;
     private final AtomicInteger openCalls = new AtomicInteger();
 
     /** The index of the endpoint that calls go to. Shared by callers and event loops. */
@@ -69,6 +70,9 @@ public final class SourceClient implements AutoCloseable {
 
     /** @param nanos when the answer arrived, by {@link System#nanoTime} */
     public record Heard(SourceHeadRevision newest, long nanos) {}
+
+    /** @param isDownload whether the call outlasts its deadline while its answer is arriving */
+    private record Call<Q, A>(MethodDescriptor<Q, A> method, Q request, long deadlineNanos, boolean isDownload) {}
 
     /**
      * @param endpoints the other site's addresses: {@code http://host:port}, {@code https://host:port} or
@@ -83,6 +87,7 @@ public final class SourceClient implements AutoCloseable {
         this.endpoints = endpoints.stream()
                 .map(text -> new SourceEndpoint(address(text), access, loops))
                 .toList();
+        this.loops = loops;
         this.logIn = new SourceLogIn(access);
         this.options = CallOptions.DEFAULT.withStreamTracerFactory(new ReceivedBytesCounter(received));
     }
@@ -190,59 +195,68 @@ public final class SourceClient implements AutoCloseable {
      * @return fails with the {@link StatusRuntimeException} of the last member that was tried
      */
     public <Q, A> CompletableFuture<A> call(MethodDescriptor<Q, A> method, Q request, Duration timeout) {
+        return start(new Call<>(method, request, System.nanoTime() + timeout.toNanos(), false));
+    }
+
+    /** Like {@link #call}, for an answer that may be large. It may take any time, as long as its bytes keep arriving. */
+    public <Q, A> CompletableFuture<A> download(MethodDescriptor<Q, A> method, Q request, Duration maxSilence) {
+        return start(new Call<>(method, request, System.nanoTime() + maxSilence.toNanos(), true));
+    }
+
+    private <Q, A> CompletableFuture<A> start(Call<Q, A> call) {
         if (openCalls.incrementAndGet() > MAX_OPEN_CALLS) {
             openCalls.decrementAndGet();
             return CompletableFuture.failedFuture(Status.RESOURCE_EXHAUSTED
                     .withDescription("too many calls to the other site")
                     .asRuntimeException());
         }
-        long deadlineNanos = System.nanoTime() + timeout.toNanos();
-        return attempt(method, request, deadlineNanos, endpoints.size())
-                .whenComplete((answer, failure) -> openCalls.decrementAndGet());
+        return attempt(call, endpoints.size()).whenComplete((answer, failure) -> openCalls.decrementAndGet());
     }
 
     /** @param left how many members may be asked, this one included */
-    private <Q, A> CompletableFuture<A> attempt(
-            MethodDescriptor<Q, A> method, Q request, long deadlineNanos, int left) {
+    private <Q, A> CompletableFuture<A> attempt(Call<Q, A> call, int left) {
         SourceEndpoint asked = endpoint();
-        return once(asked, method, request, deadlineNanos, left).exceptionallyCompose(failure -> {
+        return once(asked, call, left).exceptionallyCompose(failure -> {
             if (!isOfOneMember(Status.fromThrowable(KvException.causeOf(failure))) || isSiteRefusal(failure)) {
                 return CompletableFuture.failedFuture(KvException.causeOf(failure));
             }
             leave(asked);
-            return left > 1 && deadlineNanos - System.nanoTime() > 0
-                    ? attempt(method, request, deadlineNanos, left - 1)
+            return left > 1 && call.deadlineNanos - System.nanoTime() > 0
+                    ? attempt(call, left - 1)
                     : CompletableFuture.failedFuture(KvException.causeOf(failure));
         });
     }
 
     /** Asks one member, and once more with a new token if the old one was refused. */
-    private <Q, A> CompletableFuture<A> once(
-            SourceEndpoint asked, MethodDescriptor<Q, A> method, Q request, long deadlineNanos, int left) {
+    private <Q, A> CompletableFuture<A> once(SourceEndpoint asked, Call<Q, A> call, int left) {
         Channel channel;
         try {
             channel = asked.channel();
         } catch (StatusRuntimeException e) {
             return CompletableFuture.failedFuture(e);
         }
-        return logIn.token(channel, deadlineNanos)
-                .thenCompose(token -> send(channel, token, method, request, deadlineNanos, left)
-                        .exceptionallyCompose(failure -> {
-                            if (!logIn.isRefusal(Status.fromThrowable(KvException.causeOf(failure)))) {
-                                return CompletableFuture.failedFuture(KvException.causeOf(failure));
-                            }
-                            logIn.forget(token);
-                            return logIn.token(channel, deadlineNanos)
-                                    .thenCompose(fresh -> send(channel, fresh, method, request, deadlineNanos, left));
-                        }));
+        return logIn.token(channel, call.deadlineNanos)
+                .thenCompose(token -> send(channel, token, call, left).exceptionallyCompose(failure -> {
+                    if (!logIn.isRefusal(Status.fromThrowable(KvException.causeOf(failure)))) {
+                        return CompletableFuture.failedFuture(KvException.causeOf(failure));
+                    }
+                    logIn.forget(token);
+                    return logIn.token(channel, call.deadlineNanos)
+                            .thenCompose(fresh -> send(channel, fresh, call, left));
+                }));
     }
 
-    private <Q, A> CompletableFuture<A> send(
-            Channel channel, String token, MethodDescriptor<Q, A> method, Q request, long deadlineNanos, int left) {
-        long nanos = deadlineNanos - System.nanoTime();
+    private <Q, A> CompletableFuture<A> send(Channel channel, String token, Call<Q, A> call, int left) {
+        long nanos = call.deadlineNanos - System.nanoTime();
         // Use only half of the time, so that the next member can still be tried if this one does not answer.
-        CallOptions withDeadline = options.withDeadlineAfter(left > 1 ? nanos / 2 : nanos, TimeUnit.NANOSECONDS);
-        return UnaryCallFuture.of(with(token, channel).newCall(method, withDeadline), request);
+        long timeoutNanos = left > 1 ? nanos / 2 : nanos;
+        if (call.isDownload) {
+            SilenceTimeout silence = new SilenceTimeout(timeoutNanos);
+            CallOptions traced = options.withStreamTracerFactory(silence);
+            return silence.start(with(token, channel).newCall(call.method, traced), call.request, loops.any());
+        }
+        CallOptions withDeadline = options.withDeadlineAfter(timeoutNanos, TimeUnit.NANOSECONDS);
+        return UnaryCallFuture.of(with(token, channel).newCall(call.method, withDeadline), call.request);
     }
 
     private static Channel with(String token, Channel channel) {

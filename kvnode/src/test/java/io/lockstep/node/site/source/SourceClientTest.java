@@ -14,6 +14,7 @@ import io.lockstep.api.AuthUserAddRequest;
 import io.lockstep.api.AuthUserGrantRoleRequest;
 import io.lockstep.api.KVGrpc;
 import io.lockstep.api.PutRequest;
+import io.lockstep.api.RangeRequest;
 import io.lockstep.api.auth.Permission;
 import io.lockstep.node.KvNode;
 import io.lockstep.node.base.loops.EventLoops;
@@ -91,6 +92,30 @@ class SourceClientTest {
                         .until(() -> client.newest(TIMEOUT).get().revision() == revision);
                 assertThat(client.endpointUrl()).isEqualTo(source.endpoint(cutOff));
             }
+        }
+    }
+
+    @Test
+    @Tag("timing")
+    void download_overAThinLink_timesOutOnSilenceAndNotOnItsDuration() throws Exception {
+        ByteString key = ByteString.copyFromUtf8("large");
+        ByteString value = ByteString.copyFrom(new byte[1_000_000]);
+        RangeRequest read = RangeRequest.newBuilder().setKey(key).build();
+        Duration silence = Duration.ofSeconds(4);
+        try (EmbeddedCluster source = EmbeddedCluster.start(1);
+                ThinLink thin = new ThinLink(SourceClient.address(source.endpoint(0)), Long.MAX_VALUE);
+                ThinLink breaking = new ThinLink(SourceClient.address(source.endpoint(0)), 100_000);
+                SourceClient slow = client(List.of(thin.endpoint()), SiteAccess.NONE);
+                SourceClient cut = client(List.of(breaking.endpoint()), SiteAccess.NONE)) {
+            KVGrpc.newBlockingStub(source.channel(0))
+                    .put(PutRequest.newBuilder().setKey(key).setValue(value).build());
+            slow.newest(TIMEOUT).get();
+
+            var whole = slow.download(KVGrpc.getRangeMethod(), read, silence);
+            var partial = cut.download(KVGrpc.getRangeMethod(), read, silence);
+
+            assertThat(whole.get().getKvs(0).getValue().size()).isEqualTo(value.size());
+            assertThatThrownBy(partial::get).hasMessageContaining("DEADLINE_EXCEEDED: nothing has arrived");
         }
     }
 
