@@ -9,6 +9,7 @@ import io.lockstep.cli.command.InterruptibleWait;
 import io.lockstep.client.ClientException;
 import io.lockstep.client.KeyRange;
 import io.lockstep.client.KvClient;
+import io.lockstep.client.internal.keys.PageSize;
 import io.lockstep.proto.range.KeyspacePaginator;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -18,17 +19,13 @@ public final class PagedKeyReader {
     /** In etcd's API this is the smallest key, and as a range end it means that the range has no end. */
     public static final ByteString ZERO = ByteString.copyFrom(new byte[1]);
 
-    /** The target size of a page. The number of keys in a page adapts to the size of the values. */
-    private static final long PAGE_BYTES = 4L << 20;
-
     private static final int FIRST_PAGE = 100;
-    private static final int LARGEST_PAGE = 10_000;
 
     private final KvClient client;
     private final long revision;
     private final KeyspacePaginator ranges;
     private final ByteString end;
-    private long limit = FIRST_PAGE;
+    private final PageSize pageSize = new PageSize(FIRST_PAGE);
     private boolean isComplete;
     private CompletableFuture<RangeResponse> next;
 
@@ -56,7 +53,7 @@ public final class PagedKeyReader {
 
     private CompletableFuture<RangeResponse> ask() {
         KeyRange part = KeyRange.between(ranges.from(), isLastPart() ? end : ranges.end());
-        return client.raw().range(at(revision, part).setLimit(limit).build());
+        return client.raw().range(at(revision, part).setLimit(pageSize.keys()).build());
     }
 
     private boolean isLastPart() {
@@ -65,16 +62,18 @@ public final class PagedKeyReader {
                         && ByteString.unsignedLexicographicalComparator().compare(ranges.end(), end) >= 0);
     }
 
-    /** Waits for the next page. If the page is too large for the server to send, retries with fewer keys. */
+    /** Waits for the next page. If the page is too large for the server or the link, retries with fewer keys. */
     private RangeResponse await() {
         while (true) {
             try {
                 return InterruptibleWait.await(next);
             } catch (ClientException failed) {
-                if (failed.code() != Status.Code.RESOURCE_EXHAUSTED || limit == 1) {
+                boolean hasShrunk = failed.code() == Status.Code.RESOURCE_EXHAUSTED
+                        ? pageSize.shrink()
+                        : pageSize.shrinkIfSlow(failed);
+                if (!hasShrunk) {
                     throw failed;
                 }
-                limit = Math.max(1, limit / 16);
                 next = ask();
             }
         }
@@ -87,11 +86,8 @@ public final class PagedKeyReader {
             RangeResponse page = await();
             pairs = page.getKvsList();
             isComplete = !page.getMore() && isLastPart();
-            ranges.onPage(page, limit);
-            if (!pairs.isEmpty()) {
-                long bytesEach = Math.max(1, page.getSerializedSize() / pairs.size());
-                limit = Math.max(1, Math.min(Math.min(limit * 4, LARGEST_PAGE), PAGE_BYTES / bytesEach));
-            }
+            ranges.onPage(page, pageSize.keys());
+            pageSize.onPage(page);
             if (!isComplete) {
                 next = ask();
             }

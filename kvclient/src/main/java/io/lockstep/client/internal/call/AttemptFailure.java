@@ -66,6 +66,15 @@ public record AttemptFailure(
     /** The error text when no answer has arrived by the deadline. */
     static final String NOT_IN_TIME = "no answer within the deadline";
 
+    /** A read has timed out while its answer was arriving. A smaller read may succeed. */
+    static final AttemptFailure SLOW_ANSWER = new AttemptFailure(
+            Status.Code.DEADLINE_EXCEEDED,
+            "the answer was still arriving at the deadline",
+            Effect.DEFINITE,
+            Retry.NEXT_ENDPOINT,
+            Evidence.SERVER,
+            null);
+
     static final String TOO_MANY_REQUESTS = "etcdserver: too many requests";
 
     /** The prefix of the error for a membership change that arrives while the previous change is unfinished. */
@@ -151,6 +160,11 @@ public record AttemptFailure(
     AttemptFailure inDoubt() {
         Retry again = evidence == Evidence.SERVER ? retryOf(code.toStatus(), text, true) : Retry.NEXT_ENDPOINT;
         return new AttemptFailure(code, text, Effect.UNKNOWN, again, evidence, cause);
+    }
+
+    /** Whether a read has failed because its answer was too large for the link and the timeout. */
+    public static boolean isSlowAnswer(ClientException failed) {
+        return failed.reason().equals(SLOW_ANSWER.text);
     }
 
     boolean isTimeout() {

@@ -153,7 +153,11 @@ public final class CallAttempt<Q, A> extends ClientCall.Listener<A> {
     @Override
     public void onClose(Status status, Metadata trailers) {
         A message = answer;
-        if (!status.isOk()) {
+        if (status.getCode() == Status.Code.DEADLINE_EXCEEDED
+                && mark.hasAnswerBegun()
+                && call.spec().kind() != RetryingCall.Kind.WRITE) {
+            failed(AttemptFailure.SLOW_ANSWER, true);
+        } else if (!status.isOk()) {
             failed(status, mark.isSet());
         } else if (message == null) {
             failed(Status.INTERNAL.withDescription("the server answered without a message"), true);

@@ -18,6 +18,13 @@ final class RequestSentTracer extends ClientStreamTracer.Factory {
     /** The time of the hand-over or, until then, of the attempt's creation. */
     private volatile long atNanos = System.nanoTime();
 
+    private volatile boolean answerBegun;
+
+    /** Whether a part of the answer's message has arrived. */
+    boolean hasAnswerBegun() {
+        return answerBegun;
+    }
+
     boolean isSet() {
         return handedOver;
     }
@@ -34,6 +41,11 @@ final class RequestSentTracer extends ClientStreamTracer.Factory {
             public void streamCreated(Attributes transport, Metadata sent) {
                 atNanos = System.nanoTime();
                 handedOver = true;
+            }
+
+            @Override
+            public void inboundWireSize(long bytes) {
+                answerBegun = true;
             }
         };
     }

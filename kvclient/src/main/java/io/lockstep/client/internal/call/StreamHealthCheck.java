@@ -2,6 +2,7 @@ package io.lockstep.client.internal.call;
 
 import com.google.protobuf.Empty;
 import io.grpc.CallOptions;
+import io.grpc.ClientStreamTracer;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
@@ -64,8 +65,25 @@ public final class StreamHealthCheck {
         streams.remove(onSilence);
     }
 
-    /** Records that a stream has received a message, so that the next health check can be skipped. */
-    public synchronized void activitySeen() {
+    /**
+     * Returns the options for a stream's call. They make every received byte a sign of life, because on a thin link the
+     * answer to a health check may wait behind a large message.
+     */
+    public CallOptions streamOptions() {
+        return CallOptions.DEFAULT.withStreamTracerFactory(new ClientStreamTracer.Factory() {
+            @Override
+            public ClientStreamTracer newClientStreamTracer(ClientStreamTracer.StreamInfo info, Metadata headers) {
+                return new ClientStreamTracer() {
+                    @Override
+                    public void inboundWireSize(long bytes) {
+                        activitySeen();
+                    }
+                };
+            }
+        });
+    }
+
+    private synchronized void activitySeen() {
         activitySeen = true;
     }
 

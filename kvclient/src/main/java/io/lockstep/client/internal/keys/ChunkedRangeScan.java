@@ -4,6 +4,7 @@ import io.grpc.Status;
 import io.lockstep.api.RangeRequest;
 import io.lockstep.api.RangeResponse;
 import io.lockstep.api.ReadPath;
+import io.lockstep.client.ClientException;
 import io.lockstep.client.internal.call.BlockingCallAdapter;
 import io.lockstep.client.internal.call.EndpointBalancer;
 import io.lockstep.client.internal.call.RpcCaller;
@@ -12,6 +13,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.LongFunction;
 
 /**
  * Reads a range of any length in chunks, all as of one revision. Blocks the caller's thread, which also runs the
@@ -25,9 +27,6 @@ import java.util.function.Function;
 public final class ChunkedRangeScan {
     /** The number of keys in the first read. It is small, since the size of the values is not known yet. */
     public static final int FIRST_KEYS = 32;
-
-    private static final long PAGE_BYTES = 4L << 20;
-    private static final int MAX_PAGE_KEYS = 10_000;
 
     private final RpcCaller caller;
     private final Consumer<RangeResponse> consumer;
@@ -43,7 +42,7 @@ public final class ChunkedRangeScan {
 
     private long delivered;
     private boolean complete;
-    private long pageKeys = FIRST_KEYS;
+    private final PageSize pageSize = new PageSize(FIRST_KEYS);
 
     private ChunkedRangeScan(
             RpcCaller caller, RangeRequest request, RangeResponse first, Consumer<RangeResponse> consumer) {
@@ -64,15 +63,32 @@ public final class ChunkedRangeScan {
         boolean inChunks = mayBeLong(request)
                 && RangeChunkingRules.isInKeyOrder(request)
                 && !RangeChunkingRules.filtersRevisions(request);
+        if (!inChunks) {
+            consumer.accept(BlockingCallAdapter.await(() -> firstRead.apply(request)));
+            return;
+        }
         // Clear the sort order, or etcd reads all keys before it applies the limit.
-        RangeRequest asked = inChunks
-                ? request.toBuilder().clearSortOrder().setLimit(FIRST_KEYS).build()
-                : request;
-        RangeResponse first = BlockingCallAdapter.await(() -> firstRead.apply(asked));
-        if (inChunks && first.getMore()) {
+        RangeResponse first = read(
+                new PageSize(FIRST_KEYS),
+                keys -> firstRead.apply(
+                        request.toBuilder().clearSortOrder().setLimit(keys).build()));
+        if (first.getMore()) {
             new ChunkedRangeScan(caller, request, first, consumer).readAll(first, request);
         } else {
             consumer.accept(first);
+        }
+    }
+
+    /** Reads a page, and again with fewer keys if it arrives too slowly. */
+    private static RangeResponse read(PageSize size, LongFunction<CompletableFuture<RangeResponse>> withLimit) {
+        while (true) {
+            try {
+                return BlockingCallAdapter.await(() -> withLimit.apply(size.keys()));
+            } catch (ClientException failed) {
+                if (!size.shrinkIfSlow(failed)) {
+                    throw failed;
+                }
+            }
         }
     }
 
@@ -128,8 +144,11 @@ public final class ChunkedRangeScan {
     }
 
     private void readPage() {
-        RangeResponse page = BlockingCallAdapter.await(() -> caller.range(
-                rest.toBuilder().setLimit(Math.min(pageKeys, limit - delivered)).build()));
+        RangeResponse page = read(
+                pageSize,
+                keys -> caller.range(rest.toBuilder()
+                        .setLimit(Math.min(keys, limit - delivered))
+                        .build()));
         deliver(page, !page.getMore() || page.getKvsCount() == 0);
     }
 
@@ -138,8 +157,7 @@ public final class ChunkedRangeScan {
         delivered += keys;
         complete = last || delivered >= limit;
         if (keys > 0) {
-            long bytesEach = Math.max(1, chunk.getSerializedSize() / keys);
-            pageKeys = Math.max(1, Math.min(Math.min(pageKeys * 4, MAX_PAGE_KEYS), PAGE_BYTES / bytesEach));
+            pageSize.onPage(chunk);
             rest = RangeChunkingRules.after(rest, chunk);
             consumer.accept(whole.toBuilder().addAllKvs(chunk.getKvsList()).build());
         }

@@ -1,6 +1,5 @@
 package io.lockstep.client.internal.stream;
 
-import io.grpc.CallOptions;
 import io.grpc.ClientCall;
 import io.grpc.Metadata;
 import io.grpc.Status;
@@ -91,11 +90,12 @@ public final class ElectionObserveStream implements AutoCloseable {
 
     private void open(EndpointChannel slot) {
         ClientCall<LeaderRequest, LeaderResponse> next;
+        StreamHealthCheck healthCheck = balancer.healthCheck(slot);
         synchronized (this) {
             if (closed) {
                 return;
             }
-            next = slot.channel().newCall(ElectionGrpc.getObserveMethod(), CallOptions.DEFAULT);
+            next = slot.channel().newCall(ElectionGrpc.getObserveMethod(), healthCheck.streamOptions());
             call = next;
         }
         CompletableFuture<Void> ended = new CompletableFuture<>();
@@ -117,7 +117,6 @@ public final class ElectionObserveStream implements AutoCloseable {
         next.request(1);
         next.sendMessage(request);
         next.halfClose();
-        StreamHealthCheck healthCheck = balancer.healthCheck(slot);
         Runnable onSilence = () -> next.cancel("the member does not answer", null);
         healthCheck.add(onSilence);
         ended.thenRun(() -> healthCheck.remove(onSilence));

@@ -1,6 +1,5 @@
 package io.lockstep.client.internal.stream;
 
-import io.grpc.CallOptions;
 import io.grpc.ClientCall;
 import io.grpc.Metadata;
 import io.grpc.Status;
@@ -281,7 +280,7 @@ public final class ResumableWatch implements AutoCloseable {
         Stream(EndpointChannel slot) {
             this.slot = slot;
             this.healthCheck = balancer.healthCheck(slot);
-            this.call = slot.channel().newCall(WatchGrpc.getWatchMethod(), CallOptions.DEFAULT);
+            this.call = slot.channel().newCall(WatchGrpc.getWatchMethod(), healthCheck.streamOptions());
         }
 
         void start(WatchCreateRequest create) {
@@ -391,7 +390,6 @@ public final class ResumableWatch implements AutoCloseable {
 
         @Override
         public void onMessage(WatchResponse answer) {
-            healthCheck.activitySeen();
             if (answer.getCreated()
                     && !answer.getCanceled()
                     && answer.getHeader().getRevision() < needed) {
