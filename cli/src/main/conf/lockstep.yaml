@@ -68,6 +68,9 @@
 # heartbeat-interval to 50000 milliseconds.
 #election-timeout: 1000
 
+# Hands over leadership if another voter would commit writes several times faster.
+#slow-leader-handover: true
+
 # How much too fast or too slow this machine's clock may run. Bounds on the staleness of reads
 # include this margin. 0 to 50 percent.
 #max-clock-drift: 1

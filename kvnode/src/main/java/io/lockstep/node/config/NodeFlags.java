@@ -151,7 +151,8 @@ public final class NodeFlags {
                 CompactionRule.of(
                         flags.value(Settings.AUTO_COMPACTION_MODE), flags.value(Settings.AUTO_COMPACTION_RETENTION)),
                 corruptCheckInterval(),
-                archive());
+                archive(),
+                flags.value(Settings.SLOW_LEADER_HANDOVER));
     }
 
     private Optional<ArchiveSettings> archive() {

@@ -157,6 +157,12 @@ public final class Settings {
             "How long a follower waits without hearing from the leader before it starts an election.",
             BOUNDED);
 
+    public static final Setting<Boolean> SLOW_LEADER_HANDOVER = add(
+            "slow-leader-handover",
+            ValueKind.yesOrNo(),
+            "true",
+            "Hands over leadership if another voter would commit writes several times faster.");
+
     public static final Setting<Double> MAX_CLOCK_DRIFT = add(
             "max-clock-drift",
             ValueKind.percent(0, 50),

@@ -5,8 +5,8 @@ import java.util.Optional;
 import java.util.OptionalLong;
 
 /**
- * The settings for a node's automatic maintenance: limits on space, compaction, the check for corruption and the
- * archive. Start from {@link #DEFAULT}.
+ * The settings for a node's automatic maintenance: limits on space, compaction, the check for corruption, the
+ * archive and the handover by a slow leader. Start from {@link #DEFAULT}.
  *
  * @param quotaBytes the maximum size of the state on disk and in memory, above which writes are refused. Here 0 means
  *     unlimited, whereas {@code --quota-backend-bytes 0} means the default of 8 GiB
@@ -14,13 +14,15 @@ import java.util.OptionalLong;
  *     the smaller of 256 MiB and a twentieth of the disk
  * @param corruptCheckInterval how often the leader compares the members' states; zero for never
  * @param archive where the leader archives all changes; empty for nowhere
+ * @param slowLeaderHandover whether this member hands over leadership if another voter would commit much faster
  */
 public record Upkeep(
         long quotaBytes,
         OptionalLong minFreeBytes,
         CompactionRule compaction,
         Duration corruptCheckInterval,
-        Optional<ArchiveSettings> archive) {
+        Optional<ArchiveSettings> archive,
+        boolean slowLeaderHandover) {
     public static final Upkeep DEFAULT = new Upkeep(
             Settings.QUOTA_BACKEND_BYTES.standard(),
             OptionalLong.empty(),
@@ -33,6 +35,22 @@ public record Upkeep(
     public Upkeep {
         Settings.QUOTA_BACKEND_BYTES.check(quotaBytes);
         Settings.MIN_FREE_BYTES.check(minFreeBytes.orElse(0));
+    }
+
+    /** The settings with the default for a slow leader. */
+    public Upkeep(
+            long quotaBytes,
+            OptionalLong minFreeBytes,
+            CompactionRule compaction,
+            Duration corruptCheckInterval,
+            Optional<ArchiveSettings> archive) {
+        this(
+                quotaBytes,
+                minFreeBytes,
+                compaction,
+                corruptCheckInterval,
+                archive,
+                Settings.SLOW_LEADER_HANDOVER.standard());
     }
 
     /** The settings without an archive. */
@@ -48,22 +66,28 @@ public record Upkeep(
 
     /** Returns a copy with another quota. 0 means unlimited, unlike in {@code --quota-backend-bytes}. */
     public Upkeep withQuotaBytes(long bytes) {
-        return new Upkeep(bytes, minFreeBytes, compaction, corruptCheckInterval, archive);
+        return new Upkeep(bytes, minFreeBytes, compaction, corruptCheckInterval, archive, slowLeaderHandover);
     }
 
     public Upkeep withMinFreeBytes(long bytes) {
-        return new Upkeep(quotaBytes, OptionalLong.of(bytes), compaction, corruptCheckInterval, archive);
+        return new Upkeep(
+                quotaBytes, OptionalLong.of(bytes), compaction, corruptCheckInterval, archive, slowLeaderHandover);
     }
 
     public Upkeep withCompaction(CompactionRule rule) {
-        return new Upkeep(quotaBytes, minFreeBytes, rule, corruptCheckInterval, archive);
+        return new Upkeep(quotaBytes, minFreeBytes, rule, corruptCheckInterval, archive, slowLeaderHandover);
     }
 
     public Upkeep withCorruptCheckInterval(Duration interval) {
-        return new Upkeep(quotaBytes, minFreeBytes, compaction, interval, archive);
+        return new Upkeep(quotaBytes, minFreeBytes, compaction, interval, archive, slowLeaderHandover);
+    }
+
+    public Upkeep withSlowLeaderHandover(boolean enabled) {
+        return new Upkeep(quotaBytes, minFreeBytes, compaction, corruptCheckInterval, archive, enabled);
     }
 
     public Upkeep withArchive(ArchiveSettings settings) {
-        return new Upkeep(quotaBytes, minFreeBytes, compaction, corruptCheckInterval, Optional.of(settings));
+        return new Upkeep(
+                quotaBytes, minFreeBytes, compaction, corruptCheckInterval, Optional.of(settings), slowLeaderHandover);
     }
 }

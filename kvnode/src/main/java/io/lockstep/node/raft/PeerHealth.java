@@ -1,15 +1,12 @@
 package io.lockstep.node.raft;
 
 import com.google.protobuf.ByteString;
-import io.lockstep.node.error.KvError;
-import io.lockstep.node.error.KvException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import org.jspecify.annotations.Nullable;
 
 /** Asks other members whether they are healthy, which means that their work progresses. Also answers that question. */
 final class PeerHealth {
@@ -58,7 +55,10 @@ final class PeerHealth {
                 var unused = messenger
                         .call(member, KIND, ByteString.EMPTY, timeout)
                         .whenComplete((answer, failure) -> {
-                            latest.put(member, failure == null ? answer.equals(HEALTHY) : isOfAnOlderRelease(failure));
+                            // A release before 0.3.0 has no handler. It responds, so it counts as healthy.
+                            latest.put(
+                                    member,
+                                    failure == null ? answer.equals(HEALTHY) : PeerMessenger.lacksHandler(failure));
                             asked.remove(member);
                         });
             }
@@ -66,10 +66,5 @@ final class PeerHealth {
         return others.stream()
                 .filter(member -> latest.getOrDefault(member, false))
                 .toList();
-    }
-
-    /** Releases before 0.3.0 answer that they have no handler. Such a member responds, so it counts as healthy. */
-    private static boolean isOfAnOlderRelease(@Nullable Throwable failure) {
-        return failure instanceof KvException.Failed failed && failed.error() == KvError.STOPPED;
     }
 }

@@ -1,6 +1,8 @@
 package io.lockstep.node.raft;
 
 import com.google.protobuf.ByteString;
+import io.lockstep.node.error.KvError;
+import io.lockstep.node.error.KvException;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -9,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 /** Calls between the nodes of two members, over the peer port. Any thread; never blocks. */
 public interface PeerMessenger {
     /**
-     * Sends a request to a member. The future fails with a {@link io.lockstep.node.error.KvException}: Failed if
+     * Sends a request to a member. The future fails with a {@link KvException}: Failed if
      * nothing was sent, Unknown if the connection was lost or the call timed out after sending, or the exception of the
      * remote handler. It completes on an event loop or on the peer port's timer, so callbacks must be quick.
      */
@@ -24,6 +26,11 @@ public interface PeerMessenger {
     /** Returns the calling thread's event loop; null if the thread is not an event loop of the peer port. */
     @Nullable
     Executor currentEventLoop();
+
+    /** Whether a call failed because the member answered that it has no handler for it, as an older release does. */
+    static boolean lacksHandler(@Nullable Throwable failure) {
+        return failure instanceof KvException.Failed failed && failed.error() == KvError.STOPPED;
+    }
 
     /** Answers one kind of call from other members. */
     @FunctionalInterface

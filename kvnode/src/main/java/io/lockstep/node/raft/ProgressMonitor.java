@@ -23,7 +23,9 @@ final class ProgressMonitor {
         HEALTHY,
         /** A step has recently waited for a quarter of the timeout. */
         SLOW,
-        /** A step has waited for the timeout, or slow steps in a row have waited for twice as long. */
+        /** Slow steps in a row have waited for twice the timeout, but each of them ends. */
+        LAGGING,
+        /** A step has waited for the timeout: the one in progress, or the last one of work that is lagging. */
         OVERDUE,
         HUNG
     }
@@ -39,6 +41,7 @@ final class ProgressMonitor {
     /** The total wait, in ticks, of the slow steps since the last quick one. Excludes the step in progress. */
     private long streak;
 
+    private long lastStepDelay;
     private long sinceSlow;
 
     ProgressMonitor(long timeoutMillis) {
@@ -65,6 +68,7 @@ final class ProgressMonitor {
         long ended = newCounter / 2 - stepCounter / 2;
         if (ended > 0) {
             streak = ended == 1 && isSlow() ? streak + delay() : 0;
+            lastStepDelay = delay();
         }
         stepCounter = newCounter;
         computed = 0;
@@ -86,6 +90,10 @@ final class ProgressMonitor {
         if (sinceSlow >= timeoutTicks) {
             return Level.HEALTHY;
         }
-        return delay() >= timeoutTicks || streak >= 2 * timeoutTicks ? Level.OVERDUE : Level.SLOW;
+        boolean lags = streak >= 2 * timeoutTicks;
+        if (delay() >= timeoutTicks || (lags && lastStepDelay >= timeoutTicks)) {
+            return Level.OVERDUE;
+        }
+        return lags ? Level.LAGGING : Level.SLOW;
     }
 }

@@ -7,6 +7,7 @@ import io.lockstep.node.base.loops.DaemonThreads;
 import io.lockstep.node.base.loops.EventLoops;
 import io.lockstep.node.error.KvError;
 import io.lockstep.node.error.KvException;
+import io.lockstep.node.raft.latency.LatencyMonitor;
 import io.lockstep.node.raft.log.GuardedLogStorage;
 import io.lockstep.node.raft.transport.PeerTransport;
 import io.lockstep.proto.failure.ExceptionMessages;
@@ -300,6 +301,10 @@ public final class RaftGroup implements AutoCloseable {
 
     public RaftMembershipAdmin membership() {
         return membership;
+    }
+
+    public LatencyMonitor latencies() {
+        return watchdog.latencies();
     }
 
     public SnapshotCoordinator snapshots() {

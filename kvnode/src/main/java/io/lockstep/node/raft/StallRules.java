@@ -16,6 +16,9 @@ import java.util.Map;
  * that it has no leader. That needs neither its disk nor its apply thread. It takes part again once its work
  * progresses.
  *
+ * <p>A member that is only slow is not stalled, and keeps serving its clients. It transfers leadership if its work is
+ * lagging while a majority is healthy, or if {@link io.lockstep.node.raft.latency.LatencyMonitor} finds a much faster voter.
+ *
  * <p><b>Why it does no harm.</b> To Raft, all this is a transfer of leadership and lost messages. A member yields only
  * to members that have just reported being healthy. So nothing changes if it is alone, if the others need it for a
  * majority, or if all disks are slow.
@@ -28,7 +31,8 @@ final class StallRules {
     /** The kinds of work that can stall. A cause is listed before its effects: the apply thread waits for the log. */
     enum Work {
         LOG(1, "writes to the Raft log hang or are very slow"),
-        VOTE(1, "the write of term and vote hangs"),
+        /** The file of term and vote needs two syncs. */
+        VOTE(2, "the write of term and vote hangs"),
         /** A flush writes many megabytes, and nobody waits for it until the memtables are full. */
         FLUSH(10, "writes of the state to its disk hang or are very slow"),
         APPLY(2, "the apply thread is stuck, or waits for the disk of the state");
@@ -71,10 +75,10 @@ final class StallRules {
                 overdue = work;
             }
         }
-        if (overdue == null) {
-            return Verdict.HEALTHY;
-        }
         int majority = voters.count() / 2 + 1;
+        if (overdue == null) {
+            return new Verdict("", levels.containsValue(Level.LAGGING) && voters.healthy() >= majority, false);
+        }
         int ownVote = isOverdue(levels, Work.LOG) || isOverdue(levels, Work.VOTE) ? 0 : 1;
         boolean hasTransferee = voters.healthy() > 0 && voters.healthy() + ownVote >= majority;
         if (!hasTransferee && !before.isStalled() && !levels.containsValue(Level.HUNG)) {

@@ -5,6 +5,7 @@ import io.lockstep.node.raft.ProgressMonitor.Level;
 import io.lockstep.node.raft.StallRules.Verdict;
 import io.lockstep.node.raft.StallRules.Voters;
 import io.lockstep.node.raft.StallRules.Work;
+import io.lockstep.node.raft.latency.LatencyMonitor;
 import io.lockstep.node.raft.transport.PeerTransport;
 import java.lang.management.ManagementFactory;
 import java.util.EnumMap;
@@ -29,6 +30,7 @@ final class StallWatchdog {
     private final PeerTransport transport;
     private final Consumer<List<Long>> handOver;
     private final PeerHealth peers;
+    private final LatencyMonitor latencies;
     private final Map<Work, ProgressMonitor> monitors = new EnumMap<>(Work.class);
     private final long electionTicks;
 
@@ -43,7 +45,9 @@ final class StallWatchdog {
     private long applyCpuNanos;
 
     /** @param handOver transfers leadership to one of the given members, on another thread */
-    StallWatchdog(GroupContext context, PeerTransport transport, Consumer<List<Long>> handOver) {
+    StallWatchdog(
+            GroupContext context, PeerTransport transport, LatencyMonitor latencies, Consumer<List<Long>> handOver) {
+        this.latencies = latencies;
         this.context = context;
         this.transport = transport;
         this.handOver = handOver;
@@ -73,11 +77,17 @@ final class StallWatchdog {
             levels.put(work, monitor.tick(counter, work == Work.APPLY && applyComputes(counter)));
         });
         List<Long> healthy = List.of();
-        if (!context.state().isDamaged() && levels.values().stream().allMatch(level -> level == Level.HEALTHY)) {
+        boolean isHealthy =
+                !context.state().isDamaged() && levels.values().stream().allMatch(level -> level == Level.HEALTHY);
+        if (isHealthy) {
             peers.selfIsHealthy();
         } else {
             healthy = peers.selfIsSlow(otherVoters());
         }
+        latencies
+                .tick(() -> new LatencyMonitor.LocalState(
+                        node.log(), context.view().leadership(), otherVoters(), isHealthy))
+                .ifPresent(faster -> handOver.accept(List.of(faster)));
         Verdict next = StallRules.judge(verdict, levels, new Voters(voters.size(), healthy.size()));
         yieldLeadership(node, next, healthy);
         report(next);

@@ -3,6 +3,7 @@ package io.lockstep.node.raft;
 import io.lockstep.node.base.loops.DaemonThreads;
 import io.lockstep.node.raft.ReplicationWatchdog.PeerProgress;
 import io.lockstep.node.raft.ReplicationWatchdog.Verdict;
+import io.lockstep.node.raft.latency.LatencyMonitor;
 import io.lockstep.node.raft.transport.PeerTransport;
 import io.lockstep.node.raft.transport.ReplicationProgress;
 import java.util.Comparator;
@@ -27,6 +28,7 @@ final class WatchdogScheduler implements AutoCloseable {
     private final RaftMembershipAdmin membership;
     private final ReplicationWatchdog watchdog;
     private final StallWatchdog stalls;
+    private final LatencyMonitor latencies;
     private final DiskRollbackDetector rollbackDetector;
     private final ScheduledExecutorService timer;
     private final ScheduledExecutorService stallTimer;
@@ -45,12 +47,18 @@ final class WatchdogScheduler implements AutoCloseable {
                 5 * context.config().electionTimeout().toNanos()));
         this.timer = newTimer("raft-watchdog-" + context.config().me().idText());
         this.stallTimer = newTimer("raft-stalls-" + context.config().me().idText());
-        this.stalls =
-                new StallWatchdog(context, transport, candidates -> timer.execute(() -> handOverToOneOf(candidates)));
+        // The round trips use the event loops of the peer port, which no crowd of clients keeps busy.
+        this.latencies = new LatencyMonitor(context.config(), transport.calls(), timer);
+        this.stalls = new StallWatchdog(
+                context, transport, latencies, candidates -> timer.execute(() -> handOverToOneOf(candidates)));
     }
 
     private static ScheduledExecutorService newTimer(String name) {
         return Executors.newSingleThreadScheduledExecutor(task -> DaemonThreads.newThread(task, name));
+    }
+
+    LatencyMonitor latencies() {
+        return latencies;
     }
 
     void start() {

@@ -59,12 +59,20 @@ class ProgressMonitorTest {
     }
 
     @Test
-    void slowSteps_inARow_areOverdueUntilOneIsQuick() {
+    void slowSteps_inARow_lagUntilOneIsQuick() {
         steps(10, 8);
-        assertThat(level).isEqualTo(Level.OVERDUE);
+        assertThat(level).isEqualTo(Level.LAGGING);
         steps(1, 0);
         assertThat(waits(1)).isEqualTo(Level.SLOW);
-        assertThat(seen).doesNotContain(Level.HUNG);
+        assertThat(seen).doesNotContain(Level.OVERDUE, Level.HUNG);
+    }
+
+    @Test
+    void overdueSteps_inARow_stayOverdueBetweenThem() {
+        steps(2, 30);
+        seen.clear();
+        steps(5, 30);
+        assertThat(seen).containsExactly(Level.OVERDUE);
     }
 
     @Test

@@ -23,6 +23,12 @@ class StallRulesTest {
     }
 
     @Test
+    void log_lagging_handsOverToAHealthyMajorityAndKeepsServing() {
+        assertThat(judge(Work.LOG, Level.LAGGING, 3, 2)).isEqualTo(new Verdict("", true, false));
+        assertThat(judge(Work.LOG, Level.LAGGING, 3, 1)).isEqualTo(Verdict.HEALTHY);
+    }
+
+    @Test
     void log_overdueWhereNobodyCanDoBetter_changesNothing() {
         assertThat(judge(Work.LOG, Level.OVERDUE, 1, 0)).isEqualTo(Verdict.HEALTHY);
         assertThat(judge(Work.LOG, Level.OVERDUE, 3, 0)).isEqualTo(Verdict.HEALTHY);

@@ -3,13 +3,16 @@ package io.lockstep.node.raft;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import com.google.common.util.concurrent.Uninterruptibles;
 import io.lockstep.node.base.loops.TestLoops;
 import io.lockstep.node.raft.StallRules.Work;
 import io.lockstep.node.raft.TestCluster.Member;
+import io.lockstep.node.raft.latency.SlowPart;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -28,6 +31,7 @@ class StalledMemberTest {
     private final CompletableFuture<Void> release = new CompletableFuture<>();
     private final Map<Member, CompletableFuture<Void>> hungLogs = new ConcurrentHashMap<>();
     private final Map<Member, String> stalls = new ConcurrentHashMap<>();
+    private final Set<Member> slowLogs = ConcurrentHashMap.newKeySet();
     private TestCluster cluster;
 
     @BeforeEach
@@ -39,6 +43,9 @@ class StalledMemberTest {
             RaftMetrics disk = new RaftMetrics() {
                 @Override
                 public void logWrite(long nanos, int entries) {
+                    if (slowLogs.contains(member)) {
+                        Uninterruptibles.sleepUninterruptibly(Duration.ofMillis(300));
+                    }
                     hungLogs.getOrDefault(member, CompletableFuture.completedFuture(null))
                             .join();
                 }
@@ -54,6 +61,21 @@ class StalledMemberTest {
     void stop() {
         release.complete(null);
         cluster.close();
+    }
+
+    @Test
+    @Tag("timing")
+    void leader_whoseLogIsOnlySlow_isNamedAndFollows() {
+        Member slow = cluster.leader();
+        slowLogs.add(slow);
+        until(() -> {
+            cluster.commit("slow");
+            return cluster.leader() != slow
+                    && cluster.leader().group.latencies().slowParts().stream()
+                            .anyMatch(part -> part.memberId() == slow.id() && part.kind() == SlowPart.Kind.DISK);
+        });
+        until(() -> slow.group.leadership().isKnown());
+        assertThat(stalls.getOrDefault(slow, "")).isEmpty();
     }
 
     @Test

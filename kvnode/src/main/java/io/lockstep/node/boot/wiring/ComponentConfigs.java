@@ -78,7 +78,10 @@ final class ComponentConfigs {
                                 .peer()
                                 .map(tls -> tls.withOptional(PeerTlsMigrationCheck.isUnderWay(config))),
                         gate),
-                new RaftConfig.Timing(config.heartbeatInterval(), config.electionTimeout()),
+                new RaftConfig.Timing(
+                        config.heartbeatInterval(),
+                        config.electionTimeout(),
+                        config.upkeep().slowLeaderHandover()),
                 raftLimits(config));
     }
 

@@ -26,6 +26,7 @@ public final class LeadershipTransfers {
         if (!group.leadership().self()) {
             return CompletableFuture.failedFuture(new KvException.Failed(KvError.NOT_LEADER));
         }
+        group.latencies().pinLeader(target);
         if (group.leadership().leaderId() == target) {
             return CompletableFuture.completedFuture(null);
         }

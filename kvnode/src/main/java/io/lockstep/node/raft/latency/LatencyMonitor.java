@@ -1,0 +1,186 @@
+package io.lockstep.node.raft.latency;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.InvalidProtocolBufferException;
+import io.lockstep.node.raft.PeerMessenger;
+import io.lockstep.node.raft.RaftConfig;
+import io.lockstep.node.raft.RaftLeadership;
+import io.lockstep.node.raft.log.GuardedLogStorage;
+import io.lockstep.proto.peer.LatencyReport;
+import io.lockstep.proto.peer.LatencyRequest;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Asks the voters for their latencies once a second, answers that question, and passes the rounds to the rules. The
+ * watchdog calls {@link #tick}.
+ */
+public final class LatencyMonitor {
+    private static final String KIND = "latency";
+    private static final String PIN_KIND = "pin-leader";
+    private static final long ROUND_NANOS = TimeUnit.SECONDS.toNanos(1);
+    private static final Duration TIMEOUT = Duration.ofSeconds(5);
+
+    /** What the watchdog knows of this member. */
+    public record LocalState(
+            GuardedLogStorage log, RaftLeadership leadership, List<Long> otherVoters, boolean isHealthy) {}
+
+    private record Answer(long memberId, LatencyReport report, long roundTripMicros) {}
+
+    /** This member's report, without the parts that depend on the entry in question. */
+    private record Published(GuardedLogStorage log, LatencyReport report) {
+        LatencyReport about(long index) {
+            LatencyReport.Builder answer =
+                    report.toBuilder().setCanLead(report.getCanLead() && log.durableIndex() >= index);
+            log.history().syncMicros(index).ifPresent(answer::setSyncMicros);
+            return answer.build();
+        }
+    }
+
+    private final RaftConfig config;
+    private final PeerMessenger messenger;
+    private final LatencySamples samples;
+    private final SlowLeaderRule rule;
+    private final LatencyLog log;
+
+    /** Set by the threads that serve clients and peers, cleared by the watchdog. */
+    private final AtomicBoolean pinRequested = new AtomicBoolean();
+
+    /** Written by the watchdog, read by the event loops of the peer port. */
+    private volatile @Nullable Published published;
+
+    /** Written by the watchdog, read by the threads that serve clients. */
+    private volatile List<SlowPart> slowParts = List.of();
+
+    private List<CompletableFuture<Optional<Answer>>> answers = List.of();
+    private LatencyReport ownReport = LatencyReport.getDefaultInstance();
+    private long roundNanos = System.nanoTime();
+    private long roundLogBytes;
+    private long roundIndex;
+    private long sampledIndex;
+
+    public LatencyMonitor(RaftConfig config, PeerMessenger messenger, Executor logWriter) {
+        this.config = config;
+        this.messenger = messenger;
+        this.samples = new LatencySamples(config.me().memberId());
+        this.rule = new SlowLeaderRule(samples);
+        this.log = new LatencyLog(logWriter);
+        messenger.handle(KIND, (from, payload) -> answer(payload));
+        messenger.handle(PIN_KIND, (from, payload) -> {
+            pinRequested.set(true);
+            return CompletableFuture.completedFuture(ByteString.EMPTY);
+        });
+    }
+
+    /** The slow disks and links of the voters and of this member. Any thread. */
+    public List<SlowPart> slowParts() {
+        return slowParts;
+    }
+
+    /** Notifies a member that an operator wants it to lead, so that it keeps that term even if it is slow. Any thread. */
+    public void pinLeader(long memberId) {
+        if (memberId == config.me().memberId()) {
+            pinRequested.set(true);
+        } else {
+            var unused = messenger.call(memberId, PIN_KIND, ByteString.EMPTY, TIMEOUT);
+        }
+    }
+
+    /** Returns the member to which this leader should hand over now, if any. */
+    public Optional<Long> tick(Supplier<LocalState> state) {
+        long nowNanos = System.nanoTime();
+        if (nowNanos - roundNanos < ROUND_NANOS || !answers.stream().allMatch(CompletableFuture::isDone)) {
+            return Optional.empty();
+        }
+        LocalState local = state.get();
+        samples.add(endRound(local, nowNanos));
+        slowParts = SlowPart.among(samples.typical());
+        log.onRound(slowParts, nowNanos);
+        Optional<SlowLeaderRule.Handover> handover = judge(local, nowNanos);
+        handover.ifPresent(log::onHandover);
+        beginRound(local, nowNanos);
+        return handover.map(SlowLeaderRule.Handover::memberId);
+    }
+
+    private Optional<SlowLeaderRule.Handover> judge(LocalState local, long nowNanos) {
+        if (pinRequested.getAndSet(false)) {
+            rule.pin(nowNanos);
+        }
+        return config.timing().slowLeaderHandover()
+                ? rule.judge(local.leadership(), local.otherVoters().size() + 1, nowNanos)
+                : Optional.empty();
+    }
+
+    private LatencyRound endRound(LocalState local, long nowNanos) {
+        Map<Long, LatencyReport> reports = new HashMap<>(Map.of(config.me().memberId(), ownReport));
+        Map<Long, Long> roundTrips = new HashMap<>();
+        answers.stream().flatMap(answer -> answer.join().stream()).forEach(answer -> {
+            reports.put(answer.memberId(), answer.report());
+            roundTrips.put(answer.memberId(), answer.roundTripMicros());
+        });
+        return new LatencyRound(
+                nowNanos, reports, roundTrips, local.log().history().bytes() - roundLogBytes);
+    }
+
+    /** Samples the entry that was the newest one round ago, so that the others have had time to sync it. */
+    private void beginRound(LocalState local, long nowNanos) {
+        long index = roundIndex == sampledIndex ? 0 : roundIndex;
+        sampledIndex = roundIndex;
+        roundIndex = local.log().durableIndex();
+        roundLogBytes = local.log().history().bytes();
+        roundNanos = nowNanos;
+        Published own = new Published(
+                local.log(),
+                LatencyReport.newBuilder()
+                        .setName(config.name())
+                        .putAllLinks(samples.ownLinks())
+                        .setCanLead(local.isHealthy())
+                        .setHasHandedOver(rule.hasHandedOver(nowNanos))
+                        .build());
+        published = own;
+        ownReport = own.about(index);
+        ByteString request = LatencyRequest.newBuilder().setIndex(index).build().toByteString();
+        answers = local.otherVoters().stream().map(voter -> ask(voter, request)).toList();
+    }
+
+    private CompletableFuture<Optional<Answer>> ask(long voter, ByteString request) {
+        long sentNanos = System.nanoTime();
+        return messenger.call(voter, KIND, request, TIMEOUT).handle((payload, failure) -> {
+            long micros = TimeUnit.NANOSECONDS.toMicros(System.nanoTime() - sentNanos);
+            return reportIn(payload, failure).map(report -> new Answer(voter, report, micros));
+        });
+    }
+
+    private static Optional<LatencyReport> reportIn(ByteString payload, @Nullable Throwable failure) {
+        if (failure != null) {
+            return PeerMessenger.lacksHandler(failure)
+                    ? Optional.of(LatencyReport.getDefaultInstance())
+                    : Optional.empty();
+        }
+        try {
+            return Optional.of(LatencyReport.parseFrom(payload));
+        } catch (InvalidProtocolBufferException e) {
+            return Optional.empty();
+        }
+    }
+
+    private CompletableFuture<ByteString> answer(ByteString request) {
+        Published own = published;
+        try {
+            long index = LatencyRequest.parseFrom(request).getIndex();
+            return CompletableFuture.completedFuture(
+                    own == null ? ByteString.EMPTY : own.about(index).toByteString());
+        } catch (InvalidProtocolBufferException e) {
+            return CompletableFuture.failedFuture(e);
+        }
+    }
+}

@@ -1,0 +1,104 @@
+package io.lockstep.node.raft.latency;
+
+import io.lockstep.proto.peer.LatencyReport;
+import io.lockstep.proto.peer.LinkLatency;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Condenses the last rounds into one figure for each disk and link. A round samples one log entry on all members, so
+ * that large writes or a burst make no member look slower than the others.
+ *
+ * <p>This class has no clock or I/O.
+ */
+final class LatencySamples {
+    /** A figure rests on this many of the newest samples. */
+    static final int WINDOW = 5;
+
+    static final int MIN_SAMPLES = 3;
+
+    /** Without writes there are no new sync times, and the disk may have recovered. */
+    private static final long MAX_AGE_NANOS = TimeUnit.MINUTES.toNanos(1);
+
+    /** From this many bytes in a round, the leader's own entries may be what delays a thin link. */
+    private static final long BUSY_BYTES = 512 << 10;
+
+    private final long self;
+    private final Deque<LatencyRound> syncRounds = new ArrayDeque<>();
+    private final Map<Long, LinkSamples> links = new HashMap<>();
+    private final Map<Long, LinkLatency> unloadedLinks = new HashMap<>();
+    private Map<Long, LatencyReport> newest = Map.of();
+    private int quietRounds = WINDOW;
+
+    LatencySamples(long self) {
+        this.self = self;
+    }
+
+    void add(LatencyRound round) {
+        newest = round.reports();
+        if (reportOf(self, newest).hasSyncMicros()) {
+            syncRounds.add(round);
+        }
+        if (syncRounds.size() > WINDOW) {
+            syncRounds.remove();
+        }
+        syncRounds.removeIf(old -> round.nowNanos() - old.nowNanos() > MAX_AGE_NANOS);
+        links.keySet().retainAll(round.roundTripMicros().keySet());
+        round.roundTripMicros()
+                .forEach((id, micros) ->
+                        links.computeIfAbsent(id, any -> new LinkSamples()).add(micros));
+        quietRounds = round.logBytes() < BUSY_BYTES ? Math.min(WINDOW, quietRounds + 1) : 0;
+        unloadedLinks.keySet().retainAll(links.keySet());
+        ownLinks().forEach((id, link) -> unloadedLinks.merge(id, link, this::unloaded));
+    }
+
+    private LinkLatency unloaded(LinkLatency before, LinkLatency now) {
+        return quietRounds == WINDOW || now.getRoundTripMicros() < before.getRoundTripMicros() ? now : before;
+    }
+
+    Map<Long, LinkLatency> ownLinks() {
+        Map<Long, LinkLatency> known = new HashMap<>();
+        links.forEach((id, samples) -> samples.latency().ifPresent(link -> known.put(id, link)));
+        return known;
+    }
+
+    /** Returns the newest reports by member id, each with the median of that member's sync times. */
+    Map<Long, LatencyReport> typical() {
+        Map<Long, LatencyReport> members = new TreeMap<>();
+        newest.forEach((id, report) -> {
+            long[] syncs = sortedSyncs(id);
+            LatencyReport.Builder member = report.toBuilder().clearSyncMicros();
+            if (syncs.length >= MIN_SAMPLES) {
+                member.setSyncMicros(syncs[(syncs.length - 1) / 2]);
+            }
+            members.put(id, member.build());
+        });
+        return members;
+    }
+
+    /** Returns this member's quickest sync of a full window, and its round trips without the delay of its own load. */
+    LatencyReport ownBest() {
+        long[] syncs = sortedSyncs(self);
+        return LatencyReport.newBuilder()
+                .setSyncMicros(syncs.length == WINDOW ? syncs[0] : 0)
+                .putAllLinks(unloadedLinks)
+                .build();
+    }
+
+    private long[] sortedSyncs(long member) {
+        return syncRounds.stream()
+                .map(round -> reportOf(member, round.reports()))
+                .filter(LatencyReport::hasSyncMicros)
+                .mapToLong(LatencyReport::getSyncMicros)
+                .sorted()
+                .toArray();
+    }
+
+    static LatencyReport reportOf(long member, Map<Long, LatencyReport> reports) {
+        return reports.getOrDefault(member, LatencyReport.getDefaultInstance());
+    }
+}

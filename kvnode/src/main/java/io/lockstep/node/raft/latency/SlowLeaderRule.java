@@ -1,0 +1,117 @@
+package io.lockstep.node.raft.latency;
+
+import io.lockstep.node.raft.RaftLeadership;
+import io.lockstep.proto.peer.LatencyReport;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Decides whether a leader that works, but slowly, hands over leadership.
+ *
+ * <p><b>Problem.</b> Every write waits for the leader's disk, and for its round trip to a majority. So a slow or far
+ * leader slows down all clients, whereas as a follower it would delay only its own.
+ *
+ * <p><b>Rule.</b> The leader estimates how long a commit would take under each voter. It hands over if it is {@link
+ * SlowPart#isMuchSlower much slower} than one of them, several rounds in a row. For example, with syncs of 2 ms, a
+ * leader that is 150 ms from two members in one rack needs 152 ms, and each of those would need 2 ms.
+ *
+ * <p><b>Why leadership does not circle.</b> The leader counts with its best recent figures, and the others with their
+ * typical ones. A member that has handed over says so for some minutes, and meanwhile no leader moves. A term that an
+ * operator has chosen is left alone.
+ *
+ * <p>This class has no clock or I/O.
+ */
+final class SlowLeaderRule {
+    /** Longer than a report is old, so that the leader sees it if all links have become slow at once. */
+    private static final int CONFIRMING_ROUNDS = 4;
+
+    private static final long PAUSE_NANOS = TimeUnit.MINUTES.toNanos(3);
+
+    /** A transfer that fails blocks writes for an election timeout. */
+    private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(30);
+
+    /** How long after an operator's request this member may win the election. */
+    private static final long PIN_NANOS = TimeUnit.SECONDS.toNanos(30);
+
+    /** @param commitMicros how long a commit would take if that member led */
+    record Handover(long memberId, String name, long commitMicros, long ownCommitMicros) {}
+
+    private record Attempt(long term, long atNanos) {}
+
+    private final LatencySamples samples;
+    private int slowRounds;
+    private @Nullable Attempt attempt;
+    private @Nullable Long pinRequestNanos;
+    private long pinnedTerm;
+
+    SlowLeaderRule(LatencySamples samples) {
+        this.samples = samples;
+    }
+
+    /** Records that an operator wants this member to lead. */
+    void pin(long nowNanos) {
+        pinRequestNanos = nowNanos;
+    }
+
+    boolean hasHandedOver(long nowNanos) {
+        return attempt != null && nowNanos - attempt.atNanos() < PAUSE_NANOS;
+    }
+
+    /** Call it after each round. */
+    Optional<Handover> judge(RaftLeadership leadership, int voters, long nowNanos) {
+        if (leadership.self() && pinRequestNanos != null && nowNanos - pinRequestNanos < PIN_NANOS) {
+            pinnedTerm = leadership.term();
+            pinRequestNanos = null;
+        }
+        Optional<Handover> best =
+                mayMove(leadership, nowNanos) ? fastest(leadership.leaderId(), voters) : Optional.empty();
+        slowRounds = best.isPresent() ? slowRounds + 1 : 0;
+        if (slowRounds < CONFIRMING_ROUNDS) {
+            return Optional.empty();
+        }
+        attempt = new Attempt(leadership.term(), nowNanos);
+        return best;
+    }
+
+    private boolean mayMove(RaftLeadership leadership, long nowNanos) {
+        if (!leadership.self() || leadership.term() == pinnedTerm) {
+            return false;
+        }
+        return (attempt != null && attempt.term() == leadership.term())
+                ? nowNanos - attempt.atNanos() >= RETRY_NANOS
+                : samples.typical().values().stream().noneMatch(LatencyReport::getHasHandedOver);
+    }
+
+    private Optional<Handover> fastest(long self, int voters) {
+        Map<Long, LatencyReport> members = samples.typical();
+        LatencyReport own = samples.ownBest();
+        long ownMicros = commitMicros(own, members, voters).orElse(0);
+        List<Handover> faster = new ArrayList<>();
+        members.forEach((id, member) -> {
+            boolean isComparable = member.hasSyncMicros() || own.getSyncMicros() == 0;
+            long micros = commitMicros(member, members, voters).orElse(ownMicros);
+            if (id != self && member.getCanLead() && isComparable && SlowPart.isMuchSlower(ownMicros, micros)) {
+                faster.add(new Handover(id, member.getName(), micros, ownMicros));
+            }
+        });
+        return faster.stream().min(Comparator.comparingLong(Handover::commitMicros));
+    }
+
+    /** A leader syncs while the quickest majority of its followers does. Empty if it reaches no majority. */
+    private static OptionalLong commitMicros(LatencyReport leader, Map<Long, LatencyReport> members, int voters) {
+        return leader.getLinksMap().entrySet().stream()
+                .filter(link -> members.containsKey(link.getKey()))
+                .mapToLong(link -> link.getValue().getRoundTripMicros()
+                        + LatencySamples.reportOf(link.getKey(), members).getSyncMicros())
+                .sorted()
+                .skip(Math.max(0, voters / 2 - 1))
+                .map(acknowledged -> Math.max(acknowledged, leader.getSyncMicros()))
+                .findFirst();
+    }
+}

@@ -1,0 +1,47 @@
+package io.lockstep.node.raft.log;
+
+import com.alipay.sofa.jraft.entity.LogEntry;
+import java.util.List;
+import java.util.OptionalLong;
+
+/**
+ * Remembers how long the newest writes to the log took. The methods are synchronized because JRaft's log thread writes,
+ * and the watchdog and the peer port read a few times a second.
+ */
+public final class LogWriteHistory {
+    /** Covers a few seconds of full load. */
+    private static final int MAX_WRITES = 1 << 14;
+
+    private final long[] firstIndexes = new long[MAX_WRITES];
+    private final int[] micros = new int[MAX_WRITES];
+    private long writes;
+    private long bytes;
+
+    synchronized void add(List<LogEntry> entries, long nanos) {
+        int slot = (int) (writes++ % MAX_WRITES);
+        firstIndexes[slot] = entries.get(0).getId().getIndex();
+        micros[slot] = (int) Math.min(Integer.MAX_VALUE, nanos / 1_000);
+        for (LogEntry entry : entries) {
+            bytes += entry.getData() == null ? 0 : entry.getData().remaining();
+        }
+    }
+
+    /**
+     * Returns the duration of the write that made this entry durable, or of the newest write if the entry is not here
+     * yet. Empty if the entry is too old.
+     */
+    public synchronized OptionalLong syncMicros(long index) {
+        for (long write = writes - 1; write >= Math.max(0, writes - MAX_WRITES); write--) {
+            int slot = (int) (write % MAX_WRITES);
+            if (firstIndexes[slot] <= index) {
+                return OptionalLong.of(micros[slot]);
+            }
+        }
+        return OptionalLong.empty();
+    }
+
+    /** The size of all entries written since the start. */
+    public synchronized long bytes() {
+        return bytes;
+    }
+}

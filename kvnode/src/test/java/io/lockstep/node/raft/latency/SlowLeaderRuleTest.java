@@ -1,0 +1,102 @@
+package io.lockstep.node.raft.latency;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.List;
+import java.util.Random;
+import org.junit.jupiter.api.Test;
+
+class SlowLeaderRuleTest {
+    private final SimulatedLatencies cluster = new SimulatedLatencies(3);
+
+    @Test
+    void leader_withASlowDisk_handsOverOnce() {
+        cluster.slowDisk(0, 300);
+        assertThat(cluster.run(600).handoverSeconds).containsExactly(7);
+    }
+
+    @Test
+    void leader_farFromTwoCloseMembers_handsOverEvenWithoutWrites() {
+        cluster.logBytes = 0;
+        cluster.farMember(0, 150);
+        assertThat(cluster.run(600).handoverSeconds).containsExactly(7);
+    }
+
+    @Test
+    void leader_inTheSmallerRegion_handsOverToTheMajority() {
+        SimulatedLatencies five = new SimulatedLatencies(5);
+        five.roundTripMillis = (from, to) -> (from < 2) == (to < 2) ? 1 : 150;
+        assertThat(five.run(600).handoverSeconds).hasSize(1);
+        assertThat(five.leader).isGreaterThan(1);
+    }
+
+    @Test
+    void leader_belowTheFloorOrTheRatio_stays() {
+        cluster.slowDisk(0, 45);
+        cluster.run(60);
+        cluster.syncMillis = member -> member == 0 ? 290 : 100;
+        assertThat(cluster.run(600).handoverSeconds).isEmpty();
+    }
+
+    @Test
+    void leader_slowForAMomentAndThenIdle_stays() {
+        cluster.slowDisk(0, 400);
+        cluster.run(4).logBytes = 0;
+        assertThat(cluster.run(600).handoverSeconds).isEmpty();
+    }
+
+    @Test
+    void leader_whenAllBecomeSlowAtOnce_stays() {
+        Random random = new Random(1);
+        cluster.roundTripMillis = (from, to) -> 150 + random.nextInt(300);
+        cluster.run(600).syncMillis = member -> 100 + random.nextInt(800);
+        assertThat(cluster.run(600).handoverSeconds).isEmpty();
+    }
+
+    @Test
+    void leader_whoseOwnLoadFillsItsLinks_staysUntilTheyAreSlowWithoutIt() {
+        cluster.logBytes = 1 << 20;
+        cluster.farMember(0, 500);
+        assertThat(cluster.run(600).handoverSeconds).isEmpty();
+        cluster.logBytes = 1_000;
+        assertThat(cluster.run(15).handoverSeconds).hasSize(1);
+    }
+
+    @Test
+    void leader_thatEveryMajorityNeeds_stays() {
+        cluster.down.add(2);
+        cluster.slowDisk(0, 300);
+        assertThat(cluster.run(600).handoverSeconds).isEmpty();
+    }
+
+    @Test
+    void leaders_thatEachBecomeSlow_moveMinutesApart() {
+        cluster.syncMillis = member -> member == cluster.leader ? 300 : 2;
+        assertThat(cluster.run(400).handoverSeconds).containsExactly(7, 190, 373);
+    }
+
+    @Test
+    void transfer_thatFails_isRetriedAfterHalfAMinute() {
+        cluster.transfersFail = true;
+        cluster.slowDisk(0, 300);
+        assertThat(cluster.run(60).handoverSeconds).containsExactly(7, 40);
+    }
+
+    @Test
+    void leader_chosenByAnOperator_staysForThatTerm() {
+        cluster.slowDisk(1, 300);
+        cluster.moveLeader(1);
+        assertThat(cluster.run(600).handoverSeconds).isEmpty();
+        cluster.term++;
+        assertThat(cluster.run(15).handoverSeconds).hasSize(1);
+    }
+
+    @Test
+    void member_ofAnOldRelease_isNotChosen() {
+        cluster.ofOldRelease.addAll(List.of(1, 2));
+        cluster.slowDisk(0, 300);
+        assertThat(cluster.run(600).handoverSeconds).isEmpty();
+        cluster.ofOldRelease.remove(2);
+        assertThat(cluster.run(15).leader).isEqualTo(2);
+    }
+}

@@ -1,0 +1,54 @@
+package io.lockstep.node.raft.latency;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import org.junit.jupiter.api.Test;
+
+class SlowPartTest {
+    private final SimulatedLatencies cluster = new SimulatedLatencies(3);
+
+    @Test
+    void disk_slow_isNamedUntilItRecovers() {
+        cluster.slowDisk(2, 300);
+        assertThat(cluster.run(3).slowMembers()).containsExactly("node2: fsync takes 300 ms; the others take 2 ms");
+        cluster.slowDisk(2, 2);
+        assertThat(cluster.run(3).slowMembers()).isEmpty();
+    }
+
+    @Test
+    void disk_withoutWritesForAMinute_isNotJudged() {
+        cluster.slowDisk(2, 300);
+        cluster.run(10).logBytes = 0;
+        assertThat(cluster.run(60).slowMembers()).isEmpty();
+    }
+
+    @Test
+    void member_farForAWhile_isNamedAloneAndNeverAsLossy() {
+        cluster.farMember(1, 400);
+        assertThat(cluster.run(10).slowMembers())
+                .containsExactly("node1: a round trip to its nearest voter takes 400 ms; the others take 1 ms");
+        cluster.farMember(1, 1);
+        assertThat(cluster.run(3).slowMembers()).isEmpty();
+    }
+
+    @Test
+    void member_lossyAndWithASlowDisk_hasOneLine() {
+        cluster.slowDisk(1, 300);
+        for (int second = 0; second < 60; second++) {
+            cluster.farMember(1, second % 3 == 0 ? 210 : 1);
+            cluster.run(1);
+        }
+        assertThat(cluster.slowMembers())
+                .singleElement()
+                .asString()
+                .startsWith("node1: fsync")
+                .contains(". Also, 33 % of its round trips are late");
+    }
+
+    @Test
+    void members_allSlowOrFar_areNotNamed() {
+        cluster.syncMillis = member -> 200 + 100L * member;
+        cluster.roundTripMillis = (from, to) -> 70L * Math.abs(from - to);
+        assertThat(cluster.run(60).slowMembers()).isEmpty();
+    }
+}
