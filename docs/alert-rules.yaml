@@ -83,6 +83,18 @@ groups:
         annotations:
           summary: "{{ $labels.instance }}: its disk or its apply thread is stuck"
           description: "Its log and /livez say which. Check the disk (dmesg, iostat -x 1); if that is sound, restart the node."
+      # A link that was also slow a day ago leads to a distant member, and needs no alert.
+      - alert: LockstepSlowMember
+        expr: >-
+          lockstep_member_slow{job=~"lockstep(-.+)?"} > 0
+          unless max_over_time(lockstep_member_slow{job=~"lockstep(-.+)?",part="link"}[1h] offset 1d) > 0
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: >-
+            {{ $labels.instance }}: {{ if eq $labels.part "loss" }}{{ $value | humanizePercentage }} of its round trips are late{{ else }}its
+            {{ $labels.part }} takes {{ $value | humanizeDuration }}{{ end }}, which is much worse than at the other members
+          description: "\"kv endpoint status\" and lockstep_member_slow_baseline have the others' figure. Check the disk (iostat -x 1) or the link (ping)."
       # Each change stops writes for a second or two.
       - alert: LockstepLeaderChanges
         expr: max by (job) (increase(etcd_server_leader_changes_seen_total{job=~"lockstep(-.+)?"}[1h])) > 5

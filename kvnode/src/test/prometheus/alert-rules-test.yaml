@@ -28,6 +28,7 @@ tests:
       - {series: 'process_start_time_seconds{job="lockstep",instance="n1"}', values: "1x40 2x80"}
       - {series: 'lockstep_accepted_writes_lost_total{job="lockstep",instance="n1"}', values: "7x120"}
       - {series: 'lockstep_member_stalled{job="lockstep",instance="n1"}', values: "0x28 1 0x90"}
+      - {series: 'lockstep_member_slow{job="lockstep",instance="n1",part="link"}', values: "0x27 0.15x5 0x87"}
       - {series: 'lockstep_members_changing{job="lockstep",instance="n1"}', values: "0x10 1x30 0x80"}
       - {series: 'lockstep_certificate_end_time_seconds{job="lockstep",instance="n1",port="client"}', values: "2000000x120"}
     promql_expr_test:
@@ -93,6 +94,7 @@ tests:
       - {series: 'lockstep_accepted_writes_lost_total{job="lockstep",instance="n1"}', values: "0x80 3x40"}
       - {series: 'lockstep_clock_offset_seconds{job="lockstep",instance="n2"}', values: "0x80 -3600x40"}
       - {series: 'lockstep_member_stalled{job="lockstep",instance="n2"}', values: "1x88 0 1x30"}
+      - {series: 'lockstep_member_slow{job="lockstep",instance="n2",part="disk"}', values: "0x70 0.3x50"}
       - {series: 'lockstep_site_two_leaders{job="lockstep",instance="n1"}', values: "1x120"}
       - {series: 'lockstep_members_changing{job="lockstep",instance="n1"}', values: "1x120"}
       - {series: 'lockstep_certificate_end_time_seconds{job="lockstep",instance="n1",port="client"}', values: "1000000x120"}
@@ -107,6 +109,7 @@ tests:
           - {labels: '{alertname="LockstepCertificateEndsNow"}', value: 1}
           - {labels: '{alertname="LockstepMemberWithoutLeader"}', value: 1}
           - {labels: '{alertname="LockstepMemberStalled"}', value: 1}
+          - {labels: '{alertname="LockstepSlowMember"}', value: 1}
           - {labels: '{alertname="LockstepTwoSitesLead"}', value: 1}
           - {labels: '{alertname="LockstepLeaderChanges"}', value: 1}
           - {labels: '{alertname="LockstepFillsUp"}', value: 2}

@@ -118,6 +118,11 @@ public abstract sealed class EndpointCommand extends ClientCommand {
                 List<Optional<StatusResponse>> statuses =
                         known.stream().map(each -> Optional.of(each.status())).toList();
                 StatusWarnings.of(statuses, at -> known.get(at).endpoint()).forEach(console()::note);
+            } else {
+                StatusWarnings.slowMembers(known.stream()
+                                .map(ResponsePrinter.EndpointStatus::status)
+                                .toList())
+                        .forEach(console()::note);
             }
             return super.report(answers, "status");
         }

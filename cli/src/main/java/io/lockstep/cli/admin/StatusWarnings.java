@@ -4,7 +4,9 @@ import io.lockstep.api.StatusResponse;
 import io.lockstep.cli.output.ControlCharEscaper;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.function.IntFunction;
 import java.util.stream.IntStream;
@@ -23,7 +25,20 @@ public final class StatusWarnings {
                 space(all, nameAt), ArchiveLagWarning.of(statuses, nameAt), UnfinishedUpgradeWarning.of(statuses));
         Stream<String> ofMembers = Stream.concat(
                 ofEach(all, nameAt, StatusResponse::getClockWarning), ofEach(all, nameAt, StatusResponse::getLogNote));
-        return Stream.concat(ofMembers, others.filter(line -> !line.isEmpty())).toList();
+        return Stream.of(slowMembers(all).stream(), ofMembers, others)
+                .flatMap(Function.identity())
+                .filter(line -> !line.isEmpty())
+                .toList();
+    }
+
+    /** Returns one line for each slow member. All members report it, with slightly different figures. */
+    public static List<String> slowMembers(List<StatusResponse> statuses) {
+        Map<String, String> byName = new TreeMap<>();
+        statuses.stream()
+                .flatMap(status -> status.getSlowMembersList().stream())
+                .forEach(line -> byName.putIfAbsent(
+                        line.substring(0, line.lastIndexOf(':') + 1), ControlCharEscaper.line(line)));
+        return List.copyOf(byName.values());
     }
 
     private static Stream<String> ofEach(

@@ -24,6 +24,9 @@ public interface NodeStatus {
     /** Why this member can't do its work, such as a disk that hangs; empty if it can. */
     String stall();
 
+    /** A line for each member whose disk or link is much slower than the others'. */
+    List<String> slowMembers();
+
     /** This cluster's role among the sites; the default instance if it knows no other site. */
     SiteRecord site();
 

@@ -681,6 +681,11 @@ public final class FakeNode
     }
 
     @Override
+    public List<String> slowMembers() {
+        return List.of();
+    }
+
+    @Override
     public String stall() {
         return stall;
     }

@@ -1,6 +1,7 @@
 package io.lockstep.console.cluster;
 
 import io.lockstep.api.StatusResponse;
+import io.lockstep.cli.admin.StatusWarnings;
 import io.lockstep.client.SharedPrefix;
 import io.lockstep.client.SiteStatus;
 import io.lockstep.console.cluster.ClusterView.Figures;
@@ -37,15 +38,17 @@ final class ProblemDetector {
         }
         problems.leader();
         site.members().forEach(problems::member);
+        List<StatusResponse> statuses = roster.polledStatuses()
+                .filter(PolledStatus::answers)
+                .map(PolledStatus::status)
+                .toList();
+        StatusWarnings.slowMembers(statuses).forEach(line -> problems.warning("latency", line));
         if (speaker.answers()) {
             problems.reported(speaker);
         }
         if (site.hasLeader()) {
             incoming.forEach(problems::link);
-            problems.archive(roster.polledStatuses()
-                    .filter(PolledStatus::answers)
-                    .map(PolledStatus::status)
-                    .toList());
+            problems.archive(statuses);
         }
         return problems.found;
     }

@@ -62,6 +62,14 @@ export const ADVICE = {
     ],
     manual: 'docs/operate/recovery.md#a-disk-hangs',
   },
+  latency: {
+    title: 'A disk or a link is slow',
+    steps: [
+      { text: 'The member still serves, but its clients wait longer. See whether it keeps up.', command: 'kv lag' },
+      { text: 'Check a disk with "iostat -x 1", and a link with "ping". A member in another region needs nothing.' },
+    ],
+    manual: 'docs/operate/monitoring.md#a-slow-member',
+  },
   space: {
     title: 'Space is short',
     steps: [

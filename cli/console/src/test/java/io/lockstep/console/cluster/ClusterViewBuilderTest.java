@@ -106,6 +106,14 @@ final class ClusterViewBuilderTest {
     }
 
     @Test
+    void slowMember_reportedByAnother_isShownWithItsFigures() {
+        String line = "n2: fsync takes 300 ms; the others take 2 ms";
+        answers("n1", status(1, 1, 1).addSlowMembers(line));
+
+        assertThat(from("n1").problems()).extracting(Problem::text).containsExactly(line);
+    }
+
+    @Test
     void clockWarning_ofAMember_isShownUnderItsName() {
         answers("n1", status(1, 1, 1).setClockWarning("has a wrong clock"));
 

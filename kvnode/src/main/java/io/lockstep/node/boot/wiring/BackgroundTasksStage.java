@@ -2,6 +2,7 @@ package io.lockstep.node.boot.wiring;
 
 import io.lockstep.node.boot.metrics.MemberLagMetrics;
 import io.lockstep.node.boot.metrics.ShareMetrics;
+import io.lockstep.node.boot.metrics.SlowPartMetrics;
 import io.lockstep.node.config.NodeConfig;
 import io.lockstep.node.raft.BackgroundLogMigrator;
 import io.lockstep.node.rpc.CallbackMetrics;
@@ -74,6 +75,8 @@ final class BackgroundTasksStage {
         clock.start(ticked, new IdleDetector(storage.state, replication));
         storage.clock.onAdvance(() -> clock.tickNow(ticked));
         lag.register(setup.metrics());
+        SlowPartMetrics.register(
+                setup.metrics(), storage.identity.memberId(), replication.group.latencies()::slowParts);
         CallbackMetrics metrics = new CallbackMetrics(setup.metrics());
         members.register(metrics);
         upkeep.space.register(metrics);

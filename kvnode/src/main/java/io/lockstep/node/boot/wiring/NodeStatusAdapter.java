@@ -4,6 +4,7 @@ import io.lockstep.api.AlarmMember;
 import io.lockstep.api.AlarmType;
 import io.lockstep.node.raft.RaftGroup;
 import io.lockstep.node.raft.RaftStatus;
+import io.lockstep.node.raft.latency.SlowPart;
 import io.lockstep.node.rpc.NodeStatus;
 import io.lockstep.node.state.apply.ClusterFeatureLevel;
 import io.lockstep.node.state.apply.ReplicatedState;
@@ -79,6 +80,11 @@ final class NodeStatusAdapter implements NodeStatus {
     @Override
     public String stall() {
         return leadership.stall();
+    }
+
+    @Override
+    public List<String> slowMembers() {
+        return SlowPart.lines(group.latencies().slowParts());
     }
 
     @Override

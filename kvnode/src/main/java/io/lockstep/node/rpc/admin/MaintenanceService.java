@@ -123,6 +123,7 @@ public final class MaintenanceService {
                 .setSpaceWarning(services.space().warning())
                 .setClockWarning(services.care().clockWarning())
                 .setLogNote(services.care().logNote())
+                .addAllSlowMembers(node.slowMembers())
                 .setDowngradeInfo(DowngradeInfo.getDefaultInstance())
                 .setFeatureLevel(level.inUse())
                 .setKnownFeatureLevel(level.known())

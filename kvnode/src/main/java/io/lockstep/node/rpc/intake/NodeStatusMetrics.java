@@ -26,7 +26,7 @@ public final class NodeStatusMetrics {
         metrics.gauge("etcd_server_is_learner", "1 if this member has no vote.", () -> flag(status.isLearner()));
         metrics.gauge(
                 "lockstep_member_stalled",
-                "1 while this member can't do its work: its disk hangs or is very slow, or its apply thread is stuck.",
+                "1 while this member can't do its work: its disk hangs, or its apply thread is stuck.",
                 () -> flag(!status.stall().isEmpty()));
         metrics.counter(
                 "etcd_server_leader_changes_seen_total",
