@@ -13,8 +13,6 @@ final class JRaftOptions {
     /** The limit on the bytes of entries in one AppendEntries request. The last entry may exceed it by any amount. */
     static final int MAX_BODY_BYTES = 1 << 20;
 
-    static final int SNAPSHOT_CHUNK_BYTES = 1 << 20;
-
     private JRaftOptions() {}
 
     static RaftOptions raft(RaftConfig config) {
@@ -29,7 +27,6 @@ final class JRaftOptions {
         options.setMaxAppendBufferSize(1 << 20);
         options.setMaxBodySize(MAX_BODY_BYTES);
         options.setMaxReplicatorInflightMsgs(32);
-        options.setMaxByteCountPerRpc(SNAPSHOT_CHUNK_BYTES);
         options.setMaxElectionDelayMs((int) Math.max(50, electionMillis * 3 / 10));
         options.setElectionHeartbeatFactor((int)
                 Math.max(2, electionMillis / config.timing().heartbeatInterval().toMillis()));

@@ -1,5 +1,6 @@
 package io.lockstep.node.raft;
 
+import io.lockstep.node.raft.snapshot.SnapshotDownload;
 import java.util.Map;
 
 /**
@@ -27,7 +28,7 @@ final class JRaftSystemProperties {
     private JRaftSystemProperties() {}
 
     static void apply() throws RaftStartException {
-        System.getProperties().putIfAbsent(BUFFER_STEP, Integer.toString(JRaftOptions.SNAPSHOT_CHUNK_BYTES));
+        System.getProperties().putIfAbsent(BUFFER_STEP, Integer.toString(SnapshotDownload.CHUNK_BYTES));
         for (Map.Entry<String, String> property : REQUIRED.entrySet()) {
             String now = System.getProperty(property.getKey());
             if (now == null) {

@@ -3,6 +3,7 @@ package io.lockstep.node.raft;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.alipay.sofa.jraft.util.ByteBufferCollector;
+import io.lockstep.node.raft.snapshot.SnapshotDownload;
 import java.io.File;
 import java.net.MalformedURLException;
 import java.net.URL;
@@ -30,7 +31,7 @@ final class SystemPropertiesTest {
             Class<?> type = loader.loadClass(ByteBufferCollector.class.getName());
             Object buffer = type.getMethod("allocate").invoke(null);
 
-            assertThat(type.getMethod("capacity").invoke(buffer)).isEqualTo(JRaftOptions.SNAPSHOT_CHUNK_BYTES);
+            assertThat(type.getMethod("capacity").invoke(buffer)).isEqualTo(SnapshotDownload.CHUNK_BYTES);
         }
     }
 }

@@ -24,7 +24,7 @@ public final class SnapshotFiles {
     private static final int FORMAT = 1;
 
     private static final String CHECKPOINT = "state";
-    private static final String MANIFEST = "files";
+    static final String MANIFEST = "files";
 
     private final long clusterId;
     private final long memberId;
@@ -66,9 +66,7 @@ public final class SnapshotFiles {
         Files.write(manifestFile, manifest.build().toByteArray());
         PosixFiles.sync(manifestFile);
         add(writer, MANIFEST, FileChecksums.of(manifestFile));
-        for (Path directory : directoriesBelow(snapshot)) {
-            PosixFiles.sync(directory);
-        }
+        syncDirectories(snapshot);
         return bytes;
     }
 
@@ -107,11 +105,6 @@ public final class SnapshotFiles {
         return bytes;
     }
 
-    /** Returns how many files a snapshot that is being copied will have; 0 until their list has arrived. */
-    static int expectedFiles(Path snapshot, Set<String> arrived) throws IOException {
-        return arrived.contains(MANIFEST) ? read(snapshot).getFilesCount() + 1 : 0;
-    }
-
     /** Returns the number and the sizes of the files of a snapshot's checkpoint. */
     public static LongSummaryStatistics sizesIn(Path snapshot) throws IOException {
         return read(snapshot).getFilesList().stream()
@@ -141,7 +134,7 @@ public final class SnapshotFiles {
         return Long.parseLong(name.substring(name.indexOf('_') + 1));
     }
 
-    private static SnapshotManifest read(Path snapshot) throws IOException {
+    static SnapshotManifest read(Path snapshot) throws IOException {
         return SnapshotManifest.parseFrom(Files.readAllBytes(snapshot.resolve(MANIFEST)));
     }
 
@@ -150,20 +143,19 @@ public final class SnapshotFiles {
                 .setSource(FileSource.FILE_SOURCE_LOCAL)
                 .setChecksum(Integer.toHexString(crc))
                 .build();
-        boolean added = writer instanceof VerifyingSnapshotStorage.Writer ours
-                ? ours.addSealed(name, meta)
-                : writer.addFile(name, meta);
-        if (!added) {
+        if (!writer.addFile(name, meta)) {
             throw new IOException("file " + name + " can't be added to the snapshot");
         }
     }
 
-    private static List<Path> filesBelow(Path directory) throws IOException {
+    static List<Path> filesBelow(Path directory) throws IOException {
         return list(directory, true);
     }
 
-    private static List<Path> directoriesBelow(Path directory) throws IOException {
-        return list(directory, false);
+    static void syncDirectories(Path snapshot) throws IOException {
+        for (Path directory : list(snapshot, false)) {
+            PosixFiles.sync(directory);
+        }
     }
 
     private static List<Path> list(Path directory, boolean files) throws IOException {

@@ -1,26 +1,32 @@
 package io.lockstep.node.raft.snapshot;
 
-import com.alipay.sofa.jraft.entity.LocalFileMetaOutter.LocalFileMeta;
 import com.alipay.sofa.jraft.entity.RaftOutter.SnapshotMeta;
 import com.alipay.sofa.jraft.option.RaftOptions;
+import com.alipay.sofa.jraft.option.SnapshotCopierOptions;
+import com.alipay.sofa.jraft.storage.snapshot.SnapshotCopier;
 import com.alipay.sofa.jraft.storage.snapshot.SnapshotReader;
 import com.alipay.sofa.jraft.storage.snapshot.SnapshotWriter;
+import com.alipay.sofa.jraft.storage.snapshot.local.LocalSnapshotMetaTable;
 import com.alipay.sofa.jraft.storage.snapshot.local.LocalSnapshotStorage;
-import com.alipay.sofa.jraft.storage.snapshot.local.LocalSnapshotWriter;
 import com.alipay.sofa.jraft.util.Utils;
-import com.google.protobuf.Message;
 import io.lockstep.proto.failure.ExceptionMessages;
+import io.lockstep.proto.file.DurableFiles;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * JRaft's snapshot directory, with a check of the files that are copied from a peer: each must have the checksum that
  * the peer announced. JRaft itself checks nothing. It would replace the good snapshot by the damaged one, and every
  * later start would fail. The contents are verified too, because the peer's disk may have damaged them before it
- * computed the checksums. A damaged copy is dropped, and JRaft asks for it again.
+ * computed the checksums. A damaged copy is refused, and the leader offers its snapshot again.
+ *
+ * <p>An unfinished {@link SnapshotDownload} stays in the temporary directory, until the next one resumes it or this
+ * member saves a snapshot of its own.
  */
 public final class VerifyingSnapshotStorage extends LocalSnapshotStorage {
     /** Verifies the contents of snapshots that enter or leave this member. */
@@ -32,20 +38,25 @@ public final class VerifyingSnapshotStorage extends LocalSnapshotStorage {
         void onOpened(Path snapshot);
     }
 
+    private static final Logger LOG = LoggerFactory.getLogger(VerifyingSnapshotStorage.class);
+
     private final Contents contents;
-    private final String temporary;
-    private final RaftOptions options;
+    private final Path temporary;
     private final AppliedIndexPseudoSnapshot.Finder start;
     /** Whether JRaft has opened its first reader. The starting thread opens that one, other threads the rest. */
     private final AtomicBoolean started = new AtomicBoolean();
+    /** Why the last copy failed, so that retries do not repeat it in the log. JRaft runs one copy at a time. */
+    private String lastFailure = "";
 
     public VerifyingSnapshotStorage(
             Path directory, RaftOptions options, AppliedIndexPseudoSnapshot.Finder start, Contents contents) {
         super(directory.toString(), directory.resolve("temp").toString(), options);
-        this.temporary = directory.resolve("temp").toString();
-        this.options = options;
+        this.temporary = directory.resolve("temp");
         this.start = start;
         this.contents = contents;
+        if (SnapshotDownload.isResumable(temporary)) {
+            setFilterBeforeCopyRemote(); // otherwise JRaft deletes the directory at its start
+        }
     }
 
     @Override
@@ -62,76 +73,73 @@ public final class VerifyingSnapshotStorage extends LocalSnapshotStorage {
             return newest;
         }
         Utils.closeQuietly(newest);
-        return new AppliedIndexPseudoSnapshot(Path.of(temporary), state.get());
+        return new AppliedIndexPseudoSnapshot(temporary, state.get());
     }
 
     @Override
-    public @Nullable SnapshotWriter create(boolean fromEmpty) {
-        // JRaft's own method empties the directory if asked to. Its writer has nothing open, so it can be dropped.
-        if (super.create(fromEmpty) == null) {
-            return null;
-        }
-        Writer writer = new Writer(temporary, this, options);
-        return writer.init(null) ? writer : null;
+    public @Nullable SnapshotCopier startToCopyFrom(String uri, SnapshotCopierOptions options) {
+        Optional<SnapshotCopier> task =
+                RemoteSnapshot.at(uri, options).map(remote -> new SnapshotCopyTask(this, remote, options.getGroupId()));
+        task.ifPresent(SnapshotCopier::start);
+        return task.orElse(null);
     }
 
-    /** A snapshot writer that verifies the checksum of each file copied from a peer. */
-    final class Writer extends LocalSnapshotWriter {
-        /** Describes a damaged file; null if none was found. Used only by the thread that copies the snapshot. */
-        private @Nullable String damage;
-
-        /** Whether files have arrived that were not verified as a whole. Used by the same thread. */
-        private boolean hasReceived;
-
-        private int expectedFiles;
-
-        Writer(String path, LocalSnapshotStorage storage, RaftOptions options) {
-            super(path, storage, options);
-        }
-
-        /** Adds a local file without verifying it, because its checksum was just computed. */
-        boolean addSealed(String name, LocalFileMeta meta) {
-            return super.addFile(name, meta);
-        }
-
-        @Override
-        public boolean addFile(String name, Message meta) {
-            try {
-                String announced = ((LocalFileMeta) meta).getChecksum();
-                String actual = Integer.toHexString(FileChecksums.of(Path.of(getPath(), name)));
-                if (!actual.equals(announced)) {
-                    damage = "file " + name + " of the snapshot arrived damaged: checksum " + actual + ", announced "
-                            + announced;
-                }
-            } catch (IOException e) {
-                damage = "file " + name + " of the snapshot can't be read: " + ExceptionMessages.of(e);
+    /**
+     * Copies a snapshot, makes it the newest one and opens it. Blocks.
+     *
+     * @return null if it did not arrive whole
+     * @throws IOException if this member's disk fails
+     */
+    @Nullable
+    SnapshotReader receive(RemoteSnapshot remote) throws IOException {
+        try {
+            LocalSnapshotMetaTable table = remote.describe();
+            new SnapshotDownload(temporary, remote)
+                    .run(table.getFileMeta(SnapshotFiles.MANIFEST).getChecksum());
+            if (!remote.isCancelled() && hasIntactContents() && !remote.isCancelled()) {
+                commit(table);
+                lastFailure = "";
+                return open();
             }
-            hasReceived = true;
-            return super.addFile(name, meta);
+        } catch (SnapshotDownload.DamagedException | RuntimeException e) {
+            if (!remote.isCancelled()) {
+                logFailure(e.getCause() == null ? e : e.getCause());
+            }
+        } catch (IOException e) {
+            DurableFiles.delete(temporary); // it may be what has filled the disk
+            throw e;
         }
+        return null;
+    }
 
-        @Override
-        public boolean sync() throws IOException {
-            if (damage != null) {
-                // Only an exception makes JRaft ask again. An error code would stop the node.
-                throw new IOException(damage);
-            }
-            // JRaft syncs after each file, and would ignore an exception from closing the writer.
-            if (hasReceived) {
-                if (!isComplete()) {
-                    return true; // an interrupted copy is dropped, so nobody reads its list of files
-                }
-                hasReceived = false;
-                contents.verifyReceived(SnapshotFiles.checkpointIn(Path.of(getPath())));
-            }
-            return super.sync();
+    private boolean hasIntactContents() {
+        try {
+            contents.verifyReceived(SnapshotFiles.checkpointIn(temporary));
+            return true;
+        } catch (IOException e) {
+            logFailure(e);
+            return false;
         }
+    }
 
-        private boolean isComplete() throws IOException {
-            if (expectedFiles == 0) {
-                expectedFiles = SnapshotFiles.expectedFiles(Path.of(getPath()), listFiles());
-            }
-            return expectedFiles > 0 && listFiles().size() >= expectedFiles;
+    private void commit(LocalSnapshotMetaTable table) throws IOException {
+        SnapshotWriter writer = create(false);
+        if (writer == null) {
+            throw new IOException(temporary + " can't be opened");
         }
+        writer.saveMeta(table.getMeta());
+        table.listFiles().forEach(name -> writer.addFile(name, table.getFileMeta(name)));
+        writer.close();
+        if (getLastSnapshotIndex() != table.getMeta().getLastIncludedIndex()) {
+            throw new IOException(temporary + " can't be synced"); // JRaft only logs that
+        }
+    }
+
+    private void logFailure(Throwable failure) {
+        String why = ExceptionMessages.of(failure);
+        if (!why.equals(lastFailure)) {
+            LOG.warn("copying the leader's snapshot failed, and will be resumed: {}", why);
+        }
+        lastFailure = why;
     }
 }

@@ -1,0 +1,187 @@
+package io.lockstep.node.raft.snapshot;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.InvalidProtocolBufferException;
+import io.lockstep.proto.file.PosixFiles;
+import io.lockstep.proto.peer.SnapshotFile;
+import io.lockstep.proto.peer.SnapshotManifest;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Queue;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.zip.CRC32C;
+
+/**
+ * One attempt to fetch the files of a snapshot into a directory. It keeps several chunks in flight, also across files,
+ * so that a long round trip does not leave the link idle.
+ *
+ * <p>The manifest is stored first. The next attempt compares it with its own, and resumes each file whose name, size
+ * and checksum are the same. That also works after a restart, and for the tables that a newer snapshot still has. No
+ * file counts before its checksum is verified, so a crash may leave anything behind.
+ */
+public final class SnapshotDownload {
+    public static final int CHUNK_BYTES = 1 << 20;
+
+    /** Enough for 50 MiB/s at a round trip of 150 ms. Both members may hold this many chunks in memory. */
+    static final int MAX_CHUNKS_IN_FLIGHT = 8;
+
+    private static final int MAX_MANIFEST_BYTES = 16 << 20;
+
+    /** The member that has the snapshot. */
+    interface Source {
+        /** Asks for {@link #CHUNK_BYTES} of a file; fewer arrive only at its end. */
+        CompletableFuture<ByteString> read(String name, long offset);
+    }
+
+    /** The snapshot is not what the source has announced. This member's disk is not to blame. */
+    static final class DamagedException extends Exception {
+        private static final long serialVersionUID = 1;
+
+        DamagedException(String name, String how) {
+            super("file " + name + " of the snapshot arrived damaged: " + how);
+        }
+    }
+
+    private record Chunk(SnapshotFile file, long offset, CompletableFuture<ByteString> data) {}
+
+    private final Path directory;
+    private final Source source;
+    private final Queue<Chunk> inFlight = new ArrayDeque<>();
+
+    SnapshotDownload(Path directory, Source source) {
+        this.directory = directory.toAbsolutePath().normalize();
+        this.source = source;
+    }
+
+    /** Whether an attempt has left something in the directory that the next one can resume. */
+    static boolean isResumable(Path directory) {
+        return Files.exists(directory.resolve(SnapshotFiles.MANIFEST));
+    }
+
+    /**
+     * Blocks until all files are there, verified and durable.
+     *
+     * @throws IOException if this member's disk fails
+     * @throws java.util.concurrent.CompletionException if the source fails
+     */
+    void run(String manifestChecksum) throws IOException, DamagedException {
+        ByteString manifest = fetchManifest(manifestChecksum);
+        List<SnapshotFile> files = parse(manifest);
+        keepOnly(files);
+        Files.write(directory.resolve(SnapshotFiles.MANIFEST), manifest.toByteArray());
+        List<SnapshotFile> missing = new ArrayList<>();
+        for (SnapshotFile file : files) {
+            if (!isIntact(file)) {
+                missing.add(file);
+                fetchRest(file);
+            }
+        }
+        while (!inFlight.isEmpty()) {
+            store(inFlight.remove());
+        }
+        for (SnapshotFile file : missing) {
+            if (!isIntact(file)) {
+                throw new DamagedException(
+                        file.getName(), "its checksum is not " + Integer.toHexString(file.getCrc32C()));
+            }
+        }
+        for (Path file : SnapshotFiles.filesBelow(directory)) {
+            PosixFiles.sync(file);
+        }
+        SnapshotFiles.syncDirectories(directory);
+    }
+
+    private ByteString fetchManifest(String checksum) throws DamagedException {
+        ByteString manifest = ByteString.EMPTY;
+        ByteString chunk;
+        do {
+            chunk = source.read(SnapshotFiles.MANIFEST, manifest.size()).join();
+            manifest = manifest.concat(chunk);
+        } while (chunk.size() == CHUNK_BYTES && manifest.size() < MAX_MANIFEST_BYTES);
+        CRC32C crc = new CRC32C();
+        crc.update(manifest.toByteArray());
+        if (!Long.toHexString(crc.getValue()).equals(checksum)) {
+            throw new DamagedException(SnapshotFiles.MANIFEST, "its checksum is not " + checksum);
+        }
+        return manifest;
+    }
+
+    private List<SnapshotFile> parse(ByteString manifest) throws DamagedException {
+        try {
+            List<SnapshotFile> files = SnapshotManifest.parseFrom(manifest).getFilesList();
+            for (SnapshotFile file : files) {
+                if (!pathOf(file).startsWith(SnapshotFiles.checkpointIn(directory))) {
+                    throw new DamagedException(file.getName(), "it is outside the checkpoint");
+                }
+            }
+            return files;
+        } catch (InvalidProtocolBufferException e) {
+            throw new DamagedException(SnapshotFiles.MANIFEST, "it is not a manifest");
+        }
+    }
+
+    /** Deletes all other files. Those of an unfinished save are links to the live state, and must never be written. */
+    private void keepOnly(List<SnapshotFile> wanted) throws IOException {
+        Set<Path> kept = new HashSet<>();
+        wanted.stream().filter(earlierFiles()::contains).map(this::pathOf).forEach(kept::add);
+        Files.createDirectories(SnapshotFiles.checkpointIn(directory));
+        for (Path file : SnapshotFiles.filesBelow(directory)) {
+            if (!kept.contains(file)) {
+                Files.delete(file);
+            }
+        }
+    }
+
+    private Set<SnapshotFile> earlierFiles() throws IOException {
+        try {
+            return Set.copyOf(SnapshotFiles.read(directory).getFilesList());
+        } catch (NoSuchFileException | InvalidProtocolBufferException noneOrTorn) {
+            return Set.of();
+        }
+    }
+
+    private boolean isIntact(SnapshotFile file) throws IOException {
+        Path path = pathOf(file);
+        return Files.exists(path)
+                && Files.size(path) == file.getSizeBytes()
+                && FileChecksums.of(path) == file.getCrc32C();
+    }
+
+    private void fetchRest(SnapshotFile file) throws IOException, DamagedException {
+        Path path = pathOf(file);
+        if (!Files.exists(path) || Files.size(path) >= file.getSizeBytes()) {
+            Files.deleteIfExists(path);
+            Files.createDirectories(path.getParent());
+            Files.createFile(path);
+        }
+        for (long offset = Files.size(path); offset < file.getSizeBytes(); offset += CHUNK_BYTES) {
+            if (inFlight.size() == MAX_CHUNKS_IN_FLIGHT) {
+                store(inFlight.remove());
+            }
+            inFlight.add(new Chunk(file, offset, source.read(file.getName(), offset)));
+        }
+    }
+
+    private void store(Chunk chunk) throws IOException, DamagedException {
+        ByteString data = chunk.data.join();
+        if (data.size() != Math.min(CHUNK_BYTES, chunk.file.getSizeBytes() - chunk.offset)) {
+            throw new DamagedException(chunk.file.getName(), "its size is not " + chunk.file.getSizeBytes() + " bytes");
+        }
+        try (OutputStream out = Files.newOutputStream(pathOf(chunk.file), StandardOpenOption.APPEND)) {
+            data.writeTo(out);
+        }
+    }
+
+    private Path pathOf(SnapshotFile file) {
+        return directory.resolve(file.getName()).normalize();
+    }
+}
