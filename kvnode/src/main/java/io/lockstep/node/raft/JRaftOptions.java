@@ -56,6 +56,8 @@ final class JRaftOptions {
         options.setRpcDefaultTimeout(
                 (int) Math.max(5_000, config.deadPeerTimeout().toMillis()));
         options.setRpcInstallSnapshotTimeout((int) TimeUnit.MINUTES.toMillis(30));
+        // Only a learner that has caught up becomes a voter. JRaft checks again, and must allow for what is in flight.
+        options.setCatchupMargin(raftOptions.getMaxReplicatorInflightMsgs() * raftOptions.getMaxEntriesSize());
         options.setLogUri(config.logDirectory().toString());
         options.setRaftMetaUri(config.voteDirectory().toString());
         options.setSnapshotUri(config.snapshotDirectory().toString());

@@ -106,6 +106,15 @@ public final class RaftMembershipAdmin {
         return memberId == context.config().me().memberId() || transport.isUsable(memberId);
     }
 
+    /** Whether the given member is at most two election timeouts behind this leader, however many entries that is. */
+    public boolean keepsUp(long memberId) {
+        long sinceNanos =
+                System.nanoTime() - 2 * context.config().electionTimeout().toNanos();
+        return progress(memberId)
+                .filter(progress -> progress.hasAllCommittedAt(sinceNanos))
+                .isPresent();
+    }
+
     /** Returns the progress of replication to the given member; empty if there is no link to that member. */
     public Optional<ReplicationProgress> progress(long memberId) {
         return transport.progress(memberId);

@@ -34,7 +34,7 @@ final class MembershipAdapter implements MembershipChangeSupport, MembershipReco
     private static final String READY = "learner-ready";
     private static final ByteString YES = ByteString.copyFrom(new byte[] {1});
     private static final ByteString NO = ByteString.copyFrom(new byte[] {0});
-    /** A member that lacks at most this many entries counts as caught up. JRaft has the same limit. */
+    /** A member that lacks at most this many entries counts as caught up. */
     private static final long MARGIN_ENTRIES = 1_000;
 
     private static final int MAX_WAITING = 64;
@@ -104,8 +104,9 @@ final class MembershipAdapter implements MembershipChangeSupport, MembershipReco
                 .map(progress -> progress.matchedIndex())
                 .orElse(0L);
         // etcd counts a learner as caught up with nine tenths of the log. That leaves too large a gap if the log is
-        // long.
-        return reaches(member) && matched > 0 && last - matched <= MARGIN_ENTRIES && matched >= last - last / 10;
+        // long. But under load, a far member always lacks the many entries of one round trip.
+        boolean isClose = last - matched <= MARGIN_ENTRIES || group.membership().keepsUp(member);
+        return reaches(member) && matched > 0 && isClose && matched >= last - last / 10;
     }
 
     @Override

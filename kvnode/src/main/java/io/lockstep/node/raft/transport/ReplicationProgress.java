@@ -22,6 +22,12 @@ public final class ReplicationProgress {
     /** Written under the lock by the threads that handle responses, read by the watchdog and the apply thread. */
     private volatile Match matched = new Match(0, 0);
 
+    /**
+     * The peer has all that was committed at this time, which begins in the distant past. Written by the threads that
+     * handle responses, read by {@code MembershipReconciler}.
+     */
+    private volatile long currentAtNanos = System.nanoTime() - Long.MAX_VALUE / 2;
+
     /** The last entry that the peer has, as it reported to the leader of a term. */
     private record Match(long term, long index) {
         /**
@@ -56,10 +62,14 @@ public final class ReplicationProgress {
             };
         }
         if (request instanceof RpcRequests.AppendEntriesRequest append && !RaftRequestDispatcher.isHeartbeat(append)) {
-            lastSentNanos = System.nanoTime();
+            long sentNanos = System.nanoTime();
+            lastSentNanos = sentNanos;
             Match last = new Match(append.getTerm(), append.getPrevLogIndex() + append.getEntriesCount());
+            boolean coversCommitted = last.index >= append.getCommittedIndex();
             return (answer, error) -> {
-                note(answer, last);
+                if (note(answer, last) && coversCommitted) {
+                    currentAtNanos = sentNanos;
+                }
                 callback.complete(answer, error);
             };
         }
@@ -73,12 +83,14 @@ public final class ReplicationProgress {
         }
     }
 
-    private synchronized void note(@Nullable Message answer, Match last) {
+    /** Records a response, and returns whether it is a success. */
+    private synchronized boolean note(@Nullable Message answer, Match last) {
         boolean has = (answer instanceof RpcRequests.AppendEntriesResponse append && append.getSuccess())
                 || (answer instanceof RpcRequests.InstallSnapshotResponse install && install.getSuccess());
         if (has) {
             matched = matched.and(last);
         }
+        return has;
     }
 
     void chunkRequested() {
@@ -97,6 +109,11 @@ public final class ReplicationProgress {
     /** The last entry that the peer is known to have, in its log or in a snapshot. */
     public long matchedIndex() {
         return matched.index;
+    }
+
+    /** Whether the peer is known to have every entry that was committed at the given time. */
+    public boolean hasAllCommittedAt(long nanos) {
+        return currentAtNanos - nanos >= 0;
     }
 
     /** When entries, a probe or a snapshot were last in flight to the peer. */

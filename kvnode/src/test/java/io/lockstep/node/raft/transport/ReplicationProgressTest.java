@@ -69,7 +69,21 @@ class ReplicationProgressTest {
         assertThat(progress.matchedIndex()).isEqualTo(95);
     }
 
-    /** Sends a request; the peer's answer comes when that is run. */
+    @Test
+    void farPeer_isCurrentAsOfTheRequestThatCoveredTheCommitIndex() {
+        long beforeNanos = System.nanoTime();
+        entriesUpTo(1, 99).run();
+        Runnable covering = entriesUpTo(1, 100);
+        long afterNanos = System.nanoTime() + 1;
+        assertThat(progress.hasAllCommittedAt(beforeNanos)).isFalse();
+
+        covering.run();
+
+        assertThat(progress.hasAllCommittedAt(beforeNanos)).isTrue();
+        assertThat(progress.hasAllCommittedAt(afterNanos)).isFalse();
+    }
+
+    /** Sends a request with the commit index 100; the peer's answer comes when that is run. */
     private Runnable entriesUpTo(long term, long index) {
         AppendEntriesRequest request = AppendEntriesRequest.newBuilder()
                 .setGroupId("group")
@@ -78,7 +92,7 @@ class ReplicationProgressTest {
                 .setTerm(term)
                 .setPrevLogTerm(term)
                 .setPrevLogIndex(index)
-                .setCommittedIndex(0)
+                .setCommittedIndex(100)
                 .setData(ByteString.EMPTY)
                 .build();
         AppendEntriesResponse has = AppendEntriesResponse.newBuilder()
