@@ -138,7 +138,8 @@ class SlowLinkTest {
                 .join();
         relay.stopBusiest();
         OutboundStream control = link.stream(Lane.CONTROL);
-        await().atMost(TIMEOUT).ignoreExceptions().until(() -> {
+        // After 20 s, the server's keep-alive would end the connection.
+        await().atMost(Duration.ofSeconds(15)).ignoreExceptions().until(() -> {
             send(heartbeat().build()).join();
             return near.clientCalls()
                     .call(2, "k", ByteString.EMPTY, Duration.ofMillis(500))
