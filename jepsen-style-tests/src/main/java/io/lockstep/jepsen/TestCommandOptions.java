@@ -47,6 +47,7 @@ final class TestCommandOptions {
                 "partition, link, packets: the network splits, flaps, or delays and loses packets",
                 "kill, pause, restart: processes get SIGKILL or SIGSTOP, or restart one by one",
                 "power, disk, damage: disks lose power, fill up, hang or corrupt files",
+                "slow: slow or frozen disks, far or thin links, a dropped connection; about 20 s each",
                 "members, moves, compact: members are replaced, leadership moves, history is compacted",
                 "crash: a process dies at the call that synchronises or renames a file",
                 "stops: members pause between the steps of a read",

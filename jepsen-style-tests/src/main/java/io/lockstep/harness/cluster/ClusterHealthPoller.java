@@ -74,12 +74,13 @@ public final class ClusterHealthPoller implements AutoCloseable {
                 .reduce(Double::sum);
     }
 
-    /** Adds entries that change no key to the log, through this node. Stops at the first one that fails. */
-    public void padLog(int node, int entries) {
+    /** Adds entries that change no key to the log, through this node, until one fails. Returns how many it added. */
+    public int padLog(int node, int entries, int valueBytes) {
         int added = 0;
-        while (added < entries && probes.get(node - 1).acknowledgesWrite()) {
+        while (added < entries && probes.get(node - 1).acknowledgesWrite(valueBytes, NodeProbe.TIMEOUT)) {
             added++;
         }
+        return added;
     }
 
     /** Waits until every node knows a leader. Returns an empty string, or the nodes that don't. */
@@ -89,7 +90,8 @@ public final class ClusterHealthPoller implements AutoCloseable {
 
     /** Waits until every node acknowledges a write. Gives up early if a member reports the alarm CORRUPT. */
     public String awaitWrites(Duration timeout) {
-        return await(timeout, this::acknowledgesWrite, this::isCorrupt, "no write acknowledged");
+        return await(
+                timeout, node -> acknowledgesWrite(node, NodeProbe.TIMEOUT), this::isCorrupt, "no write acknowledged");
     }
 
     /** Waits until every node answers a linearizable read. A standby does so once it has caught up with its source. */
@@ -99,25 +101,25 @@ public final class ClusterHealthPoller implements AutoCloseable {
 
     /** Waits until some node acknowledges a write. Returns false if none does. */
     public boolean awaitAnyWrite(Duration timeout) {
-        return !awaitWriters(1, timeout).isEmpty();
+        return !awaitWriters(1, timeout, NodeProbe.TIMEOUT).isEmpty();
     }
 
     /** Waits until each node of some majority has acknowledged a write. Returns an empty string, or the problem. */
-    public String awaitWritesOfMajority(Duration timeout) {
+    public String awaitWritesOfMajority(Duration timeout, Duration writeTimeout) {
         int majority = probes.size() / 2 + 1;
-        Set<Integer> writers = awaitWriters(majority, timeout);
+        Set<Integer> writers = awaitWriters(majority, timeout, writeTimeout);
         return writers.size() >= majority
                 ? ""
                 : "only nodes " + writers + " acknowledged a write within " + timeout.toSeconds() + " s";
     }
 
     /** Returns the nodes that acknowledged a write. Gives up early if no majority runs, or a member is corrupt. */
-    private Set<Integer> awaitWriters(int wanted, Duration timeout) {
+    private Set<Integer> awaitWriters(int wanted, Duration timeout, Duration writeTimeout) {
         long deadline = System.nanoTime() + timeout.toNanos();
         Set<Integer> writers = new HashSet<>();
         while (true) {
             for (int node = 1; node <= probes.size() && writers.size() < wanted; node++) {
-                if (!writers.contains(node) && acknowledgesWrite(node)) {
+                if (!writers.contains(node) && acknowledgesWrite(node, writeTimeout)) {
                     writers.add(node);
                 }
             }
@@ -135,8 +137,8 @@ public final class ClusterHealthPoller implements AutoCloseable {
         return status(node).filter(NodeStatus::knowsLeader).isPresent();
     }
 
-    private boolean acknowledgesWrite(int node) {
-        return isReady(node) && probes.get(node - 1).acknowledgesWrite();
+    private boolean acknowledgesWrite(int node, Duration timeout) {
+        return isReady(node) && probes.get(node - 1).acknowledgesWrite(0, timeout);
     }
 
     private boolean isCorrupt(int node) {

@@ -14,23 +14,16 @@ import io.lockstep.api.RequestOp;
 import io.lockstep.api.StatusRequest;
 import io.lockstep.api.StatusResponse;
 import io.lockstep.api.TxnRequest;
+import java.time.Duration;
 import java.util.Optional;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
-/** Checks whether one node serves requests. Each check waits for at most a second. Thread safe. */
+/** Checks whether one node serves requests. A check waits for a second by default. Thread safe. */
 public final class NodeProbe implements AutoCloseable {
     private static final ByteString UNUSED_KEY = ByteString.copyFromUtf8("never");
-    /** A write that goes through the Raft log but changes nothing, because its condition never holds. */
-    private static final TxnRequest EMPTY_WRITE = TxnRequest.newBuilder()
-            .addCompare(Compare.newBuilder()
-                    .setKey(UNUSED_KEY)
-                    .setResult(Compare.CompareResult.LESS)
-                    .setTarget(Compare.CompareTarget.VERSION)
-                    .setVersion(0))
-            .addSuccess(
-                    RequestOp.newBuilder().setRequestPut(PutRequest.newBuilder().setKey(UNUSED_KEY)))
-            .build();
+    static final Duration TIMEOUT = Duration.ofSeconds(1);
 
     private final ManagedChannel channel;
 
@@ -42,8 +35,28 @@ public final class NodeProbe implements AutoCloseable {
     }
 
     public boolean acknowledgesWrite() {
-        return call(deadline ->
-                        KVGrpc.newBlockingStub(channel).withDeadline(deadline).txn(EMPTY_WRITE))
+        return acknowledgesWrite(0, TIMEOUT);
+    }
+
+    /** Sends a write that goes through the Raft log but changes nothing, because its condition never holds. */
+    boolean acknowledgesWrite(int valueBytes, Duration timeout) {
+        byte[] incompressible = new byte[valueBytes];
+        ThreadLocalRandom.current().nextBytes(incompressible);
+        PutRequest.Builder put =
+                PutRequest.newBuilder().setKey(UNUSED_KEY).setValue(ByteString.copyFrom(incompressible));
+        TxnRequest write = TxnRequest.newBuilder()
+                .addCompare(Compare.newBuilder()
+                        .setKey(UNUSED_KEY)
+                        .setResult(Compare.CompareResult.LESS)
+                        .setTarget(Compare.CompareTarget.VERSION)
+                        .setVersion(0))
+                .addSuccess(RequestOp.newBuilder().setRequestPut(put))
+                .build();
+        return call(
+                        timeout,
+                        deadline -> KVGrpc.newBlockingStub(channel)
+                                .withDeadline(deadline)
+                                .txn(write))
                 .filter(response -> !response.getSucceeded())
                 .isPresent();
     }
@@ -51,16 +64,21 @@ public final class NodeProbe implements AutoCloseable {
     /** Returns whether the node answers a linearizable read. */
     public boolean answersRead() {
         RangeRequest read = RangeRequest.newBuilder().setKey(UNUSED_KEY).build();
-        return call(deadline ->
-                        KVGrpc.newBlockingStub(channel).withDeadline(deadline).range(read))
+        return call(
+                        TIMEOUT,
+                        deadline -> KVGrpc.newBlockingStub(channel)
+                                .withDeadline(deadline)
+                                .range(read))
                 .isPresent();
     }
 
     /** Returns the node's status, or empty if the node does not answer. */
     public Optional<NodeStatus> status() {
-        return call(deadline -> MaintenanceGrpc.newBlockingStub(channel)
-                        .withDeadline(deadline)
-                        .status(StatusRequest.getDefaultInstance()))
+        return call(
+                        TIMEOUT,
+                        deadline -> MaintenanceGrpc.newBlockingStub(channel)
+                                .withDeadline(deadline)
+                                .status(StatusRequest.getDefaultInstance()))
                 .map(NodeProbe::statusOf);
     }
 
@@ -74,9 +92,9 @@ public final class NodeProbe implements AutoCloseable {
                 response.getErrorsList().stream().anyMatch(error -> error.contains("alarm:CORRUPT")));
     }
 
-    private <T> Optional<T> call(Function<Deadline, T> call) {
+    private <T> Optional<T> call(Duration timeout, Function<Deadline, T> call) {
         try {
-            return Optional.of(call.apply(Deadline.after(1, TimeUnit.SECONDS)));
+            return Optional.of(call.apply(Deadline.after(timeout.toMillis(), TimeUnit.MILLISECONDS)));
         } catch (StatusRuntimeException e) {
             channel.resetConnectBackoff(); // otherwise gRPC may wait for two minutes before it connects again
             return Optional.empty();

@@ -7,18 +7,14 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.Arrays;
 
-/** Makes a member's fsync calls fail, take long, or crash the process, through the library {@code sync.c}. */
+/** Makes a member's fsync calls fail, or crash the process, through the library {@code sync.c}. */
 public final class FsyncFaultInjector {
-    /** The delay that makes each fsync hang until {@link #restore}. */
-    public static final long UNTIL_RESTORED = -1;
-
     private static final int FAILS = 0;
-    private static final int DELAY_MILLIS = 8;
     /** The offset of the counter of calls that a fault has affected. */
-    private static final int MET = 16;
+    private static final int MET = 8;
 
-    private static final int CRASH_AT = 24;
-    private static final int RENAMED_TO = 32;
+    private static final int CRASH_AT = 16;
+    private static final int RENAMED_TO = 24;
     private static final int MAX_ENDING = 32;
 
     /** The exact points at which a process can be made to crash. */
@@ -43,10 +39,6 @@ public final class FsyncFaultInjector {
         library.control(member).putLong(FAILS, 1);
     }
 
-    public void delay(String member, long millis) {
-        library.control(member).putLong(DELAY_MILLIS, millis);
-    }
-
     /** Makes the member's process kill itself when it next reaches this point. */
     public void crash(String member, CrashPoint point) {
         crash(member, point, "");
@@ -64,7 +56,6 @@ public final class FsyncFaultInjector {
     public String restore(String member) {
         ByteBuffer control = library.control(member);
         control.putLong(FAILS, 0);
-        control.putLong(DELAY_MILLIS, 0);
         control.putLong(CRASH_AT, 0);
         long met = control.getLong(MET);
         control.putLong(MET, 0);

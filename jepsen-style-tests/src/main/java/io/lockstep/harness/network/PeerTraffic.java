@@ -4,21 +4,23 @@ import io.lockstep.harness.process.RunResources;
 import io.lockstep.harness.process.Shell;
 import io.lockstep.harness.server.ServerKind;
 import java.util.List;
+import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 
 /** Counts the bytes between members at the switch, lists their connections, and drops single ones. */
 public final class PeerTraffic {
     private static final int PEER_PORT = ServerKind.Address.PEER_PORT;
-    /** Matches a line of ss: the local port, and the bytes that the other side has acknowledged. */
-    private static final Pattern SOCKET = Pattern.compile(":(\\d+) +\\S+:" + PEER_PORT + "\\s.*?bytes_acked:(\\d+)");
+    /** Matches a line of ss: the local port, the bytes sent, and the bytes received if there are any. */
+    private static final Pattern SOCKET =
+            Pattern.compile(":(\\d+) +\\S+:" + PEER_PORT + "\\s.*?bytes_acked:(\\d+)(?: bytes_received:(\\d+))?");
 
     /**
      * A TCP connection that one member has opened to another.
      *
      * @param port its port at {@code from}
-     * @param bytesSent what {@code from} has sent on it so far
+     * @param bytes what it has carried so far, in both directions
      */
-    public record Connection(int from, int to, int port, long bytesSent) {}
+    public record Connection(int from, int to, int port, long bytes) {}
 
     private final RunResources run;
 
@@ -54,7 +56,7 @@ public final class PeerTraffic {
         return SOCKET.matcher(sockets)
                 .results()
                 .map(found ->
-                        new Connection(from, to, Integer.parseInt(found.group(1)), Long.parseLong(found.group(2))))
+                        new Connection(from, to, Integer.parseInt(found.group(1)), number(found, 2) + number(found, 3)))
                 .toList();
     }
 
@@ -81,11 +83,15 @@ public final class PeerTraffic {
         return dropped > 0 ? "" : "the dropped connection carried no packet";
     }
 
+    private static long number(MatchResult found, int group) {
+        return found.group(group) == null ? 0 : Long.parseLong(found.group(group));
+    }
+
     private long sum(String object, String counter) {
         return Pattern.compile(counter)
                 .matcher(Shell.run("nsenter", run.inside("sw"), "nft", "list " + object))
                 .results()
-                .mapToLong(found -> Long.parseLong(found.group(1)))
+                .mapToLong(found -> number(found, 1))
                 .sum();
     }
 }

@@ -8,7 +8,7 @@ public enum ClusterFeature {
     STEP_STOPS,
     /** The members' clocks can differ from the machine's. */
     CLOCKS,
-    /** The members' fsync calls can fail, take long, or crash the process. */
+    /** The members' fsync calls can fail, or crash the process. */
     SYNCS,
     /** Packets between members can be delayed, lost, duplicated, reordered or corrupted. */
     LINKS,

@@ -19,7 +19,7 @@ import java.util.stream.Collectors;
  * fixed, so that a failed test can be repeated.
  */
 public final class FaultMatrix {
-    /** The smoke test: most workloads and fault groups, in less than five minutes. */
+    /** The smoke test: most workloads and fault groups, in about five minutes. */
     public static final List<MatrixCell> SMOKE = List.of(
             MatrixCell.of("register", "partition-ring", 9, 115).withNodes(5),
             MatrixCell.of("append", "kill-leader", 9, 102).withDriver(ClientLibrary.JETCD),
@@ -35,6 +35,7 @@ public final class FaultMatrix {
             MatrixCell.of("set", "damage-log,crash-after-sync", 17, 113),
             MatrixCell.of("once", "kill-leader", 9, 118),
             MatrixCell.of("lease", "disk-hung", 9, 116),
+            MatrixCell.of("register", "slow-sync-election", 21, 121),
             MatrixCell.of("sites", "cable-cut,site-switch", 19, 114),
             MatrixCell.of("shared", "peers-apart", 8, 117).withNodes(1));
 
@@ -128,9 +129,11 @@ public final class FaultMatrix {
 
     /**
      * Returns a test's duration. The operator's actions get more time, because they are slow and each must occur once.
+     * Slow faults last long, so a test has time for only two or three of them.
      */
     private static int seconds(Group group) {
         return switch (group) {
+            case SLOW -> 3 * SOAK_SECONDS;
             case OPERATOR, SHARED -> 5 * SOAK_SECONDS;
             case OPERATOR_SITES -> 8 * SOAK_SECONDS;
             default -> SOAK_SECONDS;

@@ -178,7 +178,7 @@ final class ClusterFaults {
     }
 
     /** Returns the value of a metric, or 0 if the node has no such metric. */
-    private static double metric(Cluster cluster, int node, String name) throws IOException {
+    static double metric(Cluster cluster, int node, String name) throws IOException {
         try {
             return cluster.health().metric(node, name).orElse(0);
         } catch (InterruptedException e) {
@@ -373,7 +373,7 @@ final class ClusterFaults {
             Wait.millis(millis);
             return ProblemList.of(retryWithin(TIMEOUT, "too little was written for a snapshot", () -> {
                 Optional<Integer> leader = cluster.health().leader();
-                leader.ifPresent(other -> cluster.health().padLog(other, PADDING));
+                leader.ifPresent(other -> cluster.health().padLog(other, PADDING, 0));
                 return leader.flatMap(cluster.health()::status)
                         .filter(status -> status.logIndex() >= behind + snapshots.entries())
                         .isPresent();

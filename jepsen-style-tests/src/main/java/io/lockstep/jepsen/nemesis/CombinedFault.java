@@ -10,7 +10,7 @@ import java.util.stream.Stream;
 final class CombinedFault implements Fault {
     private final Fault outer;
     private final Fault inner;
-    /** The names of the two faults if they were picked at random; otherwise empty. */
+    /** The names of the faults that were picked at random; empty if none was. */
     private final String what;
 
     CombinedFault(Fault outer, Fault inner, String what) {

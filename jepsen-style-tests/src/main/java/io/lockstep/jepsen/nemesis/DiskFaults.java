@@ -6,6 +6,7 @@ import io.lockstep.harness.cluster.AdminClient;
 import io.lockstep.harness.cluster.Cluster;
 import io.lockstep.harness.process.Wait;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.List;
 
 /**
@@ -98,10 +99,10 @@ final class DiskFaults {
     static FaultKind.Factory slow(long delayMillis) {
         return (cluster, nodes) -> Fault.of(
                 () -> {
-                    nodes.forEach(node -> cluster.injectors().syncs().delay(cluster.name(node), delayMillis));
+                    nodes.forEach(node -> cluster.injectors().slowSyncs().delay(node, Duration.ofMillis(delayMillis)));
                     return ProblemList.NONE;
                 },
-                () -> ProcessFaults.restoreSyncs(cluster, nodes));
+                () -> ProblemList.ofEach(nodes, cluster.injectors().slowSyncs()::restore));
     }
 
     static Fault failingSyncs(Cluster cluster, List<Integer> nodes) {

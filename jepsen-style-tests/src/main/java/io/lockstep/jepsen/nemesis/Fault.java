@@ -38,6 +38,11 @@ interface Fault {
         return List.of();
     }
 
+    /** Returns what this fault has cost, if that was measured. Call it after {@link #end}. */
+    default List<FaultProgress> progress() {
+        return List.of();
+    }
+
     /** One phase of a fault, which verifies its effect. */
     interface Phase {
         ProblemList run() throws IOException;

@@ -1,10 +1,11 @@
 package io.lockstep.jepsen.nemesis;
 
 import io.lockstep.harness.cluster.Cluster;
-import io.lockstep.harness.disk.FsyncFaultInjector;
 import io.lockstep.harness.disk.FsyncFaultInjector.CrashPoint;
+import io.lockstep.harness.disk.SlowSyncInjector;
 import io.lockstep.harness.network.PacketFaultInjector.PacketFault;
 import io.lockstep.harness.process.ClusterFeature;
+import io.lockstep.harness.server.LockstepServer;
 import io.lockstep.harness.server.ServerKind;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -68,7 +69,7 @@ public enum FaultKind {
     /** Every write to the file system waits. */
     DISK_FROZEN(Group.DISK, FaultTarget.LEADER_OR_ONE, true, DiskFaults::frozen),
     /** Writes reach the page cache, but every fsync hangs. */
-    DISK_HUNG(Group.DISK, FaultTarget.LEADER, true, DiskFaults.slow(FsyncFaultInjector.UNTIL_RESTORED)),
+    DISK_HUNG(Group.DISK, FaultTarget.LEADER, true, DiskFaults.slow(SlowSyncInjector.UNTIL_RESTORED.toMillis())),
     /** Each fsync takes longer than a client waits, but not so long that the disk seems to hang. */
     DISK_CRAWLS(Group.DISK, FaultTarget.LEADER, true, DiskFaults.slow(1_500)),
     DISK_READ_ONLY(Group.DISK, FaultTarget.LEADER_OR_ONE, true, DiskFaults::readOnly),
@@ -135,6 +136,20 @@ public enum FaultKind {
                             PARTITION_LEADER,
                             PARTITION_ONE_WAY_IN,
                             PARTITION_ONE_WAY_OUT))),
+
+    SLOW_SYNC_FOLLOWER(Group.SLOW, FaultTarget.FOLLOWER, true, DiskFaults.slow(900)),
+    SLOW_SYNC_LEADER(Group.SLOW, FaultTarget.LEADER, true, DiskFaults.slow(300)),
+    SLOW_SYNC_ELECTION(Group.SLOW, FaultTarget.FOLLOWER, true, SlowFaults.withLeaderLoss(DiskFaults.slow(300))),
+    SLOW_SYNC_SURVIVORS(Group.SLOW, FaultTarget.ALL_FOLLOWERS, true, SlowFaults.withLeaderLoss(DiskFaults.slow(300))),
+    FROZEN_ONE(Group.SLOW, FaultTarget.LEADER_OR_ONE, true, DiskFaults::frozen),
+    FROZEN_ALL(Group.SLOW, FaultTarget.ALL, false, DiskFaults::frozen),
+    FROZEN_ELECTION(Group.SLOW, FaultTarget.FOLLOWER, false, SlowFaults.withLeaderLoss(DiskFaults::frozen)),
+    FAR_ONE(Group.SLOW, FaultTarget.LEADER_OR_ONE, true, SlowFaults::far),
+    FAR_ELECTION(Group.SLOW, FaultTarget.FOLLOWER, true, SlowFaults.withLeaderLoss(SlowFaults::far)),
+    THIN_FOLLOWER(Group.SLOW, FaultTarget.FOLLOWER, true, SlowFaults::thin),
+    THIN_ELECTION(Group.SLOW, FaultTarget.FOLLOWER, true, SlowFaults.withLeaderLoss(SlowFaults::thin)),
+    DROPPED_CONNECTION(Group.SLOW, FaultTarget.FOLLOWER, true, SlowFaults::dropped),
+    DROPPED_ELECTION(Group.SLOW, FaultTarget.FOLLOWER, true, SlowFaults::droppedWithLeaderLoss),
 
     CABLE_CUT(Group.SITES, FaultTarget.NONE, true, StandbyFaults::cut),
     CABLE_SLOW(Group.SITES, FaultTarget.NONE, true, StandbyFaults::slow),
@@ -203,7 +218,7 @@ public enum FaultKind {
         POWER(ClusterFeature.DISKS),
         RESTART,
         CRASH(ClusterFeature.SYNCS),
-        DISK(ClusterFeature.DISKS, ClusterFeature.SYNCS),
+        DISK(ClusterFeature.DISKS, ClusterFeature.SYNCS, ClusterFeature.SLOW_SYNCS),
         DAMAGE,
         MEMBERS,
         MOVES,
@@ -224,7 +239,9 @@ public enum FaultKind {
         /** An operator's emergency actions on one of two sites. */
         OPERATOR_SITES(ClusterFeature.STANDBY),
         /** Faults of two sites that both write, and of the link between them. */
-        SHARED(ClusterFeature.STANDBY, ClusterFeature.SHARING, ClusterFeature.CLOCKS);
+        SHARED(ClusterFeature.STANDBY, ClusterFeature.SHARING, ClusterFeature.CLOCKS),
+        /** Disks and links are slow, but not dead. A {@link ProgressMeter} counts what that costs. */
+        SLOW(ClusterFeature.DISKS, ClusterFeature.SLOW_SYNCS, ClusterFeature.SLOW_LINKS);
 
         private final List<ClusterFeature> features;
 
@@ -294,7 +311,8 @@ public enum FaultKind {
     }
 
     Fault on(Cluster cluster, List<Integer> nodes, int pick) {
-        return maker.on(cluster, nodes, pick);
+        Fault fault = maker.on(cluster, nodes, pick);
+        return group == Group.SLOW ? new ProgressMeter(cluster, this, nodes, fault) : fault;
     }
 
     FaultTarget target() {
@@ -330,6 +348,20 @@ public enum FaultKind {
         return this == LEADER_WIPED || this == MINORITY_WIPED;
     }
 
+    boolean stopsDisks() {
+        return this == FROZEN_ONE || this == FROZEN_ALL || this == FROZEN_ELECTION;
+    }
+
+    /** Returns how long a write may take to count as service. During a slow fault, the majority itself may be slow. */
+    Duration writeTimeout() {
+        return Duration.ofSeconds(group == Group.SLOW ? 5 : 1);
+    }
+
+    /** Returns how much longer than usual this fault lasts. A slow one must outlast a server's guards and a lease. */
+    long extraMillis() {
+        return group == Group.SLOW ? FaultProgress.TTL.plusSeconds(3).toMillis() : 0;
+    }
+
     /** Returns the time that a schedule reserves for undoing this fault. Only an operator's repairs take long. */
     int repairMillis() {
         return switch (group) {
@@ -358,7 +390,7 @@ public enum FaultKind {
                     OPERATOR,
                     OPERATOR_SITES,
                     SHARED -> false;
-            case DISK -> this == DISK_FULL || this == DISK_FROZEN || this == DISK_READ_ONLY;
+            case DISK -> this != DISK_SYNC_FAILS;
             // etcd does not reject the second of two concurrent removals.
             case MEMBERS -> this != MEMBERS_AT_ONCE;
             default -> true;
@@ -370,6 +402,8 @@ public enum FaultKind {
         return switch (group) {
             case SNAPSHOT, CRASH, DAMAGE -> server.snapshots().flags();
             case CLOCK, CLOCK_TOO_SLOW -> List.of("--max-clock-drift=" + DRIFT_PERCENT);
+            // Otherwise the backlogs for thin links fill the small disks in a long run.
+            case SLOW -> server instanceof LockstepServer ? List.of("--snapshot-log-bytes=" + (128 << 20)) : List.of();
             case OPERATOR -> replacesLostMembers() ? List.of("--replace-lost-members=true") : List.of();
             default -> List.of();
         };

@@ -39,7 +39,7 @@ public record FaultSchedule(List<Step> steps) {
                 left.addAll(kinds);
             }
             FaultKind kind = left.remove(random.nextInt(left.size()));
-            long lasting = random.nextInt(MIN_LASTING_MILLIS, MAX_LASTING_MILLIS);
+            long lasting = random.nextInt(MIN_LASTING_MILLIS, MAX_LASTING_MILLIS) + kind.extraMillis();
             if (at + lasting + MIN_QUIET_MILLIS > time.toMillis()) {
                 break;
             }

@@ -12,6 +12,7 @@ import java.util.SplittableRandom;
 enum FaultTarget {
     LEADER,
     FOLLOWER,
+    ALL_FOLLOWERS,
     /** The leader half of the time, since its faults matter most; otherwise a random node. */
     LEADER_OR_ONE,
     ONE,
@@ -30,6 +31,7 @@ enum FaultTarget {
         return switch (this) {
             case LEADER -> List.of(leader(cluster));
             case FOLLOWER -> List.of(1 + (leader(cluster) + pick % (size - 1)) % size);
+            case ALL_FOLLOWERS -> SlowFaults.others(cluster, leader(cluster));
             case LEADER_OR_ONE -> List.of(pick % 2 == 0 ? leader(cluster) : one(pick, size));
             case ONE -> List.of(one(pick, size));
             case MINORITY -> shuffled(cluster, pick).subList(0, (size - 1) / 2);

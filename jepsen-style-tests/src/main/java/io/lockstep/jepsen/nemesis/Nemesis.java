@@ -39,6 +39,7 @@ public final class Nemesis {
     private final LongPredicate clientWroteSince;
     private final List<Promotion> promotions = new ArrayList<>();
     private final List<SiteRestore> restores = new ArrayList<>();
+    private final List<FaultProgress> progress = new ArrayList<>();
     private boolean hasAwaitedClient;
 
     /**
@@ -78,6 +79,11 @@ public final class Nemesis {
         return List.copyOf(restores);
     }
 
+    /** Returns what each slow fault has cost so far. */
+    public List<FaultProgress> progress() {
+        return List.copyOf(progress);
+    }
+
     /** Heals the network, and resumes or starts every node. Returns the problems. */
     public static List<String> undoEverything(Cluster cluster) throws IOException {
         String network = cluster.healNetwork();
@@ -108,7 +114,9 @@ public final class Nemesis {
             began = System.nanoTime(); // a site fault takes effect before begin() returns
         }
         problems = problems.and(ProblemList.attempt(() -> fault.sustain(step.lastingMillis())));
-        String outage = step.kind().leavesQuorum() ? cluster.health().awaitWritesOfMajority(RECOVERY) : "";
+        String outage = step.kind().leavesQuorum()
+                ? cluster.health().awaitWritesOfMajority(RECOVERY, step.kind().writeTimeout())
+                : "";
         if (outage.isEmpty() && step.kind().leavesQuorum() && !hasAwaitedClient) {
             awaitClientWrite(began);
         }
@@ -117,6 +125,7 @@ public final class Nemesis {
         problems = problems.and(ProblemList.attempt(fault::end));
         promotions.addAll(fault.promotions());
         restores.addAll(fault.restores());
+        progress.addAll(fault.progress());
         boolean effective = problems.isEmpty();
         String detail = effective ? names(nodes) + fault.detail() : problems.describe();
         return new FaultRecord(step.kind(), nodes, began, ended, awaitRecovery(ended), effective, detail, outage);

@@ -2,31 +2,24 @@ package io.lockstep.jepsen.participant;
 
 import com.google.protobuf.ByteString;
 import io.grpc.Channel;
-import io.grpc.Context;
 import io.grpc.StatusRuntimeException;
-import io.grpc.stub.StreamObserver;
 import io.lockstep.api.KVGrpc;
 import io.lockstep.api.LeaseGrantRequest;
 import io.lockstep.api.LeaseGrantResponse;
 import io.lockstep.api.LeaseGrpc;
-import io.lockstep.api.LeaseKeepAliveRequest;
-import io.lockstep.api.LeaseKeepAliveResponse;
 import io.lockstep.api.LeaseRevokeRequest;
 import io.lockstep.api.PutRequest;
 import io.lockstep.api.RequestOp;
 import io.lockstep.api.TxnRequest;
 import io.lockstep.harness.process.Wait;
+import io.lockstep.jepsen.client.KeepAliveCall;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.SplittableRandom;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Takes one lease after another, each with two keys. It keeps a lease alive for a while through random members, then
@@ -158,42 +151,8 @@ final class LeaseHolder implements Runnable {
 
     /** Sends one keep-alive. Returns empty if no answer came in time. */
     private Optional<LeaseLifetime.Renewal> renew(long lease) {
-        CompletableFuture<Long> ttl = new CompletableFuture<>();
         long sentNanos = System.nanoTime();
-        Context.CancellableContext call = Context.current().withCancellation();
-        call.run(() -> {
-            StreamObserver<LeaseKeepAliveRequest> requests =
-                    LeaseGrpc.newStub(anyMember()).leaseKeepAlive(new FirstAnswer(ttl));
-            requests.onNext(LeaseKeepAliveRequest.newBuilder().setID(lease).build());
-        });
-        try {
-            long seconds = ttl.get(DEADLINE_MILLIS, TimeUnit.MILLISECONDS);
-            return Optional.of(new LeaseLifetime.Renewal(sentNanos, System.nanoTime(), seconds));
-        } catch (ExecutionException | TimeoutException e) {
-            return Optional.empty();
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new IllegalStateException("interrupted", e);
-        } finally {
-            call.cancel(null);
-        }
-    }
-
-    private record FirstAnswer(CompletableFuture<Long> ttl) implements StreamObserver<LeaseKeepAliveResponse> {
-        @Override
-        public void onNext(LeaseKeepAliveResponse answer) {
-            ttl.complete(answer.getTTL());
-        }
-
-        @Override
-        public void onError(@Nullable Throwable failure) {
-            ttl.completeExceptionally(
-                    failure != null ? failure : new IllegalStateException("the stream ended without a reason"));
-        }
-
-        @Override
-        public void onCompleted() {
-            ttl.completeExceptionally(new IllegalStateException("the stream ended without an answer"));
-        }
+        return KeepAliveCall.send(anyMember(), lease, DEADLINE_MILLIS)
+                .map(seconds -> new LeaseLifetime.Renewal(sentNanos, System.nanoTime(), seconds));
     }
 }

@@ -20,6 +20,7 @@ import io.lockstep.jepsen.history.Operation;
 import io.lockstep.jepsen.history.Outcome;
 import io.lockstep.jepsen.history.SiteRestore;
 import io.lockstep.jepsen.nemesis.FaultKind;
+import io.lockstep.jepsen.nemesis.FaultProgress;
 import io.lockstep.jepsen.nemesis.FaultRecord;
 import io.lockstep.jepsen.nemesis.FaultSchedule;
 import io.lockstep.jepsen.nemesis.Nemesis;
@@ -72,6 +73,9 @@ public final class TestRun {
 
     /** Written and read like {@link #promotions}. */
     private List<SiteRestore> restores = List.of();
+
+    /** Written and read like {@link #promotions}. */
+    private List<FaultProgress> slowFaults = List.of();
 
     /** The state in which two sites that share prefixes have ended; empty in other workloads. */
     private Optional<FinalSiteState> ending = Optional.empty();
@@ -314,6 +318,7 @@ public final class TestRun {
             } finally {
                 promotions = new PromotionHistoryRewriter(nemesis.promotions());
                 restores = nemesis.restores();
+                slowFaults = nemesis.progress();
                 time.faultsEnded(System.nanoTime());
             }
         };
@@ -407,6 +412,9 @@ public final class TestRun {
                 "writes through every node within " + Nemesis.RECOVERY.toSeconds() + " s, plus the time for a start",
                 livenessProblems));
         results.add(AvailabilityChecker.check(faults));
+        if (!slowFaults.isEmpty()) {
+            results.add(ProgressChecker.check(slowFaults, observed.originNanos()));
+        }
         results.add(OperationStatsChecker.check(history, faults, plan.steps().size()));
         if (!crashes.isEmpty()) {
             results.add(new CheckResult("harness", Verdict.UNKNOWN, "the test's own threads", crashes));

@@ -1,8 +1,8 @@
 /*
- * A preloaded library that makes a process's fsync calls fail or take long, or crashes the process at exact points.
+ * A preloaded library that makes a process's fsync calls fail, or crashes the process at exact points.
  *
- * LOCKSTEP_TEST_SYNC names a control file that the process and the test share. It says whether to fail, how long to
- * wait, and at which point and for which file to crash, and it counts the affected calls. Data that was written before
+ * LOCKSTEP_TEST_SYNC names a control file that the process and the test share. It says whether to fail, and at
+ * which point and for which file to crash, and it counts the affected calls. Data that was written before
  * a failed fsync stays in the page cache, as with a real disk.
  */
 #define _GNU_SOURCE
@@ -16,7 +16,6 @@
 #include <stdlib.h>
 #include <string.h>
 #include <sys/mman.h>
-#include <time.h>
 #include <unistd.h>
 
 /* The crash points, in the order of FsyncFaultInjector.CrashPoint, from 1. */
@@ -24,8 +23,6 @@ enum point { NOWHERE, BEFORE_SYNC, AFTER_SYNC, BEFORE_RENAME, AFTER_RENAME };
 
 struct control {
     volatile int64_t fails;
-    /* A negative delay lasts until the test changes it. */
-    volatile int64_t delay_millis;
     _Atomic int64_t met;
     volatile int64_t crash_at;
     /* The suffix that the new name of a renamed file must have; empty for any. */
@@ -53,15 +50,6 @@ static void pass(enum point point) {
 
 static int met(const char *function, int file) {
     pass(BEFORE_SYNC);
-    if (control && control->delay_millis > 0) {
-        struct timespec delay = {control->delay_millis / 1000, control->delay_millis % 1000 * 1000000};
-        atomic_fetch_add(&control->met, 1);
-        nanosleep(&delay, NULL);
-    }
-    if (control && control->delay_millis < 0) {
-        atomic_fetch_add(&control->met, 1);
-        while (control->delay_millis < 0) usleep(20000);
-    }
     if (control && control->fails) {
         atomic_fetch_add(&control->met, 1);
         errno = EIO;

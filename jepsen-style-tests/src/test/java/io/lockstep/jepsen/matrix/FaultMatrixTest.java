@@ -6,6 +6,7 @@ import io.lockstep.jepsen.check.CheckResult;
 import io.lockstep.jepsen.check.Verdict;
 import io.lockstep.jepsen.nemesis.FaultKind;
 import io.lockstep.jepsen.nemesis.FaultKind.Group;
+import io.lockstep.jepsen.nemesis.FaultProgress;
 import io.lockstep.jepsen.nemesis.FaultSchedule;
 import io.lockstep.jepsen.workload.WorkloadCatalog;
 import java.time.Duration;
@@ -86,6 +87,18 @@ final class FaultMatrixTest {
                 .allSatisfy(FaultMatrixTest::assertPlansEveryFault);
     }
 
+    @Test
+    void soak_cellsOfSlowFaults_togetherHaveEachOfThem_forLongerThanALeaseLives() {
+        List<FaultKind> slow = FaultKind.parse("slow");
+
+        assertThat(FaultMatrix.of(Set.of(Group.SLOW), 0))
+                .flatMap(cell -> FaultSchedule.of(cell.seed(), slow, Duration.ofSeconds(cell.seconds()))
+                        .steps())
+                .allMatch(step -> step.lastingMillis() > FaultProgress.TTL.toMillis())
+                .extracting(FaultSchedule.Step::kind)
+                .containsAll(slow);
+    }
+
     private static void assertPlansEveryFault(MatrixCell cell) {
         List<FaultKind> named = FaultKind.parse(cell.faults());
         assertThat(FaultSchedule.of(cell.seed(), named, Duration.ofSeconds(cell.seconds()))
@@ -101,7 +114,7 @@ final class FaultMatrixTest {
                 FaultMatrix.everything(2).stream().map(FaultMatrixTest::valid).toList();
         assertThat(ResultSummary.of(results))
                 .contains("Every workload was run under every group of faults.")
-                .contains("| register | 21 | 30000 to 30022 | 210 | 21 | 21 | 0 | 0 |");
+                .contains("| register | 22 | 30000 to 30025 | 220 | 22 | 22 | 0 | 0 |");
         assertThat(ResultSummary.of(results.subList(1, results.size())))
                 .endsWith("Workloads that have not run yet, by group of faults:\n- partition: register\n");
     }

@@ -93,7 +93,12 @@ final class RealFaultsTest {
             MachineRequirements.require(false, "no server: " + LockstepServer.MAIN_CLASS + " is not on the class path");
         }
         MachineRequirements.require(
-                MachineCapability.HOSTS, MachineCapability.DISKS, MachineCapability.CLOCKS, MachineCapability.LINKS);
+                MachineCapability.HOSTS,
+                MachineCapability.DISKS,
+                MachineCapability.CLOCKS,
+                MachineCapability.LINKS,
+                MachineCapability.SLOW_LINKS,
+                MachineCapability.SLOW_SYNCS);
         return Archived.SERVER;
     }
 

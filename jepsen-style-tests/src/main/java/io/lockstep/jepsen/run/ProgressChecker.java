@@ -1,0 +1,93 @@
+package io.lockstep.jepsen.run;
+
+import io.lockstep.jepsen.check.CheckResult;
+import io.lockstep.jepsen.check.ViolationCollector;
+import io.lockstep.jepsen.nemesis.FaultProgress;
+import java.time.Duration;
+import java.util.List;
+
+/**
+ * Checks that a slow part costs only time: elections end, renewed leases live, and entries are sent about once. A
+ * server can fail at all three and still accept a write now and then, which satisfies {@link AvailabilityChecker}. The
+ * bounds are counts, because times say little on a busy machine.
+ */
+final class ProgressChecker {
+    /** One term for a new leader, two for split votes, and two for the elections that a busy machine causes. */
+    static final int MAX_TERMS = 5;
+
+    /** A holder that made no attempt for longer than this was stalled itself, so its lease may expire. */
+    private static final Duration MAX_RENEWAL_GAP = FaultProgress.TTL.dividedBy(2);
+
+    private static final double MAX_BYTES_RATIO = 1.5;
+    /** Under a light load, heartbeats and the answers to forwarded calls outweigh the entries. */
+    private static final long SPARE_BYTES = 2 << 20;
+
+    private final ViolationCollector findings = new ViolationCollector();
+    private long mostTerms;
+    private int leases;
+    private int lostLeases;
+    private int transfers;
+
+    private ProgressChecker() {}
+
+    /** @param originNanos the time from which reports count seconds */
+    static CheckResult check(List<FaultProgress> faults, long originNanos) {
+        ProgressChecker checker = new ProgressChecker();
+        for (FaultProgress fault : faults) {
+            String name = String.format("%s at %.0f s", fault.kind().label(), (fault.beganNanos() - originNanos) / 1e9);
+            checker.checkTerms(name, fault);
+            fault.leases().forEach(lease -> checker.checkLease(name, lease));
+            checker.checkBytes(name, fault);
+        }
+        if (checker.leases == 0) {
+            checker.findings.inconclusive("no lease was renewed without a pause: repeat the run on a quieter machine");
+        }
+        return checker.findings.result(
+                "progress",
+                String.format(
+                        "%d slow faults: at most %d terms in one, %d of %d leases lost, bytes compared in %d",
+                        faults.size(), checker.mostTerms, checker.lostLeases, checker.leases, checker.transfers));
+    }
+
+    private void checkTerms(String name, FaultProgress fault) {
+        if (!fault.kind().leavesQuorum()) {
+            return; // no election can succeed
+        }
+        mostTerms = Math.max(mostTerms, fault.terms());
+        if (fault.terms() > MAX_TERMS) {
+            findings.violation("%s: %d terms began; the limit is %d", name, fault.terms(), MAX_TERMS);
+        }
+    }
+
+    private void checkLease(String name, FaultProgress.Lease lease) {
+        if (lease.lost() && lease.longestGap().compareTo(MAX_RENEWAL_GAP) > 0) {
+            return;
+        }
+        leases++;
+        if (lease.lost()) {
+            lostLeases++;
+            findings.violation(
+                    "%s: n%d's client lost its lease of %d s, although it tried to renew it at least every %d ms",
+                    name,
+                    lease.node(),
+                    FaultProgress.TTL.toSeconds(),
+                    lease.longestGap().toMillis());
+        }
+    }
+
+    /** A healthy member gets the same entries, so its link shows what was written. A snapshot can have any size. */
+    private void checkBytes(String name, FaultProgress fault) {
+        FaultProgress.Traffic traffic = fault.traffic();
+        if (traffic.snapshot() || traffic.toHealthyBytes() == 0) {
+            return;
+        }
+        transfers++;
+        // Each new leader may send again what was in flight.
+        long limit = (long) ((MAX_BYTES_RATIO + fault.terms()) * traffic.toHealthyBytes()) + SPARE_BYTES;
+        if (traffic.toSlowBytes() > limit) {
+            findings.violation(
+                    "%s: the slow member was sent %d KiB, and a healthy one %d KiB; the limit is %d KiB",
+                    name, traffic.toSlowBytes() >> 10, traffic.toHealthyBytes() >> 10, limit >> 10);
+        }
+    }
+}

@@ -1,0 +1,87 @@
+package io.lockstep.jepsen.run;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.lockstep.jepsen.check.CheckResult;
+import io.lockstep.jepsen.check.Verdict;
+import io.lockstep.jepsen.nemesis.FaultKind;
+import io.lockstep.jepsen.nemesis.FaultProgress;
+import io.lockstep.jepsen.nemesis.FaultProgress.Lease;
+import io.lockstep.jepsen.nemesis.FaultProgress.Traffic;
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+final class ProgressCheckerTest {
+    private static final long BEGAN_NANOS = Duration.ofSeconds(7).toNanos();
+    private static final Lease KEPT = new Lease(1, false, Duration.ofSeconds(1));
+    private static final Traffic EVEN = new Traffic(1 << 20, 1 << 20, false);
+
+    private static FaultProgress terms(FaultKind kind, long terms) {
+        return new FaultProgress(kind, BEGAN_NANOS, terms, List.of(KEPT), EVEN);
+    }
+
+    private static FaultProgress leases(Lease... leases) {
+        return new FaultProgress(FaultKind.FROZEN_ALL, BEGAN_NANOS, 0, List.of(leases), EVEN);
+    }
+
+    private static CheckResult check(FaultProgress... faults) {
+        return ProgressChecker.check(List.of(faults), 0);
+    }
+
+    @Test
+    void terms_atTheLimitInEachFault_areValid() {
+        FaultProgress fault = terms(FaultKind.SLOW_SYNC_ELECTION, ProgressChecker.MAX_TERMS);
+        CheckResult result = check(fault, fault);
+
+        assertThat(result.verdict()).isEqualTo(Verdict.VALID);
+        assertThat(result.summary())
+                .isEqualTo("2 slow faults: at most 5 terms in one, 0 of 2 leases lost, bytes compared in 2");
+    }
+
+    @Test
+    void terms_aboveTheLimit_areInvalidOnlyIfAMajorityCouldVote() {
+        CheckResult result = check(terms(FaultKind.SLOW_SYNC_ELECTION, 6), terms(FaultKind.FROZEN_ELECTION, 20));
+
+        assertThat(result.verdict()).isEqualTo(Verdict.INVALID);
+        assertThat(result.problems()).containsExactly("slow-sync-election at 7 s: 6 terms began; the limit is 5");
+    }
+
+    @Test
+    void lease_lostWhileItsHolderKeptTrying_isInvalidEvenWithoutAMajority() {
+        CheckResult result = check(leases(KEPT, new Lease(2, true, Duration.ofMillis(3_500))));
+
+        assertThat(result.verdict()).isEqualTo(Verdict.INVALID);
+        assertThat(result.problems())
+                .containsExactly("frozen-all at 7 s: n2's client lost its lease of 10 s, although it tried to renew it"
+                        + " at least every 3500 ms");
+    }
+
+    @Test
+    void lease_lostByAStalledHolder_provesNothing() {
+        Lease stalled = new Lease(2, true, Duration.ofSeconds(6));
+
+        assertThat(check(leases(KEPT, stalled)).verdict()).isEqualTo(Verdict.VALID);
+        assertThat(check(leases(stalled)).verdict()).isEqualTo(Verdict.UNKNOWN);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "26, 16, 0, false, VALID",
+        "27, 16, 0, false, INVALID",
+        "42, 16, 1, false, VALID",
+        "43, 16, 1, false, INVALID",
+        "99, 16, 0, true, VALID",
+        "99, 0, 0, false, VALID"
+    })
+    void bytes_toTheSlowMember_areBoundedByThoseToAHealthyOne(
+            long slowMiB, long healthyMiB, long terms, boolean snapshot, Verdict expected) {
+        Traffic traffic = new Traffic(slowMiB << 20, healthyMiB << 20, snapshot);
+
+        assertThat(check(new FaultProgress(FaultKind.THIN_FOLLOWER, 0, terms, List.of(KEPT), traffic))
+                        .verdict())
+                .isEqualTo(expected);
+    }
+}
