@@ -30,7 +30,8 @@ public record ProposerLimits(Admission admission, Sending sending, Duration elec
      *
      * @param maxForwardedBytes the total size of the forwarded commands that this leader has not answered yet
      * @param maxQueueWait how long a command may stay queued while a leader is available, in addition to
-     *     {@link SendWindow#delayNanos}; after that it is refused with {@code TOO_MANY_REQUESTS}
+     *     {@link SendWindow#delayNanos}; after that it is refused with {@code TOO_MANY_REQUESTS}, unless the backlog is
+     *     small and moving
      * @param maxBatchBytes the size of the commands in one log entry, unless a single command is larger
      * @param maxEntriesInFlight the number of entries handed to the log and not yet committed: see {@link SendWindow}
      */

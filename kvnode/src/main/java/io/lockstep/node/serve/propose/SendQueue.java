@@ -42,6 +42,9 @@ final class SendQueue {
      */
     static final long MAX_ACCEPTED_BYTES = 256 << 10;
 
+    /** A backlog of at most this size and {@link AdaptivePendingLimit#MIN} proposals is no overload while it moves. */
+    private static final long SMALL_BACKLOG_BYTES = 2 << 20;
+
     private final ProposerLimits.Sending limits;
     private final ArrayDeque<Proposal> queue = new ArrayDeque<>();
     private long queuedBytes;
@@ -57,11 +60,14 @@ final class SendQueue {
     /** When the leader last became available. Time queued before that does not count towards {@code maxQueueWait}. */
     private long servedSinceNanos;
 
+    private long lastCommitNanos;
+
     SendQueue(ProposerLimits.Sending limits, long nowNanos) {
         this.limits = limits;
         this.window = new SendWindow(limits.maxEntriesInFlight(), nowNanos);
         this.pauseUntilNanos = nowNanos;
         this.servedSinceNanos = nowNanos;
+        this.lastCommitNanos = nowNanos;
     }
 
     void add(Proposal proposal) {
@@ -200,15 +206,29 @@ final class SendQueue {
     /** The error with which to refuse a proposal that has waited too long; null if it may keep waiting. */
     private @Nullable KvError overdue(Proposal proposal, long nowNanos) {
         long maxNanos = limits.maxQueueWait().toNanos() + delayNanos();
-        if (nowNanos - proposal.arrivedNanos > maxNanos && nowNanos - servedSinceNanos > maxNanos) {
+        if (nowNanos - proposal.arrivedNanos > maxNanos
+                && nowNanos - servedSinceNanos > maxNanos
+                && !mayWaitLonger(proposal, maxNanos, nowNanos)) {
             return KvError.TOO_MANY_REQUESTS;
         }
         return nowNanos - proposal.deadlineNanos >= 0 ? KvError.TIMEOUT : null;
     }
 
+    /**
+     * Whether only a few callers wait for a log that is slow but still commits, and this one has time to spare. TCP alone
+     * can slow a link for ten seconds after its round trip has grown.
+     */
+    private boolean mayWaitLonger(Proposal proposal, long maxNanos, long nowNanos) {
+        return queue.size() <= AdaptivePendingLimit.MIN
+                && queuedBytes <= SMALL_BACKLOG_BYTES
+                && nowNanos - lastCommitNanos <= maxNanos
+                && proposal.deadlineNanos - nowNanos > maxNanos;
+    }
+
     /** Records that the entry is committed, which frees its space in the window. */
     void committed(InFlight entry, long nowNanos) {
         if (!entry.announcesTerm() && entry.term() == term) {
+            lastCommitNanos = nowNanos;
             window.committed(entry, nowNanos);
         }
     }

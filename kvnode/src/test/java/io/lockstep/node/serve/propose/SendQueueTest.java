@@ -138,7 +138,7 @@ class SendQueueTest {
         sender.commit(); // the log is known to be fast
         sender.put();
         sender.send();
-        PendingCall second = sender.put();
+        PendingCall second = sender.put(2_000, 0, false);
         sender.pass(1_001);
         sender.commit();
         assertThat(sender.send()).isEqualTo(NOTHING);

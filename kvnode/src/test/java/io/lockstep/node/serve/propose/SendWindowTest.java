@@ -156,6 +156,15 @@ class SendWindowTest {
     }
 
     @Test
+    void largePuts_fewClientsWhileTheLinkIsSlow_waitAndNoneIsRefused() {
+        log.roundTripMillis = 150;
+        log.run(16, LARGE, 3_000);
+        log.bytesPerSecond = 400_000;
+        assertThat(log.run(16, LARGE, 10_000).refused()).isZero();
+        assertThat(log.run(60, LARGE, 10_000).refused()).as("overload").isPositive();
+    }
+
+    @Test
     void largePuts_fsyncTakesASecond_noneIsRefused() {
         log.syncMillis = 1_000;
         log.run(1, 100, 10_000);
