@@ -238,6 +238,33 @@ public final class RaftGroup implements AutoCloseable {
         return life.isOpen() ? known : known.lost();
     }
 
+    /**
+     * Like {@link #leadership}, but prefers a leader whose messages have arrived within the election timeout. So it stays
+     * current while this member's disk or apply thread hangs.
+     */
+    public RaftLeadership heardLeadership() {
+        RaftLeadership known = leadership();
+        RaftNode node = life.running();
+        if (node == null
+                || System.nanoTime() - heardNanos() > config.electionTimeout().toNanos()) {
+            return known;
+        }
+        RaftLeadership heard = node.fromPeers().heardLeader();
+        return heard.term() >= known.term() ? heard : known;
+    }
+
+    /** When a leader last sent something to this member; 0 before the group has started. */
+    public long heardNanos() {
+        RaftNode node = life.node();
+        return node == null ? 0 : node.fromPeers().heardNanos();
+    }
+
+    /** Whether entries are being written to this member's log, or are in it but not in the state. Takes no lock. */
+    public boolean hasUnappliedEntries() {
+        RaftNode node = life.node();
+        return node != null && (StepTracker.isBusy(node.logWrites().stepCounter()) || applyLag() > 0);
+    }
+
     /** The newest term that this member knows, including elections without a winner. Takes no lock. */
     public long term() {
         return Math.max(view.leadership().term(), durableTerm());

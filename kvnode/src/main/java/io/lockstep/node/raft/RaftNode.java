@@ -27,6 +27,7 @@ final class RaftNode {
     private final VoterConfiguration configuration;
     private final SelfAddressedRaftRequests requests;
     private final InlineLogAppender appends;
+    private final RaftRequestDispatcher fromPeers;
 
     /** Guarded by the lock of {@link GroupLifecycle}, under which nodes start and stop. */
     private boolean stopped;
@@ -40,6 +41,7 @@ final class RaftNode {
         this.config = config;
         this.jraft = jraft;
         this.log = log;
+        this.fromPeers = fromPeers;
         this.storages = storages;
         this.configuration = new VoterConfiguration(jraft, config.me().address(), storages::term);
         this.requests = new SelfAddressedRaftRequests(config, jraft, storages, fromPeers::heardNanos);
@@ -62,6 +64,10 @@ final class RaftNode {
 
     SelfAddressedRaftRequests requests() {
         return requests;
+    }
+
+    RaftRequestDispatcher fromPeers() {
+        return fromPeers;
     }
 
     GuardedLogStorage log() {

@@ -96,6 +96,8 @@ class StalledMemberTest {
         var unused = stuck.propose("hangs");
         Member heir = commitWithout(stuck);
         until(() -> Work.APPLY.trouble.equals(stalls.get(stuck)));
+        until(() -> stuck.group.heardLeadership().leaderId() == heir.id());
+        assertThat(stuck.group.hasUnappliedEntries()).isTrue();
 
         // Its log is complete, so it would win the election that a transfer starts.
         until(() -> stuck.group.status().lastLogIndex() == heir.group.status().lastLogIndex());

@@ -13,6 +13,7 @@ import com.alipay.sofa.jraft.rpc.impl.core.TimeoutNowRequestProcessor;
 import com.google.protobuf.Message;
 import io.lockstep.node.base.loops.DaemonThreads;
 import io.lockstep.node.raft.PeerMember;
+import io.lockstep.node.raft.RaftLeadership;
 import io.lockstep.node.raft.transport.FrameCodec.Inbound;
 import java.util.EnumMap;
 import java.util.Map;
@@ -59,6 +60,9 @@ public final class RaftRequestDispatcher extends RaftService {
     /** When a leader last sent something. Written by event loops, read by the watchdog. */
     private volatile long heardNanos = System.nanoTime();
 
+    /** The sender of the AppendEntries with the newest term. Written by event loops, read by callers' threads. */
+    private volatile RaftLeadership heardLeader = new RaftLeadership(0, 0, false);
+
     /** Counts the AppendEntries queued or running on JRaft's thread. Updated by event loops and that thread. */
     private final AtomicInteger appendsQueued = new AtomicInteger();
 
@@ -98,6 +102,11 @@ public final class RaftRequestDispatcher extends RaftService {
         return heardNanos;
     }
 
+    /** The newest leader that has sent entries or heartbeats, whether or not JRaft has handled them. */
+    public RaftLeadership heardLeader() {
+        return heardLeader;
+    }
+
     @Override
     void serve(InboundStream stream, Inbound frame) {
         RpcProcessor<?> processor = processors.get(frame.type());
@@ -107,6 +116,9 @@ public final class RaftRequestDispatcher extends RaftService {
         }
         if (frame.type() == MessageType.APPEND_ENTRIES || frame.type() == MessageType.INSTALL_SNAPSHOT) {
             heardNanos = System.nanoTime();
+        }
+        if (frame.message() instanceof RpcRequests.AppendEntriesRequest sent && sent.getTerm() > heardLeader.term()) {
+            heardLeader = new RaftLeadership(stream.from().memberId(), sent.getTerm(), false);
         }
         if (!(frame.message() instanceof RpcRequests.AppendEntriesRequest append && beginsWithTheFirstEntry(append))) {
             dispatch(processor, stream, frame);
