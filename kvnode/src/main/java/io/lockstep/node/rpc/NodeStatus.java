@@ -13,6 +13,11 @@ public interface NodeStatus {
     /** The leader's member id; 0 if this node knows of none. */
     long leaderId();
 
+    /** Whether a leader is in contact with this member. A stalled member may hear one, although it reports none. */
+    default boolean hearsLeader() {
+        return leaderId() != 0;
+    }
+
     long raftIndex();
 
     long committedIndex();

@@ -3,6 +3,7 @@ package io.lockstep.node.rpc;
 import com.google.protobuf.Message;
 import io.grpc.Status;
 import io.lockstep.api.KVGrpc;
+import io.lockstep.api.LeaseGrpc;
 import io.lockstep.api.WatchGrpc;
 import io.lockstep.api.election.ElectionGrpc;
 import io.lockstep.node.error.KvError;
@@ -179,6 +180,15 @@ public final class StreamCall<R extends Message> {
     /** Starts a call for one request of the stream, with this node's time limit. */
     public RpcCall beginRequest() {
         return opened.subCall(limitNanos);
+    }
+
+    /** Whether this is the method of keep-alives, which a stalled member still forwards to the leader. */
+    public static boolean renewsLeases(String fullMethodName) {
+        return fullMethodName.equals(LeaseGrpc.getLeaseKeepAliveMethod().getFullMethodName());
+    }
+
+    public boolean renewsLeases() {
+        return renewsLeases(method);
     }
 
     public boolean needsLeader() {

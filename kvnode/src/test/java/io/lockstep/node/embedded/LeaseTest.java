@@ -2,7 +2,6 @@ package io.lockstep.node.embedded;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.assertj.core.api.Assertions.within;
 import static org.awaitility.Awaitility.await;
 
 import com.google.protobuf.ByteString;
@@ -20,6 +19,7 @@ import io.lockstep.api.RangeRequest;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
@@ -241,15 +241,45 @@ class LeaseTest {
         long begun = System.nanoTime();
         await().atMost(TIMEOUT).until(() -> timeToLive(0, lease).getTTL() <= 9);
         int old = cluster.awaitLeader();
+        long killed = System.nanoTime();
         cluster.kill(old);
         int another = (old + 1) % 3;
         await().atMost(TIMEOUT)
                 .pollInterval(Duration.ofMillis(20))
                 .until(() -> cluster.leader().orElse(old) != old);
+        Duration outage = Duration.ofNanos(System.nanoTime() - killed);
         long lived = TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - begun);
-        assertThat(timeToLive(another, lease).getTTL()).isCloseTo(12 - lived, within(2L));
+        assertThat(timeToLive(another, lease).getTTL()).isBetween(10 - lived, 9L);
         await().atMost(TIMEOUT).until(() -> !isThere(another, "survives"));
         assertThat(Duration.ofNanos(System.nanoTime() - begun))
-                .isBetween(Duration.ofMillis(11_500), Duration.ofSeconds(17));
+                .isBetween(Duration.ofMillis(11_500), outage.plusSeconds(17));
+    }
+
+    @Test
+    @Tag("timing")
+    void lease_whileTheMajorityIsAway_doesNotAge() throws InterruptedException {
+        int leader = cluster.awaitLeader();
+        long begun = System.nanoTime();
+        long lease = grant(leader, 3_600).getID();
+        cluster.partition(Set.of(0), Set.of(1), Set.of(2));
+        await().atMost(TIMEOUT).until(() -> cluster.leader().isEmpty());
+        Thread.sleep(5_000);
+        cluster.recover();
+        long age = 3_600 - timeToLive(cluster.awaitLeader(), lease).getTTL();
+        assertThat(age).isLessThanOrEqualTo(TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - begun) - 2);
+    }
+
+    @Test
+    @Tag("timing")
+    void follower_afterARestart_learnsTheAgeFromTheLeader() {
+        long lease = grant(0, 600).getID();
+        int leader = cluster.awaitLeader();
+        int follower = (leader + 1) % 3;
+        cluster.kill(follower);
+        await().atMost(TIMEOUT).until(() -> timeToLive(leader, lease).getTTL() <= 596);
+        cluster.recover();
+        await().atMost(TIMEOUT)
+                .until(() -> timeToLive(follower, lease).getTTL()
+                        <= timeToLive(leader, lease).getTTL() + 1);
     }
 }

@@ -83,6 +83,7 @@ public final class FakeNode
     public volatile String stall = "";
     public volatile boolean learner;
     public volatile long leader = MEMBER_ID;
+    public volatile boolean hearsLeaderWhileStalled;
     public volatile long term = 3;
     public volatile List<AlarmMember> alarms = List.of();
     public volatile SiteRecord site = SiteRecord.getDefaultInstance();
@@ -658,6 +659,11 @@ public final class FakeNode
     @Override
     public long term() {
         return term;
+    }
+
+    @Override
+    public boolean hearsLeader() {
+        return leader != 0 || hearsLeaderWhileStalled;
     }
 
     @Override

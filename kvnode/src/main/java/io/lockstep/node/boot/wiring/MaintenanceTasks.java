@@ -79,10 +79,7 @@ final class MaintenanceTasks implements AutoCloseable {
                 this::compact,
                 ageFile(DataDirEntry.REVISION_AGES, storage, replication));
         this.leaseAges = new LeaseAgePersister(
-                storage.leaseClock,
-                ageFile(DataDirEntry.LEASE_AGES, storage, replication),
-                state.site(),
-                storage.clock.nanoTime());
+                storage.leaseClock, ageFile(DataDirEntry.LEASE_AGES, storage, replication), state.site());
     }
 
     /**

@@ -52,6 +52,11 @@ final class NodeStatusAdapter implements NodeStatus {
     }
 
     @Override
+    public boolean hearsLeader() {
+        return group.heardLeadership().isKnown();
+    }
+
+    @Override
     public long raftIndex() {
         return raft().lastLogIndex();
     }

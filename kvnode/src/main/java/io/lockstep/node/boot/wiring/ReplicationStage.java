@@ -14,7 +14,10 @@ import io.lockstep.node.raft.RaftStartException;
 import io.lockstep.node.rpc.SharedPrefixWaiters;
 import io.lockstep.node.rpc.kv.SiteFencedSubmitter;
 import io.lockstep.node.serve.expiry.KeepAliveBatcher;
+import io.lockstep.node.serve.expiry.LeaseAgeSync;
+import io.lockstep.node.serve.expiry.LeaseCluster;
 import io.lockstep.node.serve.expiry.LeaseExpirer;
+import io.lockstep.node.serve.expiry.RenewalForwarder;
 import io.lockstep.node.serve.propose.AckAllTracker;
 import io.lockstep.node.serve.propose.FeatureLevelGate;
 import io.lockstep.node.serve.propose.Proposer;
@@ -56,12 +59,15 @@ final class ReplicationStage {
 
     final LeaseExpirer expirer;
     final LeaseRenewerAdapter leases;
+    private final LeaseAgeSync leaseAges;
+    private final RenewalForwarder renewals;
 
     final LeaderChangeNotifier leadership;
     final RaftStateMachineAdapter stateMachine;
     final RaftGroup group;
 
     ReplicationStage(StartupContext setup, StorageStage storage) throws IOException, RaftStartException {
+        long startNanos = System.nanoTime();
         NodeConfig config = setup.config();
         CloseableStack parts = setup.parts();
         long memberId = storage.identity.memberId();
@@ -102,10 +108,6 @@ final class ReplicationStage {
 
         expirer =
                 new LeaseExpirer(storage.leaseClock, this::leadershipOfAllSites, gate::awaitCluster, proposer::propose);
-        leases = new LeaseRenewerAdapter(
-                storage.leaseClock,
-                new KeepAliveBatcher(writes::renew, System::nanoTime),
-                LeaseRenewerAdapter.minTtlSeconds(config.electionTimeout()));
 
         storage.events.connect(new ApplyEventDispatcher.Calls(proposer, gate, this::onView));
         gate.onPublished(new ReadPosition(storage.state.appliedIndex(), storage.state.revision()));
@@ -117,6 +119,16 @@ final class ReplicationStage {
         answers.serve(group.messenger()::currentEventLoop);
         link.connect(group, proposer, committed, gate);
         proposer.start(group.sender());
+
+        LeaseCluster cluster = new LeaseClusterAdapter(group, storage.state, gate, lead);
+        leaseAges = new LeaseAgeSync(storage.leaseClock, cluster, config.heartbeatInterval(), startNanos);
+        renewals = new RenewalForwarder(cluster, writes::renew);
+        group.messenger().handle(LeaseAgeSync.KIND, (from, payload) -> leaseAges.answer(System.nanoTime()));
+        group.messenger().handle(RenewalForwarder.KIND, (from, payload) -> renewals.answer(payload, System.nanoTime()));
+        leases = new LeaseRenewerAdapter(
+                storage.leaseClock,
+                new KeepAliveBatcher(renewals::renew, System::nanoTime),
+                LeaseRenewerAdapter.minTtlSeconds(config.electionTimeout()));
     }
 
     private Proposer newProposer(NodeConfig config, StorageStage storage) {
@@ -162,7 +174,9 @@ final class ReplicationStage {
                 elsewhere::onTick,
                 shareWaiters::onTick,
                 lead::onTick,
+                leaseAges::onTick,
                 expirer::onTick,
+                renewals::onTick,
                 leases.keepAlives()::onTick);
     }
 

@@ -13,6 +13,7 @@ import io.lockstep.node.error.KvException;
 import io.lockstep.node.rpc.ConsistencyHeaders;
 import io.lockstep.node.rpc.NodeStatus;
 import io.lockstep.node.rpc.RpcCall;
+import io.lockstep.node.rpc.StreamCall;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.regex.Pattern;
@@ -59,7 +60,7 @@ public final class CallAdmissionChecks {
                                 .maxStalenessMillis())) {
             throw new KvException.Failed(learnerRefusal(metadata));
         }
-        check(metadata, call);
+        check(metadata, call, false);
     }
 
     /**
@@ -71,7 +72,7 @@ public final class CallAdmissionChecks {
             throw new KvException.Failed(refusal);
         }
         call.setLearnerRefusal(refusal);
-        check(metadata, call);
+        check(metadata, call, StreamCall.renewsLeases(fullMethodName));
     }
 
     /** Checks the request of a RangeStream. A learner accepts it if it would accept the same request as a Range. */
@@ -94,7 +95,7 @@ public final class CallAdmissionChecks {
         return "true".equals(firstOf(metadata, HAS_LEADER));
     }
 
-    private void check(Metadata metadata, RpcCall call) {
+    private void check(Metadata metadata, RpcCall call, boolean renewsLeases) {
         call.setConsistency(ConsistencyHeaders.of(metadata, clusterId, status.site()));
         call.setRequestId(metadata.get(REQUEST_ID));
         call.setCredentials(call.credentials().withTokenOf(metadata));
@@ -103,7 +104,7 @@ public final class CallAdmissionChecks {
         if (version != null && version.indexOf(REPLACEMENT) >= 0) {
             throw new KvException.Rejected(KvError.INVALID_CLIENT_API_VERSION);
         }
-        if (needsLeader(metadata) && status.leaderId() == 0) {
+        if (needsLeader(metadata) && status.leaderId() == 0 && !(renewsLeases && status.hearsLeader())) {
             throw new KvException.Failed(KvError.NO_LEADER);
         }
     }

@@ -47,6 +47,9 @@ public final class OpenStreamTracker {
     /** When a leader was last known. Ticking thread only. */
     private long ledAtNanos = System.nanoTime();
 
+    /** When a leader was last heard, which is all that keep-alives need. Ticking thread only. */
+    private long heardAtNanos = ledAtNanos;
+
     /** Whether another site had taken over at the last tick. Ticking thread only. */
     private boolean superseded;
 
@@ -97,11 +100,15 @@ public final class OpenStreamTracker {
 
     /** @param nowNanos on the clock of {@link System#nanoTime} */
     public void onTick(long nowNanos) {
+        if (status.hearsLeader()) {
+            heardAtNanos = nowNanos;
+        }
         if (status.leaderId() != 0) {
             ledAtNanos = nowNanos;
         } else if (nowNanos - ledAtNanos >= leaderlessNanos) {
             streams.stream()
                     .filter(StreamCall::needsLeader)
+                    .filter(stream -> !stream.renewsLeases() || nowNanos - heardAtNanos >= leaderlessNanos)
                     .forEach(stream -> stream.fail(new KvException.Failed(KvError.NO_LEADER)));
         }
         streams.stream()

@@ -2,9 +2,6 @@ package io.lockstep.node.serve.expiry;
 
 import io.lockstep.node.error.KvException;
 import io.lockstep.node.serve.expiry.KeepAliveBatches.PendingBatch;
-import io.lockstep.node.state.apply.CommandResult;
-import io.lockstep.proto.log.Command;
-import io.lockstep.proto.log.RenewLeases;
 import io.lockstep.proto.log.RenewedLeases;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -12,19 +9,26 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Proposes the lease keep-alives of this member's clients in batches. This is the shell around {@link KeepAliveBatches},
- * and owns its lock. A keep-alive is answered once this node has applied its renewal. After an unknown outcome a client
+ * Sends the lease keep-alives of this member's clients in batches. This is the shell around {@link KeepAliveBatches},
+ * and owns its lock. A keep-alive is answered once the leader has applied its renewal. After an unknown outcome a client
  * may simply retry.
  */
 public final class KeepAliveBatcher {
-    private final LeaseCommandProposer log;
+    private final Renewer renewer;
     private final LongSupplier nanoTime;
 
     /** Guarded by itself: renewing threads and the clock thread both use it. */
     private final KeepAliveBatches batches;
 
-    public KeepAliveBatcher(LeaseCommandProposer log, LongSupplier nanoTime) {
-        this.log = log;
+    /** Renews a batch of leases through the log. */
+    @FunctionalInterface
+    public interface Renewer {
+        /** Completes by the deadline, with the applied result or a {@link KvException}. */
+        CompletableFuture<RenewedLeases> renew(List<Long> leases, long deadlineNanos);
+    }
+
+    public KeepAliveBatcher(Renewer renewer, LongSupplier nanoTime) {
+        this.renewer = renewer;
         this.nanoTime = nanoTime;
         this.batches = new KeepAliveBatches(nanoTime.getAsLong());
     }
@@ -51,14 +55,12 @@ public final class KeepAliveBatcher {
             ready = batches.next(nowNanos);
         }
         if (ready != null) {
-            RenewLeases.Builder leases =
-                    RenewLeases.newBuilder().addAllLeases(ready.callers().keySet());
-            var unused = log.propose(Command.newBuilder().setRenewLeases(leases), ready.deadlineNanos())
+            var unused = renewer.renew(List.copyOf(ready.callers().keySet()), ready.deadlineNanos())
                     .whenComplete((result, failure) -> answered(ready, result, failure));
         }
     }
 
-    private void answered(PendingBatch batch, CommandResult result, @Nullable Throwable failure) {
+    private void answered(PendingBatch batch, RenewedLeases result, @Nullable Throwable failure) {
         long nowNanos = nanoTime.getAsLong();
         boolean isFinal;
         synchronized (batches) {
@@ -68,12 +70,11 @@ public final class KeepAliveBatcher {
         if (!isFinal) {
             return;
         }
-        Throwable why = failure == null ? result.refusal() : failure;
-        if (why != null) {
-            batch.callers().values().forEach(caller -> caller.completeExceptionally(why));
+        if (failure != null) {
+            batch.callers().values().forEach(caller -> caller.completeExceptionally(failure));
             return;
         }
-        List<Long> ttls = result.response() instanceof RenewedLeases renewed ? renewed.getTtlsList() : List.of();
+        List<Long> ttls = result.getTtlsList();
         int next = 0;
         for (CompletableFuture<Long> caller : batch.callers().values()) {
             caller.complete(next < ttls.size() ? ttls.get(next) : 0L);

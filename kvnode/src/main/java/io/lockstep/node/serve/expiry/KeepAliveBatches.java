@@ -23,7 +23,7 @@ final class KeepAliveBatches {
     private static final int MAX_WAITING = 100_000;
 
     /** How long a batch may take from its first keep-alive to its result, retries included. */
-    private static final long TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(5);
+    static final long TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(5);
 
     private final Deque<PendingBatch> batches = new ArrayDeque<>();
     private int waiting;

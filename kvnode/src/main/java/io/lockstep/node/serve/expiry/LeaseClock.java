@@ -4,28 +4,56 @@ import io.lockstep.node.state.lease.Lease;
 import io.lockstep.node.state.lease.LeaseListener;
 import java.util.List;
 import java.util.OptionalLong;
+import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import java.util.function.ObjLongConsumer;
 
-/** The shell around {@link LeaseDeadlines}: the apply thread reports grants and renewals, and any thread may ask. */
+/**
+ * The shell around {@link LeaseDeadlines}, with a clock that stands still during outages ({@link OutageDetector}). The
+ * apply thread reports grants and renewals, and any thread may ask.
+ */
 public final class LeaseClock implements LeaseListener {
+    /** An outage that continues is reported tick by tick, in steps below this. */
+    private static final long LONG_STEP_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
+
     private final LongSupplier nanoTime;
 
-    /** Guarded by this. */
+    /** Guarded by this, as are the next two fields. */
     private final LeaseDeadlines times = new LeaseDeadlines();
+
+    private long outagesNanos;
+    private long graceNanos;
 
     public LeaseClock(LongSupplier nanoTime) {
         this.nanoTime = nanoTime;
     }
 
+    /** The time by which leases age. It never runs faster than the monotonic clock. */
+    public synchronized long nowNanos() {
+        return nanoTime.getAsLong() - outagesNanos;
+    }
+
+    /**
+     * Extends every lease by an outage, up to its TTL.
+     *
+     * @param graceNanos how long past its TTL a lease does not count as overdue, until the next call
+     */
+    synchronized void extend(long outageNanos, long graceNanos) {
+        this.outagesNanos += outageNanos;
+        this.graceNanos = graceNanos;
+        if (outageNanos > LONG_STEP_NANOS) {
+            times.capAtTtl(nowNanos());
+        }
+    }
+
     @Override
     public synchronized void loaded(List<Lease> all) {
-        times.loaded(all, nanoTime.getAsLong());
+        times.loaded(all, nowNanos());
     }
 
     @Override
     public synchronized void begins(Lease lease) {
-        times.begins(lease, nanoTime.getAsLong());
+        times.begins(lease, nowNanos());
     }
 
     @Override
@@ -34,34 +62,34 @@ public final class LeaseClock implements LeaseListener {
     }
 
     synchronized List<Lease> overdue(int most) {
-        return times.overdue(most, nanoTime.getAsLong());
+        return times.overdue(most, nowNanos() - graceNanos);
     }
 
     synchronized boolean isOverdue(Lease lease) {
-        return times.isOverdue(lease, nanoTime.getAsLong());
+        return times.isOverdue(lease, nowNanos() - graceNanos);
     }
 
     /** The lease's remaining time, never negative; empty if there is no such lease. */
     public synchronized OptionalLong remainingNanos(long id) {
-        return times.remainingNanos(id, nanoTime.getAsLong());
+        return times.remainingNanos(id, nowNanos());
     }
 
     /** Sorts lease ids by remaining time, shortest first. Leases that do not exist count as having no time left. */
     public synchronized List<Long> byEnd(List<Long> ids) {
-        return times.byEnd(ids, nanoTime.getAsLong());
+        return times.byEnd(ids, nowNanos());
     }
 
     public synchronized int leases() {
         return times.size();
     }
 
-    /** See {@link LeaseDeadlines#backdate}. */
+    /** See {@link LeaseDeadlines#backdate}. The time is that of {@link #nowNanos}. */
     public synchronized void backdate(Lease lease, long begunNanos) {
         times.backdate(lease, begunNanos);
     }
 
-    /** See {@link LeaseDeadlines#forEach}. The apply thread may wait meanwhile. */
-    public synchronized void forEach(ObjLongConsumer<Lease> visitor) {
-        times.forEach(visitor);
+    /** See {@link LeaseDeadlines#forEachAge}. The apply thread may wait meanwhile. */
+    public synchronized void forEachAge(int most, ObjLongConsumer<Lease> visitor) {
+        times.forEachAge(most, nowNanos(), visitor);
     }
 }

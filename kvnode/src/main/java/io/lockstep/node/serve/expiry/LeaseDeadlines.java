@@ -14,8 +14,8 @@ import java.util.function.ObjLongConsumer;
 import java.util.function.ToLongFunction;
 
 /**
- * Tracks when each lease expires: one TTL after this member applied its grant or last renewal, on its own monotonic
- * clock. So a new leader may expire a lease late, by as much as it lagged, but never early. A lease that is loaded
+ * Tracks when each lease expires: one TTL after this member applied its grant or last renewal, on its own
+ * {@link LeaseClock}. So a new leader may expire a lease late, by as much as it lagged, but never early. A lease loaded
  * after a restart or from a snapshot gets its full TTL again, unless this member has already seen the same renewal; see
  * {@link #backdate}.
  *
@@ -91,7 +91,7 @@ final class LeaseDeadlines {
         }
     }
 
-    /** Records that this grant or renewal was already applied at an earlier time, by a former process. */
+    /** Records that this grant or renewal was already applied at an earlier time, by a former process or the leader. */
     void backdate(Lease lease, long begunNanos) {
         Entry known = entries.get(lease.id());
         if (known != null && known.lease.equals(lease) && begunNanos - known.begunNanos < 0) {
@@ -100,9 +100,17 @@ final class LeaseDeadlines {
         }
     }
 
-    /** Visits each lease, with the time of its grant or last renewal. */
-    void forEach(ObjLongConsumer<Lease> visitor) {
-        entries.values().forEach(entry -> visitor.accept(entry.lease, entry.begunNanos));
+    /** Leaves no lease more than its TTL, after the clock was set back to before its grant or renewal. */
+    void capAtTtl(long nowNanos) {
+        entries.values().stream()
+                .filter(entry -> nowNanos - entry.begunNanos < 0)
+                .toList()
+                .forEach(entry -> backdate(entry.lease, nowNanos));
+    }
+
+    /** Visits the leases that are checked next, each with the time since its grant or last renewal. */
+    void forEachAge(int most, long nowNanos, ObjLongConsumer<Lease> visitor) {
+        queue.stream().limit(most).forEach(entry -> visitor.accept(entry.lease, nowNanos - entry.begunNanos));
     }
 
     void ended(long id) {

@@ -152,7 +152,8 @@ public final class Proposer implements AutoCloseable {
             return CompletableFuture.failedFuture(new KvException.Failed(
                     KvError.NOT_ALL_UPDATED, levels.cluster().missing(featureLevel)));
         }
-        if (isFull()) {
+        // Renewals come in few batches, and an overload of writes must not end leases.
+        if (isFull() && !command.hasRenewLeases()) {
             return refuse();
         }
         long counter = counters.incrementAndGet();

@@ -37,10 +37,10 @@ public final class LeaseAgePersister {
      */
     private long[] inherited;
 
-    public LeaseAgePersister(LeaseClock leases, RetentionAgeStore notes, SiteRecord site, long nowNanos) {
+    public LeaseAgePersister(LeaseClock leases, RetentionAgeStore notes, SiteRecord site) {
         this.leases = leases;
         this.notes = notes;
-        this.startNanos = nowNanos;
+        this.startNanos = leases.nowNanos();
         this.inherited = notes.read();
         resume(site);
     }
@@ -49,7 +49,7 @@ public final class LeaseAgePersister {
         if (schedule.isDue(nowNanos, periodNanos)) {
             resume(site);
             inherited = new long[0];
-            long[] ages = site.getRole() == SiteRecord.Role.LEADS ? ages(site.getEpoch(), nowNanos) : new long[0];
+            long[] ages = site.getRole() == SiteRecord.Role.LEADS ? ages(site.getEpoch()) : new long[0];
             periodNanos = Math.max(PERIOD_NANOS, NANOS_PER_LEASE * (ages.length / NUMBERS_PER_LEASE));
             notes.write(ages);
         }
@@ -64,16 +64,16 @@ public final class LeaseAgePersister {
         }
     }
 
-    private long[] ages(long epoch, long nowNanos) {
+    private long[] ages(long epoch) {
         LongStream.Builder note = LongStream.builder();
-        leases.forEach((lease, begunNanos) -> {
+        leases.forEachAge(Integer.MAX_VALUE, (lease, ageNanos) -> {
             if (lease.ttlSeconds() >= MIN_TTL_SECONDS) {
                 note.add(epoch)
                         .add(lease.id())
                         .add(lease.ttlSeconds())
                         .add(lease.grant())
                         .add(lease.renewals())
-                        .add(nowNanos - begunNanos);
+                        .add(ageNanos);
             }
         });
         return note.build().toArray();

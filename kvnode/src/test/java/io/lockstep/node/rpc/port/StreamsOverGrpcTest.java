@@ -189,6 +189,29 @@ class StreamsOverGrpcTest {
     }
 
     @Test
+    void stalledMember_thatHearsALeader_keepsOnlyKeepAliveStreams() throws IOException {
+        TestPort started = start();
+        Metadata needsLeader = new Metadata();
+        needsLeader.put(HAS_LEADER, "true");
+        var other = open(started, MaintenanceGrpc.getSnapshotMethod(), needsLeader);
+        var early = keepAlive(started, true);
+        early.request(2);
+        early.send(id(1));
+        Awaitility.await().until(() -> early.answers.size() == 1);
+
+        started.node.hearsLeaderWhileStalled = true;
+        started.node.leader = 0;
+
+        Awaitility.await().until(() -> other.status != null);
+        assertThat(other.status.getDescription()).isEqualTo("etcdserver: no leader");
+        var late = keepAlive(started, true);
+        late.request(1);
+        late.send(id(2));
+        early.send(id(1));
+        Awaitility.await().until(() -> early.answers.size() == 2 && late.answers.size() == 1);
+    }
+
+    @Test
     void learner_opensOnlySnapshots() throws IOException {
         TestPort started = start();
         started.node.learner = true;

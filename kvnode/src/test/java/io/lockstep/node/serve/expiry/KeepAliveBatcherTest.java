@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.lockstep.node.error.KvError;
 import io.lockstep.node.error.KvException;
-import io.lockstep.node.state.apply.CommandResult;
 import io.lockstep.proto.log.RenewedLeases;
 import java.util.ArrayList;
 import java.util.List;
@@ -15,12 +14,12 @@ import org.junit.jupiter.api.Test;
 
 class KeepAliveBatcherTest {
     private final List<List<Long>> sent = new ArrayList<>();
-    private final List<CompletableFuture<CommandResult>> open = new ArrayList<>();
+    private final List<CompletableFuture<RenewedLeases>> open = new ArrayList<>();
     private long nowNanos = 1;
     private final KeepAliveBatcher keepAlives = new KeepAliveBatcher(
-            (command, deadline) -> {
-                sent.add(command.getRenewLeases().getLeasesList());
-                CompletableFuture<CommandResult> result = new CompletableFuture<>();
+            (leases, deadline) -> {
+                sent.add(leases);
+                CompletableFuture<RenewedLeases> result = new CompletableFuture<>();
                 open.add(result);
                 return result;
             },
@@ -31,9 +30,8 @@ class KeepAliveBatcherTest {
         keepAlives.onTick(nowNanos);
     }
 
-    private static CommandResult renewed(Long... ttls) {
-        return new CommandResult(
-                1, 2, 5, RenewedLeases.newBuilder().addAllTtls(List.of(ttls)).build(), null, () -> {});
+    private static RenewedLeases renewed(Long... ttls) {
+        return RenewedLeases.newBuilder().addAllTtls(List.of(ttls)).build();
     }
 
     @Test

@@ -260,6 +260,18 @@ class ProposerTest {
     }
 
     @Test
+    void renewal_whileWritesAreRefused_isAdmitted() {
+        log.hold();
+        for (int i = 0; i < LIMITS.admission().maxCalls(); i++) {
+            propose();
+        }
+        Command.Builder renewal = Command.newBuilder();
+        renewal.getRenewLeasesBuilder().addLeases(7);
+        var unused = proposer.propose(renewal, later());
+        assertThat(proposer.total(Total.REFUSED)).isZero();
+    }
+
+    @Test
     void propose_beyondItsBounds_isRefused() {
         log.hold();
         for (int i = 0; i < LIMITS.admission().maxCalls(); i++) {

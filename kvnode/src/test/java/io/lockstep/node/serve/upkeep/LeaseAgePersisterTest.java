@@ -33,7 +33,7 @@ class LeaseAgePersisterTest {
         LeaseClock clock = new LeaseClock(() -> nowNanos);
         clock.loaded(List.of(lease));
         LeaseAgePersister ages =
-                new LeaseAgePersister(clock, new RetentionAgeFile(file, () -> true, Runnable::run), site, nowNanos);
+                new LeaseAgePersister(clock, new RetentionAgeFile(file, () -> true, Runnable::run), site);
         ages.onTick(nowNanos, site);
         nowNanos = TimeUnit.HOURS.toNanos(1);
         ages.onTick(nowNanos, site);

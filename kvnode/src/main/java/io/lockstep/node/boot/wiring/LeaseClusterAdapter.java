@@ -1,0 +1,59 @@
+package io.lockstep.node.boot.wiring;
+
+import com.google.protobuf.ByteString;
+import io.lockstep.node.raft.RaftGroup;
+import io.lockstep.node.raft.RaftLeadership;
+import io.lockstep.node.serve.expiry.LeaseCluster;
+import io.lockstep.node.serve.expiry.LogProgress;
+import io.lockstep.node.serve.propose.ReplicatedLog.Leadership;
+import io.lockstep.node.serve.read.ReadGate;
+import io.lockstep.node.site.role.SiteLeadershipGuard;
+import io.lockstep.node.state.apply.ReplicatedState;
+import io.lockstep.node.state.mvcc.ReadView;
+import io.lockstep.proto.site.SiteRecord;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+
+/** Connects the renewal and the ages of leases with the Raft group and the replicated state. */
+record LeaseClusterAdapter(RaftGroup group, ReplicatedState state, ReadGate gate, SiteLeadershipGuard guard)
+        implements LeaseCluster {
+    @Override
+    public Leadership heardLeadership() {
+        return of(group.heardLeadership());
+    }
+
+    /** A fenced site refuses renewals, although its log works. */
+    @Override
+    public LogProgress progress() {
+        return guard.isFenced()
+                ? LogProgress.NONE
+                : new LogProgress(
+                        of(group.leadership()), group.heardNanos(), state.appliedIndex(), group.hasUnappliedEntries());
+    }
+
+    private static Leadership of(RaftLeadership known) {
+        return new Leadership(known.leaderId(), known.term(), known.self());
+    }
+
+    @Override
+    public CompletableFuture<?> catchUp(long deadlineNanos) {
+        return gate.awaitCluster(deadlineNanos);
+    }
+
+    @Override
+    public CompletableFuture<ByteString> call(long memberId, String kind, ByteString request, Duration timeout) {
+        return group.messenger().call(memberId, kind, request, timeout);
+    }
+
+    @Override
+    public long authRevision() {
+        try (ReadView view = state.acquireView()) {
+            return view.permissions().enabled() ? view.permissions().revision() : 0;
+        }
+    }
+
+    @Override
+    public SiteRecord site() {
+        return state.site();
+    }
+}

@@ -1,0 +1,123 @@
+package io.lockstep.node.serve.expiry;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.InvalidProtocolBufferException;
+import io.lockstep.node.error.KvError;
+import io.lockstep.node.error.KvException;
+import io.lockstep.node.serve.propose.ReplicatedLog.Leadership;
+import io.lockstep.node.state.lease.Lease;
+import io.lockstep.proto.forward.LeaseAges;
+import io.lockstep.proto.site.SiteRecord;
+import java.io.UncheckedIOException;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Keeps outages out of the ages of leases, and this member's ages in step with the leader's.
+ *
+ * <p>A member can't tell its own absence from an outage of the cluster. After a restart, a pause or a partition its
+ * leases look too young, and as the next leader it would expire them late. So after each outage a follower catches up,
+ * and asks the leader for the ages. That never ends a lease early: an age belongs to one renewal, and at least that much
+ * time has really passed. Without an answer, as from a leader of 0.5.0, the follower keeps its own.
+ *
+ * <p>The clock thread drives this class; calls and answers arrive on any thread.
+ */
+public final class LeaseAgeSync {
+    public static final String KIND = "lease-ages";
+
+    /** Bounds an answer to about 250 kB. It has the leases that are due first. */
+    static final int MAX_AGES = 10_000;
+
+    private static final Duration TIMEOUT = Duration.ofSeconds(5);
+    private static final long PAUSE_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+    /** A slow follower asks again and again. This bounds its answers to about 25 kB a second. */
+    private static final long PAUSE_PER_AGE_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
+
+    private final LeaseClock clock;
+    private final LeaseCluster cluster;
+    private final OutageDetector outages;
+
+    /** Whether the last question was answered. Used only by the clock thread, as are the next two fields. */
+    private CompletableFuture<Boolean> answered = CompletableFuture.completedFuture(false);
+
+    private boolean outageSinceQuestion;
+    private long nextQuestionNanos;
+
+    /** Written by the clock thread, read by the event loops that answer. */
+    private volatile long tickedNanos;
+
+    public LeaseAgeSync(LeaseClock clock, LeaseCluster cluster, Duration heartbeatInterval, long nowNanos) {
+        this.clock = clock;
+        this.cluster = cluster;
+        this.outages = new OutageDetector(heartbeatInterval, nowNanos);
+        this.nextQuestionNanos = nowNanos;
+        this.tickedNanos = nowNanos;
+    }
+
+    /** Must run before {@link LeaseExpirer#onTick}, which would otherwise count a pause of this process. */
+    public void onTick(long nowNanos) {
+        LogProgress progress = cluster.progress();
+        long outageNanos = outages.observe(progress, nowNanos);
+        clock.extend(outageNanos, outages.graceNanos(nowNanos));
+        tickedNanos = nowNanos;
+        outageSinceQuestion |= outageNanos > 0;
+        boolean follows = progress.hasLeader() && !progress.leadership().self();
+        if (follows && outageNanos == 0 && isQuestionDue(nowNanos)) {
+            ask(progress.leadership(), nowNanos);
+        }
+    }
+
+    private boolean isQuestionDue(long nowNanos) {
+        return answered.isDone()
+                && (outageSinceQuestion || !answered.join())
+                && nowNanos - nextQuestionNanos >= 0
+                && clock.leases() > 0;
+    }
+
+    private void ask(Leadership leader, long nowNanos) {
+        outageSinceQuestion = false;
+        nextQuestionNanos = nowNanos + Math.max(PAUSE_NANOS, PAUSE_PER_AGE_NANOS * Math.min(clock.leases(), MAX_AGES));
+        answered = cluster.catchUp(nowNanos + TIMEOUT.toNanos())
+                .thenCompose(there -> cluster.call(leader.leaderId(), KIND, ByteString.EMPTY, TIMEOUT))
+                .thenAccept(this::adopt)
+                .handle((adopted, failure) -> failure == null
+                        || (KvException.causeOf(failure) instanceof KvException why && why.error() == KvError.STOPPED));
+    }
+
+    private void adopt(ByteString answer) {
+        LeaseAges ages;
+        try {
+            ages = LeaseAges.parseFrom(answer);
+        } catch (InvalidProtocolBufferException e) {
+            throw new UncheckedIOException(e);
+        }
+        if (ages.getEpoch() == cluster.site().getEpoch()) {
+            for (LeaseAges.Age age : ages.getAgesList()) {
+                clock.backdate(
+                        new Lease(age.getLease(), age.getTtlSeconds(), age.getGrant(), age.getRenewals()),
+                        clock.nowNanos() - TimeUnit.MILLISECONDS.toNanos(age.getAgeMillis()));
+            }
+        }
+    }
+
+    /** Answers a follower's question. A standby reports no ages, because it sees no renewals. */
+    public CompletableFuture<ByteString> answer(long nowNanos) {
+        if (nowNanos - tickedNanos > PAUSE_NANOS) {
+            // This process was paused, and the ages include that time until the next tick.
+            return CompletableFuture.failedFuture(new KvException.Failed(KvError.TIMEOUT));
+        }
+        SiteRecord site = cluster.site();
+        LeaseAges.Builder ages = LeaseAges.newBuilder().setEpoch(site.getEpoch());
+        clock.forEachAge(
+                site.getRole() == SiteRecord.Role.LEADS ? MAX_AGES : 0,
+                (lease, ageNanos) -> ages.addAges(LeaseAges.Age.newBuilder()
+                        .setLease(lease.id())
+                        .setTtlSeconds(lease.ttlSeconds())
+                        .setGrant(lease.grant())
+                        .setRenewals(lease.renewals())
+                        .setAgeMillis(TimeUnit.NANOSECONDS.toMillis(ageNanos))));
+        return CompletableFuture.completedFuture(ages.build().toByteString());
+    }
+}

@@ -1,0 +1,178 @@
+package io.lockstep.node.serve.expiry;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.InvalidProtocolBufferException;
+import io.lockstep.node.error.KvError;
+import io.lockstep.node.error.KvException;
+import io.lockstep.node.serve.propose.ReplicatedLog.Leadership;
+import io.lockstep.proto.forward.RenewRequest;
+import io.lockstep.proto.log.Command;
+import io.lockstep.proto.log.RenewLeases;
+import io.lockstep.proto.log.RenewedLeases;
+import java.io.UncheckedIOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicReference;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Asks the leader to renew leases, so that a keep-alive needs neither the disk nor the apply thread of a follower. The
+ * leader answers with the result that it has applied. A commit would not be enough: an expiry may precede the renewal in
+ * the log.
+ *
+ * <p>Unlike a write, a renewal may be executed twice. So it is sent again whenever the leader changes or a connection
+ * breaks. If the leader declines, the follower proposes the renewal like a write, and waits for its own apply thread. A
+ * leader declines if it runs 0.5.0, if its site may not renew, or if the follower has checked outdated permissions.
+ *
+ * <p>Any thread may call.
+ */
+public final class RenewalForwarder {
+    public static final String KIND = "renew";
+
+    /** How many batches may wait for their results. Further ones are refused with {@code TOO_MANY_REQUESTS}. */
+    static final int MAX_OPEN = 256;
+
+    private static final Set<KvError> TRANSIENT = Set.of(
+            KvError.NO_LEADER,
+            KvError.LEADER_CHANGED,
+            KvError.TOO_MANY_REQUESTS,
+            KvError.TIMEOUT,
+            KvError.TIMEOUT_LEADER_FAILED,
+            KvError.TIMEOUT_CONNECTION_LOST);
+
+    private final LeaseCluster cluster;
+    private final LeaseCommandProposer log;
+
+    /** Callers add renewals, the threads that learn the results remove them, and the clock thread resends them. */
+    private final Set<Renewal> open = ConcurrentHashMap.newKeySet();
+
+    public RenewalForwarder(LeaseCluster cluster, LeaseCommandProposer log) {
+        this.cluster = cluster;
+        this.log = log;
+    }
+
+    /** See {@link KeepAliveBatcher.Renewer}. */
+    public CompletableFuture<RenewedLeases> renew(List<Long> leases, long deadlineNanos) {
+        if (open.size() >= MAX_OPEN) {
+            return CompletableFuture.failedFuture(new KvException.Failed(KvError.TOO_MANY_REQUESTS));
+        }
+        Renewal renewal = new Renewal(leases, deadlineNanos);
+        open.add(renewal);
+        var unused = renewal.result.whenComplete((renewed, failure) -> open.remove(renewal));
+        renewal.sendIfNeeded();
+        return renewal.result;
+    }
+
+    /** Resends renewals, and ends those whose time is up. The clock thread calls this on every tick. */
+    public void onTick(long nowNanos) {
+        for (Renewal renewal : open) {
+            if (nowNanos - renewal.deadlineNanos >= 0) {
+                renewal.result.completeExceptionally(new KvException.Unknown(KvError.TIMEOUT));
+            } else {
+                renewal.sendIfNeeded();
+            }
+        }
+    }
+
+    /** Answers a follower that believes this node is the leader. */
+    public CompletableFuture<ByteString> answer(ByteString payload, long nowNanos) {
+        if (!cluster.heardLeadership().self()) {
+            return CompletableFuture.failedFuture(new KvException.Failed(KvError.LEADER_CHANGED));
+        }
+        try {
+            RenewRequest request = RenewRequest.parseFrom(payload);
+            if (Long.compareUnsigned(request.getAuthRevision(), cluster.authRevision()) < 0) {
+                return CompletableFuture.failedFuture(new KvException.Rejected(KvError.AUTH_OLD_REVISION));
+            }
+            return propose(request.getLeasesList(), nowNanos + KeepAliveBatches.TIMEOUT_NANOS)
+                    .thenApply(RenewedLeases::toByteString);
+        } catch (InvalidProtocolBufferException e) {
+            return CompletableFuture.failedFuture(e);
+        }
+    }
+
+    private CompletableFuture<RenewedLeases> propose(List<Long> leases, long deadlineNanos) {
+        Command.Builder command =
+                Command.newBuilder().setRenewLeases(RenewLeases.newBuilder().addAllLeases(leases));
+        return log.propose(command, deadlineNanos).thenApply(result -> {
+            result.requireAccepted();
+            return (RenewedLeases) Objects.requireNonNull(result.response());
+        });
+    }
+
+    private static RenewedLeases parse(ByteString answer) {
+        try {
+            return RenewedLeases.parseFrom(answer);
+        } catch (InvalidProtocolBufferException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    /** One batch of leases. Any attempt may complete it, but only the latest may fail it. */
+    private final class Renewal {
+        private final List<Long> leases;
+        private final long deadlineNanos;
+        private final CompletableFuture<RenewedLeases> result = new CompletableFuture<>();
+
+        /**
+         * Where the latest attempt went: to a leader, or to this node's proposer ({@link Leadership#NONE}); null if
+         * another is needed. The caller and the clock thread set it, and the thread that learns of a failure clears it.
+         */
+        private final AtomicReference<@Nullable Leadership> target = new AtomicReference<>();
+
+        Renewal(List<Long> leases, long deadlineNanos) {
+            this.leases = leases;
+            this.deadlineNanos = deadlineNanos;
+        }
+
+        void sendIfNeeded() {
+            Leadership heard = cluster.heardLeadership();
+            // Without a leader, the proposer waits for one as long as it does for a write.
+            boolean local = heard.self() || heard.leaderId() == 0;
+            Leadership next = local ? Leadership.NONE : heard;
+            Leadership last = target.get();
+            if (next.equals(last) || !target.compareAndSet(last, next)) {
+                return;
+            }
+            if (local) {
+                proposeHere(next);
+            } else {
+                forward(next);
+            }
+        }
+
+        private void forward(Leadership leader) {
+            RenewRequest request = RenewRequest.newBuilder()
+                    .addAllLeases(leases)
+                    .setAuthRevision(cluster.authRevision())
+                    .build();
+            Duration timeout = Duration.ofNanos(KeepAliveBatches.TIMEOUT_NANOS);
+            var unused = cluster.call(leader.leaderId(), KIND, request.toByteString(), timeout)
+                    .thenApply(RenewalForwarder::parse)
+                    .whenComplete((renewed, failure) -> {
+                        if (failure == null) {
+                            result.complete(renewed);
+                        } else if (KvException.causeOf(failure) instanceof KvException why
+                                && TRANSIENT.contains(why.error())) {
+                            target.compareAndSet(leader, null);
+                        } else if (!result.isDone()) {
+                            proposeHere(leader);
+                        }
+                    });
+        }
+
+        private void proposeHere(Leadership attempt) {
+            var unused = propose(leases, deadlineNanos).whenComplete((renewed, failure) -> {
+                if (failure == null) {
+                    result.complete(renewed);
+                } else if (attempt.equals(target.get())) {
+                    result.completeExceptionally(KvException.causeOf(failure));
+                }
+            });
+        }
+    }
+}

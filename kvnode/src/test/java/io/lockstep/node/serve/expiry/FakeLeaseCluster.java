@@ -1,0 +1,51 @@
+package io.lockstep.node.serve.expiry;
+
+import com.google.protobuf.ByteString;
+import io.lockstep.node.serve.propose.ReplicatedLog.Leadership;
+import io.lockstep.proto.site.SiteRecord;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BiFunction;
+
+/** One member's view of its cluster, which the test sets. */
+final class FakeLeaseCluster implements LeaseCluster {
+    Leadership leadership = Leadership.NONE;
+    long heardNanos;
+    long appliedIndex;
+    boolean hasUnappliedEntries;
+    long authRevision;
+    SiteRecord site = SiteRecord.getDefaultInstance();
+    BiFunction<Long, ByteString, CompletableFuture<ByteString>> peers = (member, request) -> new CompletableFuture<>();
+    int calls;
+
+    @Override
+    public Leadership heardLeadership() {
+        return leadership;
+    }
+
+    @Override
+    public LogProgress progress() {
+        return new LogProgress(leadership, heardNanos, appliedIndex, hasUnappliedEntries);
+    }
+
+    @Override
+    public CompletableFuture<?> catchUp(long deadlineNanos) {
+        return CompletableFuture.completedFuture(null);
+    }
+
+    @Override
+    public CompletableFuture<ByteString> call(long memberId, String kind, ByteString request, Duration timeout) {
+        calls++;
+        return peers.apply(memberId, request);
+    }
+
+    @Override
+    public long authRevision() {
+        return authRevision;
+    }
+
+    @Override
+    public SiteRecord site() {
+        return site;
+    }
+}

@@ -1,0 +1,142 @@
+package io.lockstep.node.serve.expiry;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.lockstep.node.error.KvError;
+import io.lockstep.node.error.KvException;
+import io.lockstep.node.serve.propose.ReplicatedLog.Leadership;
+import io.lockstep.node.state.lease.Lease;
+import io.lockstep.proto.forward.LeaseAges;
+import io.lockstep.proto.site.SiteRecord;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** A member has just applied the grant of a lease of 30 s. */
+class LeaseAgeSyncTest {
+    private static final Leadership LEADS = new Leadership(1, 5, true);
+
+    private long nowNanos;
+    private final FakeLeaseCluster cluster = new FakeLeaseCluster();
+    private final LeaseClock clock = new LeaseClock(() -> nowNanos);
+    private final LeaseAgeSync sync = new LeaseAgeSync(clock, cluster, Duration.ofMillis(100), nowNanos);
+
+    @BeforeEach
+    void grant() {
+        clock.begins(new Lease(7, 30, 1, 0));
+    }
+
+    private void pass(long millis) {
+        for (long passed = 0; passed < millis; passed += 20) {
+            nowNanos += TimeUnit.MILLISECONDS.toNanos(20);
+            cluster.heardNanos = nowNanos;
+            sync.onTick(nowNanos);
+        }
+    }
+
+    private long remainingMillis() {
+        return TimeUnit.NANOSECONDS.toMillis(clock.remainingNanos(7).orElseThrow());
+    }
+
+    private void followLeaderWithAgeOf20Seconds(long epoch, long renewals) {
+        LeaseAges.Builder ages = LeaseAges.newBuilder().setEpoch(epoch);
+        ages.addAgesBuilder()
+                .setLease(7)
+                .setTtlSeconds(30)
+                .setGrant(1)
+                .setRenewals(renewals)
+                .setAgeMillis(20_000);
+        cluster.leadership = new Leadership(2, 5, false);
+        cluster.peers = (member, request) ->
+                CompletableFuture.completedFuture(ages.build().toByteString());
+    }
+
+    @Test
+    void timeWithoutALeader_longerThanTheTtl_doesNotCount() {
+        pass(35_000);
+        cluster.leadership = LEADS;
+        pass(10_000);
+        assertThat(remainingMillis()).isBetween(19_600L, 20_000L);
+    }
+
+    @Test
+    void commits_thatTakeASecondEach_areNoOutage() {
+        cluster.leadership = LEADS;
+        cluster.hasUnappliedEntries = true;
+        for (int i = 0; i < 20; i++) {
+            cluster.appliedIndex++;
+            pass(1_000);
+        }
+        assertThat(remainingMillis()).isEqualTo(10_000);
+    }
+
+    @Test
+    void commits_thatAreAllOutages_stillLetTheLeaseEnd() {
+        cluster.leadership = LEADS;
+        cluster.hasUnappliedEntries = true;
+        for (int i = 0; i < 32; i++) {
+            cluster.appliedIndex++;
+            pass(1_400);
+        }
+        assertThat(clock.overdue(1)).hasSize(1);
+    }
+
+    @Test
+    void renewal_betweenAPauseAndTheNextTick_getsOnlyItsTtl() {
+        cluster.leadership = LEADS;
+        nowNanos += TimeUnit.MINUTES.toNanos(1);
+        clock.begins(new Lease(7, 30, 1, 1));
+        assertThat(sync.answer(nowNanos)).isCompletedExceptionally();
+        pass(20);
+        assertThat(remainingMillis()).isEqualTo(30_000);
+    }
+
+    @Test
+    void follower_adoptsTheLeadersAgeAndAsksOnce() {
+        followLeaderWithAgeOf20Seconds(0, 0);
+        pass(5_020);
+        assertThat(remainingMillis()).isEqualTo(5_000);
+        assertThat(cluster.calls).isOne();
+    }
+
+    @Test
+    void age_ofAnotherEpoch_isIgnored() {
+        followLeaderWithAgeOf20Seconds(1, 0);
+        pass(5_000);
+        assertThat(remainingMillis()).isEqualTo(25_000);
+    }
+
+    @Test
+    void age_ofAnotherRenewal_isIgnored() {
+        followLeaderWithAgeOf20Seconds(0, 1);
+        pass(5_000);
+        assertThat(remainingMillis()).isEqualTo(25_000);
+    }
+
+    @Test
+    void leader_ofAnOlderRelease_isAskedOnce() {
+        cluster.leadership = new Leadership(2, 5, false);
+        cluster.peers = (member, request) -> CompletableFuture.failedFuture(new KvException.Failed(KvError.STOPPED));
+        pass(5_000);
+        assertThat(cluster.calls).isOne();
+    }
+
+    @Test
+    void answer_ofAStandby_hasNoAges() throws Exception {
+        cluster.site = SiteRecord.newBuilder().setRole(SiteRecord.Role.FOLLOWS).build();
+        assertThat(LeaseAges.parseFrom(sync.answer(nowNanos).join()).getAgesList())
+                .isEmpty();
+    }
+
+    @Test
+    void answer_withTooManyLeases_hasThoseThatAreDueFirst() throws Exception {
+        for (int i = 1; i <= LeaseAgeSync.MAX_AGES; i++) {
+            clock.begins(new Lease(-i, 10, 1, 0));
+        }
+        assertThat(LeaseAges.parseFrom(sync.answer(nowNanos).join()).getAgesList())
+                .hasSize(LeaseAgeSync.MAX_AGES)
+                .noneMatch(age -> age.getLease() == 7);
+    }
+}
