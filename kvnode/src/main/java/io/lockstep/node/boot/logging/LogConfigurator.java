@@ -63,11 +63,20 @@ public class LogConfigurator extends ContextAwareBase implements Configurator {
     static void configure(LoggerContext context, @Nullable String file) {
         setLevel(context, System.getProperty(LEVEL_PROPERTY, "info"));
         Logger root = context.getLogger(org.slf4j.Logger.ROOT_LOGGER_NAME);
-        Appender<ILoggingEvent> appender = file == null ? console(context) : files(context, file);
+        Appender<ILoggingEvent> appender = new BoundedWaitAppender(file == null ? console(context) : files(context, file));
         RepeatedLogFilter repeated = new RepeatedLogFilter();
         repeated.start();
         appender.addFilter(repeated);
+        appender.start();
         root.addAppender(appender);
+    }
+
+    /** Gives a slow log a few seconds to write its last lines. Call it before the process ends. */
+    public static void flush() {
+        if (LoggerFactory.getLogger(org.slf4j.Logger.ROOT_LOGGER_NAME) instanceof Logger root
+                && root.getAppender(BoundedWaitAppender.NAME) instanceof BoundedWaitAppender appender) {
+            appender.flush();
+        }
     }
 
     /**

@@ -155,10 +155,11 @@ public class NodeProcess implements Callable<Integer> {
         } catch (ConfigException e) {
             return refuse(e.getMessage() + sources.place(e));
         } catch (Node.NotStarted e) {
+            LogConfigurator.flush();
             System.err.println("kv node: " + LogTextEscaper.of(String.valueOf(e.getMessage())));
             return e.isFinal() ? EXIT_FATAL : EXIT_NOT_STARTED;
         }
-        Thread stop = new Thread(node::close, "lockstep-stop");
+        Thread stop = new Thread(() -> stop(node), "lockstep-stop");
         Runtime.getRuntime().addShutdownHook(stop);
         SystemdNotifier.reportWhenServing(node, System.getenv());
         JitCompilerPriority.lower();
@@ -166,7 +167,13 @@ public class NodeProcess implements Callable<Integer> {
         awaitQuietly(end);
         // This is reached only after a fatal error. The node is not closed, because that may hang on the broken part.
         // The data is safe in the Raft log.
+        LogConfigurator.flush();
         return exitCode.get();
+    }
+
+    private static void stop(Node node) {
+        node.close();
+        LogConfigurator.flush();
     }
 
     private static Node start(NodeConfig config, FatalErrorListener fatal) throws Node.NotStarted {

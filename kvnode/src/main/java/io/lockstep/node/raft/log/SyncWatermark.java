@@ -1,19 +1,16 @@
 package io.lockstep.node.raft.log;
 
-import com.google.common.primitives.Bytes;
-import com.google.common.primitives.Longs;
+import com.google.common.io.Closer;
 import io.lockstep.proto.failure.ExceptionMessages;
-import io.lockstep.proto.file.PosixFiles;
+import java.io.Closeable;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
-import java.nio.MappedByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Path;
 import java.util.function.LongUnaryOperator;
 import java.util.zip.CRC32C;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -34,6 +31,10 @@ import org.slf4j.LoggerFactory;
  *
  * <p>A third word has the last applied entry, for {@link #applied}: its index (48 bits), and a checksum of index and
  * term (16 bits). The apply thread writes that word, and the log thread the others.
+ *
+ * <p>The file is not mapped. On a hung disk, a thread that writes to a mapping waits in a page fault, where it reaches
+ * no safepoint. The next garbage collection would then stop all threads. Nor is there a {@code FileChannel}, which an
+ * interrupt would close. Each thread has its own descriptor, so that no write waits for another thread's sync.
  */
 final class SyncWatermark implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(SyncWatermark.class);
@@ -41,33 +42,30 @@ final class SyncWatermark implements AutoCloseable {
     private static final int TERM_AT = 8;
     private static final int APPLIED_AT = 16;
 
-    private final ByteBuffer memory;
+    private final ByteBuffer memory = ByteBuffer.allocate(SIZE);
+    private final Descriptor logThread;
+    private final Descriptor applyThread;
+    private final Descriptor syncThread;
 
-    /** Null if the memory is the mapped file. Windows can't delete a mapped file, and Java can't end a mapping. */
-    private final @Nullable RandomAccessFile unmapped;
+    /** Set by the log thread and the apply thread after a write, and cleared by the thread that syncs. */
+    private volatile boolean dirty;
 
-    /** Guarded by this, like the unmapped file: the log thread, the apply thread and a background thread use it. */
-    private boolean closed;
-
-    private SyncWatermark(ByteBuffer memory, @Nullable RandomAccessFile unmapped) {
-        this.memory = memory;
-        this.unmapped = unmapped;
+    private SyncWatermark(Path file, Closer opened) throws IOException {
+        logThread = opened.register(new Descriptor(file));
+        applyThread = opened.register(new Descriptor(file));
+        syncThread = opened.register(new Descriptor(file));
+        int length = (int) Math.min(SIZE, logThread.file.length());
+        logThread.file.readFully(memory.array(), 0, length);
+        logThread.write(length, SIZE); // allocates the block of a new file while the disk has space
     }
 
     static SyncWatermark open(Path file) throws IOException {
-        try (RandomAccessFile access = new RandomAccessFile(file.toFile(), "rw")) {
-            if (access.length() < SIZE) {
-                access.setLength(SIZE);
-                access.getFD().sync();
-            }
-            return PosixFiles.isSupportedAt(file)
-                    ? new SyncWatermark(access.getChannel().map(FileChannel.MapMode.READ_WRITE, 0, SIZE), null)
-                    : new SyncWatermark(
-                            ByteBuffer.allocate(SIZE)
-                                    .putLong(access.readLong())
-                                    .putLong(access.readLong())
-                                    .putLong(access.readLong()),
-                            new RandomAccessFile(file.toFile(), "rw"));
+        Closer opened = Closer.create();
+        try {
+            return new SyncWatermark(file, opened);
+        } catch (IOException e) {
+            opened.close();
+            throw e;
         }
     }
 
@@ -87,14 +85,18 @@ final class SyncWatermark implements AutoCloseable {
 
     /** Raises the watermark. Call it only after the log is durable up to the index. */
     void raise(long index, long term) {
+        set(index, term);
+        logThread.tryWrite(0, APPLIED_AT);
+    }
+
+    private void set(long index, long term) {
         memory.putLong(0, wordOf(index)).putLong(TERM_AT, wordOf(index, term));
-        writeUnmapped();
     }
 
     /** Records that an entry of this log is applied, and so committed. */
     void noteApplied(long index, long term) {
         memory.putLong(APPLIED_AT, appliedWordOf(index, term));
-        writeUnmapped();
+        applyThread.tryWrite(APPLIED_AT, SIZE);
     }
 
     /** Returns the applied index; 0 if its word is damaged, or if the log has another entry there, or none. */
@@ -105,58 +107,79 @@ final class SyncWatermark implements AutoCloseable {
         return term != 0 && word == appliedWordOf(index, term) ? index : 0;
     }
 
-    private void writeUnmapped() {
-        if (unmapped != null) {
-            onOpenFile(() -> {
-                unmapped.seek(0);
-                unmapped.write(Bytes.concat(wordAt(0), wordAt(TERM_AT), wordAt(APPLIED_AT)));
-            });
-        }
-    }
-
-    private byte[] wordAt(int offset) {
-        return Longs.toByteArray(memory.getLong(offset));
-    }
-
     /** Lowers the watermark durably. Call it before removing the entries after the index. */
-    void lower(long index) {
+    void lower(long index) throws IOException {
         if (index < index()) {
-            raise(index, 0);
-            sync();
+            set(index, 0);
+            synchronized (logThread) { // a close in between would skip the sync
+                logThread.write(0, APPLIED_AT);
+                logThread.sync();
+            }
         }
     }
 
-    /** Blocks. Any thread may call this. */
+    /** Blocks, unless nothing was written since the last call began. Any thread may call this. */
     void sync() {
-        if (unmapped == null) {
-            ((MappedByteBuffer) memory).force();
-        } else {
-            onOpenFile(() -> unmapped.getFD().sync());
+        try {
+            if (dirty) {
+                dirty = false;
+                syncThread.sync();
+            }
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
         }
     }
 
     /** Only logs a warning if the sync fails. A low watermark is safe, and the caller must still close the log. */
     @Override
-    public synchronized void close() {
-        try (unmapped) {
+    public void close() {
+        try (logThread;
+                applyThread;
+                syncThread) {
             sync();
         } catch (IOException | UncheckedIOException e) {
             LOG.warn("the log's watermark file can't be synced: {}; check the disk", ExceptionMessages.of(e));
         }
-        closed = true;
     }
 
-    private interface FileStep {
-        void run() throws IOException;
-    }
+    /** One thread's access to the file. That thread shares the lock only with the thread that closes the log. */
+    private final class Descriptor implements Closeable {
+        private final RandomAccessFile file;
+        private boolean closed;
+        private boolean warned;
 
-    private synchronized void onOpenFile(FileStep step) {
-        try {
-            if (!closed) {
-                step.run();
+        Descriptor(Path path) throws IOException {
+            file = new RandomAccessFile(path.toFile(), "rw");
+        }
+
+        synchronized void write(int from, int to) throws IOException {
+            file.seek(from);
+            file.write(memory.array(), from, to - from);
+        }
+
+        /** A full copy-on-write file system refuses even this write. The file then keeps a lower index, which is safe. */
+        synchronized void tryWrite(int from, int to) {
+            try {
+                write(from, to);
+                dirty = true;
+            } catch (IOException e) {
+                if (!closed && !warned) {
+                    warned = true;
+                    LOG.warn("the log's watermark file can't be written: {}; check the disk", ExceptionMessages.of(e));
+                }
             }
-        } catch (IOException e) {
-            throw new UncheckedIOException("the log's watermark file can't be written", e);
+        }
+
+        synchronized void sync() throws IOException {
+            if (!closed) {
+                file.getFD().sync();
+            }
+        }
+
+        @Override
+        public synchronized void close() throws IOException {
+            closed = true;
+            file.close();
         }
     }
 

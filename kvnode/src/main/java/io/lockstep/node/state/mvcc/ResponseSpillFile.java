@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.CodedOutputStream;
 import com.google.protobuf.WireFormat;
 import io.lockstep.api.RangeResponse;
+import io.lockstep.node.base.loops.DaemonThreads;
 import io.lockstep.node.error.KvError;
 import io.lockstep.node.error.KvException;
 import io.lockstep.proto.failure.ExceptionMessages;
@@ -14,6 +15,8 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.function.LongConsumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * A temporary file with the key-value pairs of a response that is too large for memory, in wire format. The file is
@@ -21,6 +24,7 @@ import java.util.function.LongConsumer;
  * it, then another one reads it.
  */
 public final class ResponseSpillFile implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(ResponseSpillFile.class);
     private static final int BUFFER_BYTES = 256 << 10;
 
     /** A range of bytes in the file. */
@@ -139,13 +143,21 @@ public final class ResponseSpillFile implements AutoCloseable {
         return new KvException.Failed(KvError.ANSWER_NOT_WRITTEN, ExceptionMessages.of(e));
     }
 
+    /**
+     * Does not block, because event loops call it, and freeing the file's blocks waits for the disk. The threads don't
+     * pile up on a hung disk, since no further file can be created there.
+     */
     @Override
     public void close() {
+        DaemonThreads.newThread(this::closeFile, "lockstep-answer-close").start();
+        growth.accept(-grownBytes);
+    }
+
+    private void closeFile() {
         try {
             file.close();
         } catch (IOException e) {
-            throw new UncheckedIOException(e);
+            LOG.warn("the file of a large answer can't be closed: {}; check the disk", ExceptionMessages.of(e));
         }
-        growth.accept(-grownBytes);
     }
 }

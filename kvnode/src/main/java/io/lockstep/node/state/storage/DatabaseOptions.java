@@ -104,6 +104,8 @@ final class DatabaseOptions implements AutoCloseable {
                 .setCreateIfMissing(true)
                 .setCreateMissingColumnFamilies(true)
                 .setAtomicFlush(true)
+                // Otherwise the last reader of a replaced table deletes it, perhaps on an event loop.
+                .setAvoidUnnecessaryBlockingIO(true)
                 .setWriteBufferManager(memory.writeBuffers())
                 .setMaxBackgroundJobs(BACKGROUND_JOBS)
                 .setMaxOpenFiles(OPEN_FILES)

@@ -2,6 +2,7 @@ package io.lockstep.node.state.mvcc;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import com.google.protobuf.ByteString;
 import io.lockstep.api.Compare;
@@ -20,10 +21,8 @@ import io.lockstep.node.state.storage.OpenDatabase;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.channels.Channels;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Random;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -173,9 +172,7 @@ class SpilledResponseTest {
             file.addRow(new byte[100]);
             assertThatThrownBy(file::flush).isInstanceOf(KvException.Failed.class);
         }
-        try (Stream<Path> left = Files.list(temp)) {
-            assertThat(left).doesNotContain(temp.resolve("answer"));
-        }
+        await().untilAsserted(() -> assertThat(temp.resolve("answer")).doesNotExist());
     }
 
     @Test
