@@ -67,6 +67,11 @@ public final class SnapshotCoordinator {
             return;
         }
         try {
+            if (!context.state().hasSpaceForSnapshot()) {
+                LOG.warn("no snapshot was saved, because it does not fit on the disk: free some space, or enlarge it");
+                result.completeExceptionally(new KvException.Failed(KvError.NO_SPACE));
+                return;
+            }
             context.state().flush();
         } catch (IOException | RuntimeException e) {
             context.lifecycle().onFatal("the state can't be flushed: " + e, e);

@@ -52,6 +52,11 @@ public interface StateMachine {
         return Long.MAX_VALUE;
     }
 
+    /** Whether a flush and a checkpoint fit on the disk. Any thread may call this. */
+    default boolean hasSpaceForSnapshot() {
+        return true;
+    }
+
     /** Whether this member's data has become unreadable for releases before 0.4.0. Any thread may call this. */
     default boolean excludesOldReleases() {
         return false;

@@ -63,7 +63,8 @@ public class LogConfigurator extends ContextAwareBase implements Configurator {
     static void configure(LoggerContext context, @Nullable String file) {
         setLevel(context, System.getProperty(LEVEL_PROPERTY, "info"));
         Logger root = context.getLogger(org.slf4j.Logger.ROOT_LOGGER_NAME);
-        Appender<ILoggingEvent> appender = new BoundedWaitAppender(file == null ? console(context) : files(context, file));
+        Appender<ILoggingEvent> appender =
+                new BoundedWaitAppender(file == null ? console(context) : files(context, file));
         RepeatedLogFilter repeated = new RepeatedLogFilter();
         repeated.start();
         appender.addFilter(repeated);

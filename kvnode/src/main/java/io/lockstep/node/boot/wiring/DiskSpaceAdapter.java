@@ -7,10 +7,6 @@ import io.lockstep.node.rpc.DiskQuota;
 import io.lockstep.node.serve.upkeep.SpaceGuard;
 import io.lockstep.node.state.apply.ReplicatedState;
 import io.lockstep.node.state.mvcc.KeyRange;
-import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.nio.file.FileStore;
-import java.nio.file.Files;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 
@@ -24,20 +20,18 @@ final class DiskSpaceAdapter implements DiskQuota {
 
     private final ReplicatedState state;
     private final AlarmProposer alarms;
-    private final FileStore disk;
     private final long minFreeBytes;
     private final StateSizeMonitor stateSizeMonitor;
     private final SpaceGuard space;
 
-    DiskSpaceAdapter(Upkeep settings, StorageStage storage, AlarmProposer alarms, Threads threads) throws IOException {
+    DiskSpaceAdapter(Upkeep settings, StorageStage storage, AlarmProposer alarms, Threads threads) {
         this.state = storage.state;
         this.alarms = alarms;
-        this.disk = Files.getFileStore(storage.directory);
-        this.minFreeBytes = settings.minFreeBytes(disk.getTotalSpace());
+        this.minFreeBytes = storage.disks.ofState().minFreeBytes();
         this.stateSizeMonitor = new StateSizeMonitor(settings, storage, threads.longTasks());
         this.space = new SpaceGuard(
-                new SpaceGuard.Limits(settings.quotaBytes(), minFreeBytes),
-                new SpaceGuard.Gauges(() -> stateSizeMonitor.measure(freeBytes() - minFreeBytes), this::freeBytes),
+                settings.quotaBytes(),
+                new SpaceGuard.Gauges(storage.disks::fullest, stateSizeMonitor::measure),
                 alarms::isNoSpaceRaised,
                 alarms::raiseNoSpace,
                 threads.measuring());
@@ -45,14 +39,17 @@ final class DiskSpaceAdapter implements DiskQuota {
     }
 
     void register(CallbackMetrics metrics) {
-        metrics.gauge("lockstep_disk_free_bytes", "Free space on the disk of the data directory.", space::freeBytes);
+        metrics.gauge(
+                "lockstep_disk_free_bytes",
+                "Free space on the disk of the data directory; of two, the fuller one, less what snapshots need.",
+                () -> space.disk().freeBytes());
         metrics.gauge(
                 "lockstep_disk_min_free_bytes",
                 "All members refuse writes while this member's disk has less free space than this; 0 means no limit.",
-                () -> minFreeBytes);
+                () -> space.disk().minFreeBytes());
     }
 
-    /** The free disk space below which the node refuses writes. */
+    /** The free space on the state's disk below which the node refuses writes. */
     long minFreeBytes() {
         return minFreeBytes;
     }
@@ -64,14 +61,6 @@ final class DiskSpaceAdapter implements DiskQuota {
 
     void onTick(long nowNanos) {
         space.onTick(nowNanos);
-    }
-
-    private long freeBytes() {
-        try {
-            return disk.getUsableSpace();
-        } catch (IOException e) {
-            throw new UncheckedIOException("the free space on " + disk + " can't be determined", e);
-        }
     }
 
     @Override

@@ -35,7 +35,6 @@ import io.lockstep.node.site.role.SiteLeadershipGuard;
 import io.lockstep.node.site.source.RemoteSiteClients;
 import io.lockstep.node.state.mvcc.ReadView;
 import io.lockstep.proto.site.SiteRecord;
-import java.io.File;
 import java.io.IOException;
 import java.util.List;
 
@@ -112,9 +111,8 @@ final class ReplicationStage {
         storage.events.connect(new ApplyEventDispatcher.Calls(proposer, gate, this::onView));
         gate.onPublished(new ReadPosition(storage.state.appliedIndex(), storage.state.revision()));
         leadership = new LeaderChangeNotifier(proposer, gate);
-        File disk = storage.directory.toFile();
         stateMachine = new RaftStateMachineAdapter(
-                storage.state, () -> disk.getUsableSpace() - config.upkeep().minFreeBytes(disk.getTotalSpace()));
+                storage.state, () -> storage.disks.ofRaft().spareBytes(), storage.disks::hasSpaceForSnapshot);
         group = parts.opened(startGroup(setup, storage));
         answers.serve(group.messenger()::currentEventLoop);
         link.connect(group, proposer, committed, gate);

@@ -4,6 +4,7 @@ import io.lockstep.node.base.clock.MaintenanceClock;
 import io.lockstep.node.config.CompactionRule;
 import io.lockstep.node.config.Upkeep;
 import io.lockstep.node.serve.upkeep.DeadSpaceReclaimer;
+import io.lockstep.node.serve.upkeep.DiskSpace;
 import io.lockstep.node.serve.upkeep.SpaceUse;
 import io.lockstep.node.serve.upkeep.SpaceWarning;
 import io.lockstep.node.state.apply.ReplicatedState;
@@ -34,12 +35,12 @@ final class StateSizeMonitor {
     }
 
     /** Returns the size that counts against the quota. */
-    long measure(long spareBytes) {
+    long measure(DiskSpace disk) {
         warning.update(
-                new SpaceUse(state.sizes(), settings.quotaBytes(), spareBytes, state.revision()),
+                new SpaceUse(state.sizes(), settings.quotaBytes(), disk, state.revision()),
                 compaction(),
                 clock.nanoTime());
-        return dead.counted(state::sizes, spareBytes);
+        return dead.counted(state::sizes, disk.spareBytes());
     }
 
     String warning() {

@@ -15,6 +15,7 @@ import io.lockstep.node.rpc.CallbackMetrics;
 import io.lockstep.node.rpc.auth.AuthenticationMethods;
 import io.lockstep.node.rpc.auth.JwtTokens;
 import io.lockstep.node.serve.expiry.LeaseClock;
+import io.lockstep.node.serve.upkeep.DataDisks;
 import io.lockstep.node.serve.watch.WatchHub;
 import io.lockstep.node.state.apply.ClusterFeatureLevel;
 import io.lockstep.node.state.apply.FeatureLevel;
@@ -41,6 +42,7 @@ final class StorageStage {
     final WatchHub watches;
     final ApplyEventDispatcher events;
     final ReplicatedState state;
+    final DataDisks disks;
 
     StorageStage(StartupContext setup, boolean isLost) throws IOException, RaftStartException {
         NodeConfig config = setup.config();
@@ -65,6 +67,7 @@ final class StorageStage {
                 leaseClock, authentication.tokens(), watches, new StateMetrics(setup.metrics()));
         state = parts.opened(ReplicatedState.open(ComponentConfigs.state(identity, bootId, directory), events, clock));
         parts.opened(watches); // once more: it must close before the state, but also if that does not open
+        disks = new DataDisks(directory, config.upkeep(), state::sizes);
         StateMetrics.registerKeys(new CallbackMetrics(setup.metrics()), this::view);
         StateMetrics.registerFiles(new CallbackMetrics(setup.metrics()), state);
     }

@@ -133,7 +133,8 @@ public final class OfflineMemberState implements AutoCloseable {
 
     /** Applies the log to the copy of the state. Returns false if the member once had a log that is now missing. */
     private boolean apply(Path directory) throws IOException {
-        OfflineLogReplay log = new OfflineLogReplay(directory, new RaftStateMachineAdapter(state, () -> 0));
+        OfflineLogReplay log =
+                new OfflineLogReplay(directory, new RaftStateMachineAdapter(state, () -> 0, () -> false));
         long covered = log.installSnapshot(clusterId);
         committed = history();
         if (log.exists()) {

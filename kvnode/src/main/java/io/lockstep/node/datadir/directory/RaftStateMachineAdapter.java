@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.concurrent.CountDownLatch;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -15,11 +16,14 @@ import org.jspecify.annotations.Nullable;
 public final class RaftStateMachineAdapter implements StateMachine {
     private final ReplicatedState state;
     private final LongSupplier spareDiskBytes;
+    private final BooleanSupplier hasSpaceForSnapshot;
 
     /** The latch that the apply thread waits for, or null. Written by tests that pause the node. */
     private volatile @Nullable CountDownLatch held;
 
-    public RaftStateMachineAdapter(ReplicatedState state, LongSupplier spareDiskBytes) {
+    public RaftStateMachineAdapter(
+            ReplicatedState state, LongSupplier spareDiskBytes, BooleanSupplier hasSpaceForSnapshot) {
+        this.hasSpaceForSnapshot = hasSpaceForSnapshot;
         this.spareDiskBytes = spareDiskBytes;
         this.state = state;
     }
@@ -99,6 +103,11 @@ public final class RaftStateMachineAdapter implements StateMachine {
     @Override
     public long spareDiskBytes() {
         return spareDiskBytes.getAsLong();
+    }
+
+    @Override
+    public boolean hasSpaceForSnapshot() {
+        return hasSpaceForSnapshot.getAsBoolean();
     }
 
     @Override

@@ -73,7 +73,11 @@ final class Segment {
                 .putLong(previousConfiguration);
         header.putInt(crcOfHeader(bytes));
         Path file = path(directory, number);
-        DurableFiles.write(file, bytes);
+        try {
+            DurableFiles.write(file, bytes);
+        } catch (IOException e) {
+            throw DiskFullException.ifFull(e, directory, HEADER_BYTES);
+        }
         return new Segment(file, header);
     }
 

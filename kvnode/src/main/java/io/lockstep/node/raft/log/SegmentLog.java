@@ -201,6 +201,7 @@ final class SegmentLog implements StoredLog {
 
     @Override
     public synchronized void append(List<LogEntry> entries) throws IOException {
+        requireOpen();
         if (newest().end() >= fullBytes) {
             continueIn(newest().number + 1, last + 1);
         }

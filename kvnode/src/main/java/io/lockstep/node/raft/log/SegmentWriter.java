@@ -11,7 +11,7 @@ import java.util.List;
 /**
  * Appends to the newest segment, with one sync for each append. JRaft's log thread only.
  *
- * <p>If a file grows, its sync must also write the file system's metadata. So a small append that grows the file also
+ * <p>If a file grows, its sync must also write the file system's metadata. So a small append near the file's end also
  * preallocates space with zeros, which the next appends overwrite.
  */
 final class SegmentWriter implements AutoCloseable {
@@ -20,7 +20,10 @@ final class SegmentWriter implements AutoCloseable {
     /** For larger appends, the zeros would cost more than they save. */
     private static final int SMALL_APPEND_BYTES = 32 << 10;
 
-    private static final int ZERO_BYTES = 128 << 10;
+    /** Zeros are added while this many are left, so that the entry of the alarm NOSPACE fits on a full disk. */
+    private static final int RESERVE_BYTES = 8 << 10;
+
+    private static final int ZERO_BYTES = (128 << 10) + RESERVE_BYTES;
 
     /**
      * Zeros are written in pages. Linux caches a larger write as one large page, which each later sync would scan in
@@ -50,13 +53,15 @@ final class SegmentWriter implements AutoCloseable {
         this.fileBytes = segment.end();
         RandomAccessFile file = new RandomAccessFile(segment.file.toFile(), "rw");
         try {
-            byte[] lastAppend = new byte[segment.end() - segment.lastAppend()];
-            file.seek(segment.lastAppend());
-            file.readFully(lastAppend);
-            file.seek(segment.lastAppend());
-            file.write(lastAppend);
-            file.setLength(fileBytes);
-            file.getFD().sync();
+            if (file.length() > Segment.HEADER_BYTES) { // the header was synced before the file got its name
+                byte[] lastAppend = new byte[segment.end() - segment.lastAppend()];
+                file.seek(segment.lastAppend());
+                file.readFully(lastAppend);
+                file.seek(segment.lastAppend());
+                file.write(lastAppend);
+                file.setLength(fileBytes);
+                file.getFD().sync();
+            }
         } catch (IOException e) {
             file.close();
             throw e;
@@ -64,31 +69,56 @@ final class SegmentWriter implements AutoCloseable {
         this.channel = file.getChannel();
     }
 
+    /** @throws DiskFullException if the entries don't fit; the next append must then have the same entries */
     void append(List<LogEntry> entries) throws IOException {
         int start = segment.end();
         int end = start;
-        position = start;
-        buffer.clear();
         List<SegmentRecord> records = new ArrayList<>(entries.size());
         for (LogEntry entry : entries) {
             SegmentRecord record = SegmentRecord.of(entry, end, start);
-            put(record.head(segment.salt));
-            put(record.body());
             records.add(record);
             end = record.end();
         }
-        drain();
-        if (end > fileBytes && end - start < SMALL_APPEND_BYTES) {
-            while (position + PAGE_BYTES <= end + ZERO_BYTES) {
-                put(ByteBuffer.wrap(ZERO_PAGE, 0, PAGE_BYTES - (int) (position % PAGE_BYTES)));
-                drain();
-            }
+        if (end + RESERVE_BYTES > fileBytes && end - start < SMALL_APPEND_BYTES) {
+            preallocate(end + ZERO_BYTES);
+        }
+        try {
+            write(records, start);
+        } catch (IOException e) {
+            throw DiskFullException.ifFull(e, segment.file, end - start);
         }
         channel.force(false);
         fileBytes = Math.max(fileBytes, position);
         for (SegmentRecord record : records) {
             segment.add(record);
         }
+    }
+
+    /** Stops early on a full disk, where the entries may still fit. */
+    private void preallocate(long upTo) throws IOException {
+        position = fileBytes;
+        buffer.clear();
+        try {
+            while (position + PAGE_BYTES <= upTo) {
+                put(ByteBuffer.wrap(ZERO_PAGE, 0, PAGE_BYTES - (int) (position % PAGE_BYTES)));
+                drain();
+            }
+        } catch (IOException e) {
+            if (!DiskFullException.isFull(e, segment.file, PAGE_BYTES)) {
+                throw e;
+            }
+        }
+        fileBytes = position;
+    }
+
+    private void write(List<SegmentRecord> records, int start) throws IOException {
+        position = start;
+        buffer.clear();
+        for (SegmentRecord record : records) {
+            put(record.head(segment.salt));
+            put(record.body());
+        }
+        drain();
     }
 
     private void put(ByteBuffer bytes) throws IOException {

@@ -1,20 +1,22 @@
 package io.lockstep.node.serve.upkeep;
 
 import io.lockstep.node.base.clock.Deadlines;
+import io.lockstep.proto.file.FreeSpace;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.BooleanSupplier;
-import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Rejects writes when the state has reached its quota or the disk is nearly full. RocksDB stops the node when the disk
- * is full, so the alarm is raised while some space is left.
+ * Rejects writes when the state has reached its quota or a disk is nearly full. On a full disk, even deletions and
+ * compactions can't be written, so the alarm is raised while some space is left.
  *
  * <p>Sizes are measured twice a second, not for every write. The writes that this member has admitted since then are
  * added, so that no burst slips through. A measurement can also raise the alarm without a write, because other members
@@ -25,19 +27,11 @@ public final class SpaceGuard {
     private static final long LOOK_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
     private static final long RAISE_NANOS = TimeUnit.SECONDS.toNanos(5);
 
-    /** A burst is measured sooner, so that {@link DeadSpaceReclaimer} can act before it reaches a small quota. */
-    private static final int LOOKS_PER_QUOTA = 64;
+    /** A burst is measured sooner, before it fills a small disk or outruns {@link DeadSpaceReclaimer}. */
+    private static final int LOOKS_PER_LIMIT = 64;
 
-    /**
-     * The limits on space; 0 turns a limit off.
-     *
-     * @param quotaBytes the largest allowed size of the state
-     * @param minFreeBytes the space that must stay free on its disk
-     */
-    public record Limits(long quotaBytes, long minFreeBytes) {}
-
-    /** Measures the sizes. Both suppliers run on the measuring thread, and may access the disk. */
-    public record Gauges(LongSupplier stateBytes, LongSupplier freeBytes) {}
+    /** Measures the fullest disk, and then the state. Both run on the measuring thread, and may access the disk. */
+    public record Gauges(Supplier<DiskSpace> disk, ToLongFunction<DiskSpace> stateBytes) {}
 
     /** Proposes a command that raises this member's alarm. */
     @FunctionalInterface
@@ -45,7 +39,7 @@ public final class SpaceGuard {
         CompletableFuture<?> raise(long deadlineNanos);
     }
 
-    private final Limits limits;
+    private final long quotaBytes;
     private final Gauges gauges;
     private final BooleanSupplier raised;
     private final Raiser raiser;
@@ -60,7 +54,7 @@ public final class SpaceGuard {
      */
     private volatile long baseBytes;
 
-    private volatile long freeBytes = Long.MAX_VALUE;
+    private volatile DiskSpace disk = new DiskSpace(false, 0, Long.MAX_VALUE, 0);
     /** The start of the last measurement. Only the clock thread uses it. */
     private @Nullable Long lookedNanos;
     /** The admitted bytes at that time. */
@@ -73,11 +67,12 @@ public final class SpaceGuard {
     /**
      * Creates a guard that has not measured anything yet.
      *
+     * @param quotaBytes the largest allowed size of the state; 0 for no limit
      * @param raised returns whether this member's alarm is already raised
      * @param thread runs the measurements, one at a time
      */
-    public SpaceGuard(Limits limits, Gauges gauges, BooleanSupplier raised, Raiser raiser, Executor thread) {
-        this.limits = limits;
+    public SpaceGuard(long quotaBytes, Gauges gauges, BooleanSupplier raised, Raiser raiser, Executor thread) {
+        this.quotaBytes = quotaBytes;
         this.gauges = gauges;
         this.raised = raised;
         this.raiser = raiser;
@@ -85,12 +80,12 @@ public final class SpaceGuard {
     }
 
     public long quotaBytes() {
-        return limits.quotaBytes();
+        return quotaBytes;
     }
 
-    /** Returns the free disk space at the last measurement. */
-    public long freeBytes() {
-        return freeBytes;
+    /** Returns the last measurement of the fullest disk. */
+    public DiskSpace disk() {
+        return disk;
     }
 
     /** Returns whether there is space for a write, and if so counts its cost. Any thread may call this. */
@@ -110,15 +105,16 @@ public final class SpaceGuard {
      * otherwise stay free. Any thread may call this.
      */
     public boolean isDiskFreeFor(long bytes) {
-        return freeBytes - bytes >= limits.minFreeBytes() / 2;
+        DiskSpace now = disk;
+        return now.freeBytes() - bytes >= now.minFreeBytes() / 2;
     }
 
     private boolean reachesQuota(long stateBytes) {
-        return limits.quotaBytes() > 0 && stateBytes >= limits.quotaBytes();
+        return quotaBytes > 0 && stateBytes >= quotaBytes;
     }
 
     private boolean isDiskFull() {
-        return freeBytes < limits.minFreeBytes();
+        return disk.spareBytes() < 0;
     }
 
     /** Raises the alarm NOSPACE. The future completes normally even if the proposal fails. Any thread may call this. */
@@ -129,24 +125,32 @@ public final class SpaceGuard {
         CompletableFuture<?> proposal;
         synchronized (this) {
             if (raising == null || raising.isDone()) {
-                LOG.warn(
-                        "no space: the state has {} bytes of {}, the disk has {} bytes free and needs {}; raising"
-                                + " NOSPACE: free some space, then run \"kv alarm disarm\"",
-                        baseBytes + admittedBytes.sum(),
-                        limits.quotaBytes(),
-                        freeBytes,
-                        limits.minFreeBytes());
+                LOG.warn("no space: {}; raising NOSPACE: free some space, then run \"kv alarm disarm\"", shortage());
                 raising = raiser.raise(deadlineNanos);
             }
             proposal = raising;
         }
-        return proposal.handle((done, failure) -> null);
+        // Without any space, the alarm's own entry may have to wait. A rejected write must not time out behind it.
+        return disk.freeBytes() < FreeSpace.MARGIN_BYTES
+                ? CompletableFuture.completedFuture(null)
+                : proposal.handle((done, failure) -> null);
+    }
+
+    private String shortage() {
+        DiskSpace now = disk;
+        if (now.spareBytes() >= 0) {
+            return "the state has " + (baseBytes + admittedBytes.sum()) + " bytes, and its quota is " + quotaBytes;
+        }
+        return "this member has " + now.freeBytes() + " bytes free on " + now.name()
+                + (now.holdsCopies() ? ", after two copies of the state for snapshots," : "") + " and needs "
+                + now.minFreeBytes();
     }
 
     /** Starts a measurement if one is due. The node's clock calls this every few milliseconds. */
     public void onTick(long nowNanos) {
         long admitted = admittedBytes.sum();
-        boolean isBurst = limits.quotaBytes() > 0 && admitted - lookedBytes > limits.quotaBytes() / LOOKS_PER_QUOTA;
+        long limitBytes = Math.min(quotaBytes > 0 ? quotaBytes : Long.MAX_VALUE, disk.freeBytes());
+        boolean isBurst = admitted - lookedBytes > limitBytes / LOOKS_PER_LIMIT;
         if ((isBurst || lookedNanos == null || nowNanos - lookedNanos >= LOOK_NANOS)
                 && looking.compareAndSet(false, true)) {
             lookedBytes = admitted;
@@ -164,9 +168,9 @@ public final class SpaceGuard {
     /** Measures the sizes, and raises the alarm if a limit is reached. */
     public void measure() {
         long admittedBefore = admittedBytes.sum();
-        long stateBytes = gauges.stateBytes().getAsLong();
+        disk = gauges.disk().get();
+        long stateBytes = gauges.stateBytes().applyAsLong(disk);
         baseBytes = stateBytes - admittedBefore;
-        freeBytes = gauges.freeBytes().getAsLong();
         if (isDiskFull() || reachesQuota(stateBytes)) {
             var unused = raiseAlarm(Deadlines.after(RAISE_NANOS));
         }

@@ -7,9 +7,9 @@ import io.lockstep.proto.text.ByteSize;
  * How close a member is to refusing writes.
  *
  * @param quotaBytes 0 if there is no quota
- * @param spareBytes how much more of the disk may be used
+ * @param disk the fullest disk
  */
-public record SpaceUse(StateSizes sizes, long quotaBytes, long spareBytes, long revision) {
+public record SpaceUse(StateSizes sizes, long quotaBytes, DiskSpace disk, long revision) {
     /**
      * From this usage on, there is a warning if history is at least a fifth of the state and no local retention
      * compacts it.
@@ -18,6 +18,9 @@ public record SpaceUse(StateSizes sizes, long quotaBytes, long spareBytes, long 
 
     /** From this usage on, there is always a warning, as in docs/alert-rules.yaml. */
     private static final int LATE_PERCENT = 80;
+
+    /** A state below this part of the used space is not what fills its disk. */
+    private static final int SMALL_PART = 10;
 
     /** How this member's history is compacted. */
     public enum Compaction {
@@ -28,7 +31,7 @@ public record SpaceUse(StateSizes sizes, long quotaBytes, long spareBytes, long 
 
     /** The size at which writes are refused. */
     long limitBytes() {
-        long ofDisk = sizes.totalBytes() + Math.max(0, spareBytes);
+        long ofDisk = sizes.totalBytes() + Math.max(0, disk.spareStateBytes());
         return Math.max(1, quotaBytes > 0 ? Math.min(quotaBytes, ofDisk) : ofDisk);
     }
 
@@ -44,10 +47,26 @@ public record SpaceUse(StateSizes sizes, long quotaBytes, long spareBytes, long 
             return "";
         }
         boolean isQuota = limitBytes() == quotaBytes;
+        if (!isQuota && total < disk.usedBytes() / SMALL_PART) {
+            return filledByOthers(historyBytes, compaction);
+        }
         String advice = historyBytes >= total / 20 ? toFreeHistory(compaction) : toGainSpace(isQuota, compaction);
-        return "has used " + percent() + " % of " + (isQuota ? "its quota" : "the space that its disk allows") + " ("
+        return "has used " + percent() + " % of "
+                + (isQuota ? "its quota" : "the space that " + disk.name() + " allows") + " ("
                 + ByteSize.of(total) + " of " + ByteSize.of(limitBytes()) + "), and about "
                 + ByteSize.of(Math.min(total, historyBytes)) + " of that is history: " + advice;
+    }
+
+    private String filledByOthers(long historyBytes, Compaction compaction) {
+        long shortBytes = Math.max(0, -disk.spareBytes());
+        boolean compactionHelps = historyBytes > shortBytes + Math.max(disk.minFreeBytes(), sizes.totalBytes() / 20);
+        return "is short of space on " + disk.name() + ", where other files take most of the "
+                + ByteSize.of(disk.usedBytes()) + " in use (its state has " + ByteSize.of(sizes.totalBytes())
+                + "): delete files outside the data directory, or enlarge the disk"
+                + (compactionHelps
+                        ? "; about " + ByteSize.of(historyBytes) + " of the state is history: "
+                                + toFreeHistory(compaction)
+                        : "");
     }
 
     private String toFreeHistory(Compaction compaction) {

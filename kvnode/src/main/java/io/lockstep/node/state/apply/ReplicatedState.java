@@ -292,6 +292,9 @@ public final class ReplicatedState implements AutoCloseable {
 
     /** Like {@link #freeze(Path)}, but passes a view of the checkpoint to the caller before the slow verification. */
     public CheckpointInfo freeze(Path target, Consumer<ReadView> atOnce) {
+        if (!views.live().database().hasSpaceToFlush()) {
+            throw new StorageException("the member's disk is full: free some space, or ask another member");
+        }
         flush(); // first, so that the apply thread hardly waits for the checkpoint
         CorruptionMarker damage = views.live().database().damage();
         ReadViewPublisher.Checkpoint frozen = views.checkpoint(target);
@@ -391,7 +394,7 @@ public final class ReplicatedState implements AutoCloseable {
     /** Flushes and closes the state. Later changes fail, and views that are still held become invalid. */
     @Override
     public void close() {
-        close(StateHousekeeping::flush);
+        close(StateHousekeeping::flushIfSpace);
     }
 
     /** Closes without a flush: the next start finds what a crash would have left. */

@@ -78,12 +78,22 @@ final class StateHousekeeping implements AutoCloseable {
                 flushQueued.set(false);
                 flushCounter.incrementAndGet();
                 try {
-                    flush();
+                    flushIfSpace();
                 } finally {
                     flushCounter.incrementAndGet();
                 }
             });
         }
+    }
+
+    /** On a full disk the flush stays due. The log has the writes meanwhile. */
+    void flushIfSpace() {
+        OpenStateDatabase state = views.live();
+        state.use(() -> {
+            if (state.database().hasSpaceToFlush()) {
+                flush();
+            }
+        });
     }
 
     long flushCounter() {

@@ -1,5 +1,6 @@
 package io.lockstep.node.state.storage;
 
+import io.lockstep.proto.file.FreeSpace;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
@@ -274,6 +275,11 @@ public final class Database implements RowReader, AutoCloseable {
         release();
     }
 
+    /** Whether the memtables fit on the disk. After a flush has failed, RocksDB refuses writes, and the node stops. */
+    public boolean hasSpaceToFlush() {
+        return FreeSpace.fits(directory, memtableBytes());
+    }
+
     /** Flushes the memtables of all families atomically, and blocks until they are on disk. */
     public void flush() {
         withReference(() -> {
@@ -316,6 +322,9 @@ public final class Database implements RowReader, AutoCloseable {
      * @return false if the disk has too little free space for some of them
      */
     public boolean compact() {
+        if (!hasSpaceToFlush()) {
+            return false;
+        }
         flush();
         return merge(handles, BottommostLevelCompaction.kForceOptimized);
     }

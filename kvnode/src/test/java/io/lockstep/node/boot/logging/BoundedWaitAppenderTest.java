@@ -39,7 +39,8 @@ class BoundedWaitAppenderTest {
         Logger logger = context.getLogger("test");
         logger.addAppender(appender);
         int kept = 1 + BoundedWaitAppender.MAX_QUEUED_EVENTS;
-        List<String> logged = IntStream.range(0, kept + 7).mapToObj(Integer::toString).toList();
+        List<String> logged =
+                IntStream.range(0, kept + 7).mapToObj(Integer::toString).toList();
 
         try {
             CompletableFuture.runAsync(() -> logged.forEach(logger::info)).get(30, TimeUnit.SECONDS);

@@ -252,4 +252,14 @@ class SegmentLogTest {
         appendEach(20, 10);
         assertThat(segment(1)).hasSize(bytes);
     }
+
+    @Test
+    void smallAppends_alwaysLeaveAllocatedSpaceForAnAlarm() throws IOException {
+        log.close();
+        log = SegmentLog.create(directory, 1, SegmentLog.SEGMENT_BYTES);
+        for (int entries = 1; entries <= 100; entries++) {
+            appendEach(1, 3_000);
+            assertThat(Files.size(segment(1)) - endOf(entries, 3_000)).isGreaterThan(4_096);
+        }
+    }
 }

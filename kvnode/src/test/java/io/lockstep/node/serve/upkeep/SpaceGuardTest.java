@@ -11,14 +11,15 @@ import org.junit.jupiter.api.Test;
 
 class SpaceGuardTest {
     private final AtomicLong stateBytes = new AtomicLong();
-    private final AtomicLong freeBytes = new AtomicLong(1_000_000);
+    private final AtomicLong freeBytes = new AtomicLong(10_000_000);
     private final AtomicBoolean raised = new AtomicBoolean();
     private final List<CompletableFuture<Void>> proposals = new ArrayList<>();
 
     private SpaceGuard guard(long quotaBytes, long minFreeBytes) {
         SpaceGuard guard = new SpaceGuard(
-                new SpaceGuard.Limits(quotaBytes, minFreeBytes),
-                new SpaceGuard.Gauges(stateBytes::get, freeBytes::get),
+                quotaBytes,
+                new SpaceGuard.Gauges(
+                        () -> new DiskSpace(false, 0, freeBytes.get(), minFreeBytes), disk -> stateBytes.get()),
                 raised::get,
                 deadline -> {
                     CompletableFuture<Void> proposal = new CompletableFuture<>();
@@ -115,5 +116,25 @@ class SpaceGuardTest {
         guard.measure();
 
         assertThat(proposals).hasSize(2);
+    }
+
+    @Test
+    void raiseAlarm_noSpaceForItsOwnEntry_doesNotDelayTheRejection() {
+        freeBytes.set(0);
+
+        assertThat(guard(0, 1_000).raiseAlarm(0)).isCompleted();
+        assertThat(proposals).hasSize(1);
+    }
+
+    @Test
+    void tick_burstOnASmallDisk_measuresEarly() {
+        SpaceGuard guard = guard(0, 9_500_000);
+        guard.onTick(0);
+        assertThat(guard.hasSpaceFor(1_000_000)).isTrue();
+        freeBytes.addAndGet(-1_000_000);
+
+        guard.onTick(1);
+
+        assertThat(proposals).hasSize(1);
     }
 }

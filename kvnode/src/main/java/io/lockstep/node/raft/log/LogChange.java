@@ -1,0 +1,40 @@
+package io.lockstep.node.raft.log;
+
+import com.google.common.util.concurrent.Uninterruptibles;
+import io.lockstep.proto.failure.ExceptionMessages;
+import java.io.IOException;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** A change to the files of the log. */
+interface LogChange {
+    long FULL_DISK_PAUSE_MILLIS = 200;
+
+    void run() throws IOException;
+
+    /**
+     * Makes a change, and returns false if it failed. On a full disk it retries until there is space or the log stops.
+     * The member then behaves as if its disk hung: it serves stale reads, and the stall rules take its leadership.
+     */
+    static boolean make(LogChange change, BooleanSupplier isStopped) {
+        for (boolean isFirst = true; ; isFirst = false) {
+            try {
+                change.run();
+                return true;
+            } catch (IOException e) {
+                Logger log = LoggerFactory.getLogger(GuardedLogStorage.class);
+                if (!(e instanceof DiskFullException) || isStopped.getAsBoolean()) {
+                    log.error("a file of the Raft log can't be changed: {}", ExceptionMessages.of(e));
+                    return false;
+                }
+                if (isFirst) {
+                    log.warn("the disk of the Raft log is full, so writes wait: free some space, but delete nothing"
+                            + " in the data directory");
+                }
+                Uninterruptibles.sleepUninterruptibly(FULL_DISK_PAUSE_MILLIS, TimeUnit.MILLISECONDS);
+            }
+        }
+    }
+}
