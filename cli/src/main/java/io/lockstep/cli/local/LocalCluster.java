@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
  * commands can't start a node twice.
  */
 public final class LocalCluster implements AutoCloseable {
-    private static final Duration STOP_TIMEOUT = Duration.ofSeconds(20);
+    private static final Duration STOP_TIMEOUT = Duration.ofSeconds(60);
     private static final String LOCK_FILE = "lock";
     static final String UNARCHIVED = "the archive may lack the last changes";
 

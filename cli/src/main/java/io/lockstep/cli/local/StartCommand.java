@@ -30,8 +30,8 @@ final class StartCommand implements Callable<Integer> {
             paramLabel = "TIME",
             defaultValue = "60s",
             converter = DurationConverter.class,
-            description = "How long to wait until the node serves requests. Default: 60s.")
-    Duration timeout = Duration.ofSeconds(60);
+            description = "How long to wait until the node serves requests. Default: 3m.")
+    Duration timeout = Duration.ofMinutes(3);
 
     private final Console console;
 

@@ -69,8 +69,8 @@ final class UpCommand implements Callable<Integer> {
             paramLabel = "TIME",
             defaultValue = "60s",
             converter = DurationConverter.class,
-            description = "How long to wait until every node serves requests. Default: 60s.")
-    Duration timeout = Duration.ofSeconds(60);
+            description = "How long to wait until every node serves requests. Default: 3m.")
+    Duration timeout = Duration.ofMinutes(3);
 
     @Option(
             names = "--share",

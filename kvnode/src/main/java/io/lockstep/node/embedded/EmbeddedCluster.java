@@ -41,7 +41,10 @@ import java.util.stream.IntStream;
  * level for {@code io.lockstep} or {@code com.alipay.sofa.jraft}.
  */
 public final class EmbeddedCluster implements AutoCloseable {
-    private static final Duration READY_TIMEOUT = Duration.ofSeconds(30);
+    /** A new cluster makes some 30 syncs in a row after its ports are open, and a slow disk needs a second for each. */
+    private static final Duration READY_TIMEOUT = Duration.ofMinutes(2);
+
+    private static final Duration LEADER_TIMEOUT = Duration.ofSeconds(30);
 
     private final Path directory;
     private final boolean temporary;
@@ -79,7 +82,7 @@ public final class EmbeddedCluster implements AutoCloseable {
      * Starts a cluster with its data in a temporary directory, and blocks until every node answers.
      *
      * @param nodes 1, 3 or 5
-     * @throws ClusterStartException if the cluster is not ready within 30 s
+     * @throws ClusterStartException if the cluster is not ready within 2 minutes
      */
     public static EmbeddedCluster start(int nodes) {
         return builder(nodes).start();
@@ -166,7 +169,7 @@ public final class EmbeddedCluster implements AutoCloseable {
      * @throws ClusterStartException if there is no leader within 30 s
      */
     public int awaitLeader() {
-        return readiness.awaitLeader(this::inMajority, READY_TIMEOUT);
+        return readiness.awaitLeader(this::inMajority, LEADER_TIMEOUT);
     }
 
     /**
@@ -260,7 +263,7 @@ public final class EmbeddedCluster implements AutoCloseable {
      * Undoes all faults: heals the network, resumes paused nodes and restarts stopped nodes. Then blocks until every
      * node answers.
      *
-     * @throws ClusterStartException if the cluster is not ready within 30 s
+     * @throws ClusterStartException if the cluster is not ready within 2 minutes
      */
     public void recover() {
         // A test that timed out has left its thread interrupted, and such a thread can't open a node's files.

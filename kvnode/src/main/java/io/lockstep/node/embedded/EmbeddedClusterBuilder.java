@@ -84,7 +84,7 @@ public final class EmbeddedClusterBuilder {
     /**
      * Starts all nodes in parallel, and blocks until every node answers.
      *
-     * @throws ClusterStartException if a node fails to start, or the cluster is not ready within 30 s
+     * @throws ClusterStartException if a node fails to start, or the cluster is not ready within 2 minutes
      */
     public EmbeddedCluster start() {
         LogFilterInstaller.install();

@@ -2,7 +2,6 @@ package io.lockstep.node.raft.snapshot;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
-import io.lockstep.proto.file.PosixFiles;
 import io.lockstep.proto.peer.SnapshotFile;
 import io.lockstep.proto.peer.SnapshotManifest;
 import java.io.IOException;
@@ -94,10 +93,7 @@ public final class SnapshotDownload {
                         file.getName(), "its checksum is not " + Integer.toHexString(file.getCrc32C()));
             }
         }
-        for (Path file : SnapshotFiles.filesBelow(directory)) {
-            PosixFiles.sync(file);
-        }
-        SnapshotFiles.syncDirectories(directory);
+        SnapshotFiles.syncAll(directory);
     }
 
     private ByteString fetchManifest(String checksum) throws DamagedException {

@@ -3,14 +3,12 @@ package io.lockstep.node.raft.snapshot;
 import com.alipay.sofa.jraft.entity.LocalFileMetaOutter.FileSource;
 import com.alipay.sofa.jraft.entity.LocalFileMetaOutter.LocalFileMeta;
 import com.alipay.sofa.jraft.storage.snapshot.SnapshotWriter;
-import io.lockstep.proto.file.PosixFiles;
+import io.lockstep.proto.file.ConcurrentSync;
 import io.lockstep.proto.peer.SnapshotFile;
 import io.lockstep.proto.peer.SnapshotManifest;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.LongSummaryStatistics;
@@ -52,7 +50,6 @@ public final class SnapshotFiles {
                 .setMemberId(memberId);
         long bytes = 0;
         for (Path file : filesBelow(checkpointIn(snapshot))) {
-            PosixFiles.sync(file);
             SnapshotFile entry = SnapshotFile.newBuilder()
                     .setName(nameIn(snapshot, file))
                     .setSizeBytes(Files.size(file))
@@ -64,9 +61,8 @@ public final class SnapshotFiles {
         }
         Path manifestFile = snapshot.resolve(MANIFEST);
         Files.write(manifestFile, manifest.build().toByteArray());
-        PosixFiles.sync(manifestFile);
         add(writer, MANIFEST, FileChecksums.of(manifestFile));
-        syncDirectories(snapshot);
+        syncAll(snapshot);
         return bytes;
     }
 
@@ -148,22 +144,16 @@ public final class SnapshotFiles {
         }
     }
 
-    static List<Path> filesBelow(Path directory) throws IOException {
-        return list(directory, true);
-    }
-
-    static void syncDirectories(Path snapshot) throws IOException {
-        for (Path directory : list(snapshot, false)) {
-            PosixFiles.sync(directory);
+    /** Fsyncs all files and folders of a snapshot. */
+    static void syncAll(Path snapshot) throws IOException {
+        try (Stream<Path> all = Files.walk(snapshot)) {
+            ConcurrentSync.syncAll(all.toList());
         }
     }
 
-    private static List<Path> list(Path directory, boolean files) throws IOException {
+    static List<Path> filesBelow(Path directory) throws IOException {
         try (Stream<Path> all = Files.walk(directory)) {
-            List<Path> found = new ArrayList<>(
-                    all.filter(path -> Files.isDirectory(path) != files).toList());
-            Collections.sort(found);
-            return found;
+            return all.filter(path -> !Files.isDirectory(path)).sorted().toList();
         }
     }
 

@@ -38,7 +38,7 @@ public record OfflineStateSummary(long clusterId, List<MemberRecord> members, bo
 
     private static OfflineStateSummary read(Path path) {
         try (StorageMemory memory = new StorageMemory(CACHE_BYTES, CACHE_BYTES)) {
-            Database database = Database.open(path, memory);
+            Database database = Database.openReadOnly(path, memory);
             try {
                 long clusterId = StateDatabaseOpener.identity(database).clusterId();
                 StateMetadataRows.Position position = StateMetadataRows.position(database);

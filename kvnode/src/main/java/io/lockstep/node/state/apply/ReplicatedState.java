@@ -174,6 +174,7 @@ public final class ReplicatedState implements AutoCloseable {
             housekeeping.compactTo(installed, installed.revisions().compact());
             Database old = before.database();
             old.cancelCompaction();
+            old.forgetUnflushed();
             old.closeThen(() -> StateDirectory.delete(old.directory()));
         }
     }

@@ -2,6 +2,7 @@ package io.lockstep.node.state.apply;
 
 import io.lockstep.node.base.layout.DataDirEntry;
 import io.lockstep.proto.failure.ExceptionMessages;
+import io.lockstep.proto.file.ConcurrentSync;
 import io.lockstep.proto.file.DurableFiles;
 import io.lockstep.proto.file.PosixFiles;
 import java.io.IOException;
@@ -10,6 +11,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.regex.Matcher;
@@ -148,15 +150,15 @@ final class StateDirectory {
         Path target = nextDatabase();
         try {
             Files.createDirectory(target);
+            List<Path> written = new ArrayList<>(List.of(target, directory));
             try (Stream<Path> files = Files.list(checkpoint)) {
                 for (Path file : files.sorted().toList()) {
                     Path copy = target.resolve(file.getFileName());
                     linkOrCopy(file, copy);
-                    PosixFiles.sync(copy);
+                    written.add(copy);
                 }
             }
-            PosixFiles.sync(target);
-            PosixFiles.sync(directory);
+            ConcurrentSync.syncAll(written);
             return target;
         } catch (IOException e) {
             throw new UncheckedIOException("cannot copy the checkpoint " + checkpoint + " into " + directory, e);

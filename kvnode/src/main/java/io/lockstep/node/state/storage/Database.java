@@ -13,8 +13,10 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.Checkpoint;
+import org.rocksdb.ColumnFamilyDescriptor;
 import org.rocksdb.ColumnFamilyHandle;
 import org.rocksdb.CompactRangeOptions.BottommostLevelCompaction;
+import org.rocksdb.DBOptions;
 import org.rocksdb.FlushOptions;
 import org.rocksdb.IngestExternalFileOptions;
 import org.rocksdb.MutableDBOptions;
@@ -116,12 +118,27 @@ public final class Database implements RowReader, AutoCloseable {
 
     public static Database open(Path directory, StorageMemory memory) {
         SstIngestWriter.removeLeftovers(directory);
+        return open(directory, memory, RocksDB::open);
+    }
+
+    /** Unlike {@link #open}, this writes no new manifest, which takes five syncs. */
+    public static Database openReadOnly(Path directory, StorageMemory memory) {
+        return open(directory, memory, RocksDB::openReadOnly);
+    }
+
+    private interface OpenCall {
+        RocksDB open(
+                DBOptions options, String path, List<ColumnFamilyDescriptor> families, List<ColumnFamilyHandle> handles)
+                throws RocksDBException;
+    }
+
+    private static Database open(Path directory, StorageMemory memory, OpenCall call) {
         CorruptionMarker damage = new CorruptionMarker(directory);
         DatabaseOptions options = new DatabaseOptions(memory);
         List<ColumnFamilyHandle> handles = new ArrayList<>();
         try {
             RocksDB rocks =
-                    RocksDB.open(options.dbOptions(), directory.toString(), options.familiesIn(directory), handles);
+                    call.open(options.dbOptions(), directory.toString(), options.familiesIn(directory), handles);
             return new Database(damage, options, rocks, handles);
         } catch (RocksDBException e) {
             options.close();

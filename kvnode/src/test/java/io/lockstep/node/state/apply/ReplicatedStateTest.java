@@ -66,6 +66,18 @@ class ReplicatedStateTest {
     }
 
     @Test
+    void offlineSummary_writesNoFile() {
+        open().close();
+        Path database = temp.resolve("state/db-1");
+        String[] before = database.toFile().list();
+
+        assertThat(OfflineStateSummary.in(temp.resolve("state")).orElseThrow().members())
+                .hasSize(2);
+
+        assertThat(database.toFile().list()).containsExactlyInAnyOrder(before);
+    }
+
+    @Test
     void cleanStop_keepsEverything() {
         try (StateHarness node = open()) {
             node.run(put("a", "1"));
