@@ -350,11 +350,7 @@ class GuardedLogStorageTest {
     void truncateSuffix_thatFails_isReportedAndStopsTheLog() {
         append(1, 10);
         log.shutdown();
-        if (allowsSegments) {
-            assertThat(log.truncateSuffix(4)).isFalse();
-        } else {
-            assertThatThrownBy(() -> log.truncateSuffix(4)).isInstanceOf(RuntimeException.class);
-        }
+        assertThat(log.truncateSuffix(4)).isFalse();
         assertThat(broken).singleElement().asString().contains("the log can't be cut");
         assertThat(log.appendEntries(List.of(entry(5, 2)))).isZero();
     }
