@@ -297,6 +297,7 @@ class ImportRulesTest {
                         "state.apply.HousekeepingThread",
                         "raft.WatchdogScheduler",
                         "rpc.port.ClientPort",
+                        "site.source.SilenceTimeout",
                         "serve.watch.WatchHub");
     }
 
