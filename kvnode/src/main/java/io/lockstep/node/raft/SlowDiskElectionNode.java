@@ -30,13 +30,16 @@ final class SlowDiskElectionNode extends NodeImpl implements VoteWriteListener {
 
     private final int electionTimeoutMillis;
 
+    /** Shared by JRaft's threads and the peer port. JRaft holds this node's own monitor while it waits for a shutdown. */
+    private final Object timers = new Object();
+
     /** The newest request for a real vote. Written by the threads that serve peers, read under JRaft's lock. */
     private volatile @Nullable RequestVoteRequest newestRequest;
 
-    /** The terms since there was a leader. Written under this object's lock, read by the threads that serve peers. */
+    /** The terms since there was a leader. Written under {@link #timers}, read by the threads that serve peers. */
     private volatile int leaderlessTerms;
 
-    /** The term of the newest write. Guarded by this object's lock. */
+    /** The term of the newest write. Guarded by {@link #timers}. */
     private long term;
 
     SlowDiskElectionNode(RaftConfig config, PeerId self) {
@@ -63,18 +66,22 @@ final class SlowDiskElectionNode extends NodeImpl implements VoteWriteListener {
     }
 
     @Override
-    public synchronized void beforeWrite(long newTerm) {
-        leaderlessTerms = leaderlessTerms + (newTerm > term ? 1 : 0);
-        term = newTerm;
-        resetTimers(PAUSED_MILLIS);
+    public void beforeWrite(long newTerm) {
+        synchronized (timers) {
+            leaderlessTerms = leaderlessTerms + (newTerm > term ? 1 : 0);
+            term = newTerm;
+            resetTimers(PAUSED_MILLIS);
+        }
     }
 
     @Override
-    public synchronized void afterWrite(long millis) {
-        resetTimers(
-                leaderlessTerms == 0
-                        ? electionTimeoutMillis
-                        : ElectionBackoff.timeoutMillis(electionTimeoutMillis, leaderlessTerms - 1, millis));
+    public void afterWrite(long millis) {
+        synchronized (timers) {
+            resetTimers(
+                    leaderlessTerms == 0
+                            ? electionTimeoutMillis
+                            : ElectionBackoff.timeoutMillis(electionTimeoutMillis, leaderlessTerms - 1, millis));
+        }
     }
 
     @Override
@@ -94,10 +101,12 @@ final class SlowDiskElectionNode extends NodeImpl implements VoteWriteListener {
         }
     }
 
-    private synchronized void onLeader(long leaderTerm) {
-        if (leaderTerm == term) {
-            leaderlessTerms = 0;
-            resetTimers(electionTimeoutMillis);
+    private void onLeader(long leaderTerm) {
+        synchronized (timers) {
+            if (leaderTerm == term) {
+                leaderlessTerms = 0;
+                resetTimers(electionTimeoutMillis);
+            }
         }
     }
 

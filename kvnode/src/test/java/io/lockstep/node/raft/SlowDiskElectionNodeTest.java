@@ -14,6 +14,7 @@ import io.lockstep.node.raft.log.GuardedStorageFactory;
 import io.lockstep.node.raft.transport.PeerIds;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -86,6 +87,17 @@ class SlowDiskElectionNodeTest {
 
         heartbeat(storages.term());
         assertThat(timeoutsMillis()).containsOnly(1_000);
+    }
+
+    /** A shutdown holds the monitor while it waits for JRaft's lock, which a vote holds. */
+    @Test
+    void vote_whileTheNodesMonitorIsHeld_doesNotWait() {
+        SlowDiskElectionNode monitor = node;
+        long term = storages.term();
+        synchronized (monitor) {
+            assertThat(CompletableFuture.supplyAsync(() -> grants(1, term + 1, term)))
+                    .succeedsWithin(TestCluster.TIMEOUT);
+        }
     }
 
     private static Stream<Integer> timeoutsMillis() {
