@@ -28,7 +28,7 @@ final class StartCommand implements Callable<Integer> {
     @Option(
             names = "--wait",
             paramLabel = "TIME",
-            defaultValue = "60s",
+            defaultValue = "3m",
             converter = DurationConverter.class,
             description = "How long to wait until the node serves requests. Default: 3m.")
     Duration timeout = Duration.ofMinutes(3);
