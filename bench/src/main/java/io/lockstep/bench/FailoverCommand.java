@@ -4,22 +4,36 @@ import static io.lockstep.bench.compare.NumberFormatting.figure;
 
 import io.lockstep.bench.compare.MinMedianMax;
 import io.lockstep.bench.compare.RoundResults;
+import io.lockstep.bench.compare.SystemUnderTest;
 import io.lockstep.bench.failover.Fault;
 import io.lockstep.bench.failover.SteadyWriter;
+import io.lockstep.bench.slow.Outcome;
+import io.lockstep.bench.slow.RunSize;
+import io.lockstep.bench.slow.Situation;
+import io.lockstep.bench.slow.SituationRunner;
+import io.lockstep.bench.slow.SituationTable;
 import io.lockstep.harness.cluster.LoopbackCluster;
 import io.lockstep.text.TextTable;
 import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Help.Visibility;
 import picocli.CommandLine.Option;
 
-/** Kills the leader repeatedly, and measures how long writes fail. */
+/** Kills the leader repeatedly, and measures how long writes fail. It also runs the {@link Situation}s. */
 @Command(
         name = "failover",
         description = {
             "Kill the leader repeatedly (SIGKILL), and measure how long writes fail.",
             "",
-            "Exits with 1 if an acknowledged write is lost, or the median time is above --wanted."
+            "Exits with 1 if an acknowledged write is lost, or the median time is above --wanted.",
+            "",
+            "With --situations, measure slow disks and far links instead, next to --peer. That needs root."
+                    + " The data is then in the temporary folder, and --dir keeps the members' logs."
+                    + " Exits with 1 if --system misses a requirement or can't be measured; aims are only shown."
         })
 final class FailoverCommand extends ClusterBenchCommand {
     private static final long TIMEOUT_SECONDS = 60;
@@ -31,9 +45,85 @@ final class FailoverCommand extends ClusterBenchCommand {
     @Option(names = "--wanted", paramLabel = "MILLIS", description = "Highest acceptable median time without writes.")
     int wantedMillis = 2_000;
 
+    @Option(
+            names = "--situations",
+            paramLabel = "NAME",
+            split = ",",
+            showDefaultValue = Visibility.NEVER,
+            completionCandidates = SituationNames.class,
+            description = "Situations to measure: all, a group such as leases, or some of ${COMPLETION-CANDIDATES}.")
+    List<String> situations = new ArrayList<>();
+
+    @Option(names = "--peer", paramLabel = "SYSTEM", description = "System to compare with in the situations, or none.")
+    String peer = "etcd";
+
+    @Option(names = "--seconds", paramLabel = "N", description = "Duration of a situation's measured load.")
+    int seconds = 10;
+
+    @Option(
+            names = "--steady-seconds",
+            paramLabel = "N",
+            description = "Duration of each situation of the group steady.")
+    int steadySeconds = 600;
+
+    @Option(
+            names = "--backlog",
+            paramLabel = "MIB",
+            description = "Data that a member has missed in the group catchup.")
+    int backlogMiB = 30;
+
+    static final class SituationNames implements Iterable<String> {
+        @Override
+        public Iterator<String> iterator() {
+            return Situation.labels().iterator();
+        }
+    }
+
     @Override
     boolean measure() throws IOException, InterruptedException {
         within("--rounds", rounds, 1, 1_000);
+        if (situations.isEmpty()) {
+            reject("needs --situations", "--peer", "--seconds", "--steady-seconds", "--backlog");
+            return measureKills();
+        }
+        reject("does not apply to --situations, which have their own limits", "--wanted");
+        return measureSituations();
+    }
+
+    private void reject(String reason, String... options) {
+        for (String option : options) {
+            if (command.commandLine().getParseResult().hasMatchedOption(option)) {
+                throw usage(option + " " + reason);
+            }
+        }
+    }
+
+    private boolean measureSituations() throws IOException, InterruptedException {
+        List<Situation> chosen = checked(() -> Situation.named(situations));
+        RunSize size = checked(() -> new RunSize(rounds, seconds, steadySeconds, backlogMiB));
+        List<SystemUnderTest> systems = peer.equals("none") ? List.of(system()) : List.of(system(), named(peer));
+        List<SituationRunner> runners = systems.stream()
+                .map(system -> own(checked(() -> new SituationRunner(system, size, servers.folder()))))
+                .toList();
+        SituationRunner.requireMachine();
+        SituationTable table =
+                new SituationTable(systems.stream().map(SystemUnderTest::label).toList());
+        for (Situation situation : chosen) {
+            long beginNanos = System.nanoTime();
+            printLine("%s: %s", situation.label(), situation.description());
+            List<Outcome> outcomes = new ArrayList<>();
+            for (SituationRunner runner : runners) {
+                Outcome outcome = runner.run(situation);
+                printLine("  %s: %s", runner.label(), outcome.text());
+                outcomes.add(outcome);
+            }
+            printLine("  %s (took %.0f s)%n", table.add(situation, outcomes), (System.nanoTime() - beginNanos) / 1e9);
+        }
+        printLine(table.text());
+        return table.allMet();
+    }
+
+    private boolean measureKills() throws IOException, InterruptedException {
         LoopbackCluster cluster = start(system());
         SteadyWriter writer =
                 own(new SteadyWriter(connect(cluster, 1), cluster.endpoints().size()));

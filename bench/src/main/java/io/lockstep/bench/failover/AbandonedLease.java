@@ -7,16 +7,18 @@ import io.lockstep.api.LeaseGrantRequest;
 import io.lockstep.api.LeaseGrpc;
 import io.lockstep.api.PutRequest;
 import io.lockstep.api.RangeRequest;
+import io.lockstep.api.RangeResponse;
 import io.lockstep.bench.load.LoadFailedException;
 import java.util.concurrent.TimeUnit;
 
 /** A key with a lease that nobody keeps alive, like the lock of a client that has died. */
 public final class AbandonedLease {
-    private static final ByteString KEY = ByteString.copyFromUtf8("abandoned");
     private static final long CALL_SECONDS = 30;
     private static final long POLL_MILLIS = 20;
 
     private final Channel member;
+    private final ByteString key;
+    private final long revision;
 
     /** Grants the lease and attaches the key. */
     public AbandonedLease(Channel member, long ttlSeconds) {
@@ -25,7 +27,11 @@ public final class AbandonedLease {
                 .withDeadlineAfter(CALL_SECONDS, TimeUnit.SECONDS)
                 .leaseGrant(LeaseGrantRequest.newBuilder().setTTL(ttlSeconds).build())
                 .getID();
-        kv().put(PutRequest.newBuilder().setKey(KEY).setLease(id).build());
+        this.key = ByteString.copyFromUtf8("abandoned/" + id);
+        this.revision = kv(member)
+                .put(PutRequest.newBuilder().setKey(key).setLease(id).build())
+                .getHeader()
+                .getRevision();
     }
 
     /**
@@ -35,9 +41,7 @@ public final class AbandonedLease {
      */
     public void awaitEnd(long timeoutSeconds) throws InterruptedException {
         long endNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(timeoutSeconds);
-        RangeRequest stale =
-                RangeRequest.newBuilder().setKey(KEY).setSerializable(true).build();
-        while (kv().range(stale).getCount() > 0) {
+        while (!hasEndedAt(member)) {
             if (System.nanoTime() - endNanos > 0) {
                 throw new LoadFailedException("a lease did not expire within " + timeoutSeconds + " s");
             }
@@ -45,7 +49,17 @@ public final class AbandonedLease {
         }
     }
 
-    private KVGrpc.KVBlockingStub kv() {
+    /** Returns whether this member has deleted the key. It needs no leader for that answer. */
+    public boolean hasEndedAt(Channel anyMember) {
+        RangeResponse stale = kv(anyMember)
+                .range(RangeRequest.newBuilder()
+                        .setKey(key)
+                        .setSerializable(true)
+                        .build());
+        return stale.getCount() == 0 && stale.getHeader().getRevision() >= revision;
+    }
+
+    private static KVGrpc.KVBlockingStub kv(Channel member) {
         return KVGrpc.newBlockingStub(member).withDeadlineAfter(CALL_SECONDS, TimeUnit.SECONDS);
     }
 }

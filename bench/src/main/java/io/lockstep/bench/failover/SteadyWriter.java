@@ -22,6 +22,9 @@ public final class SteadyWriter implements AutoCloseable {
     private static final int PUTS_PER_SECOND = 50;
     private static final Duration DEADLINE = Duration.ofSeconds(1);
     private static final long READ_SECONDS = 60;
+    /** A longer pause between acknowledgements is an outage. This is half of the default election timeout. */
+    private static final long OUTAGE_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
+
     private static final ByteString PREFIX = ByteString.copyFromUtf8("failover/");
     private static final ByteString PREFIX_END = ByteString.copyFromUtf8("failover0");
 
@@ -40,6 +43,9 @@ public final class SteadyWriter implements AutoCloseable {
     private long longestPauseNanos;
 
     private long pauseEndNanos;
+
+    /** Guarded by this: the total length of the outages that have ended. */
+    private long pastOutagesNanos;
 
     /**
      * The outcomes of all puts.
@@ -78,9 +84,16 @@ public final class SteadyWriter implements AutoCloseable {
                 longestPauseNanos = nowNanos - newestAnswerNanos;
                 pauseEndNanos = nowNanos;
             }
+            pastOutagesNanos = outageNanos(nowNanos);
             newestAnswerNanos = nowNanos;
             notifyAll();
         }
+    }
+
+    /** Returns the total time so far in which no member acknowledged puts, including an outage that still lasts. */
+    public synchronized long outageNanos(long nowNanos) {
+        long pauseNanos = nowNanos - newestAnswerNanos;
+        return pastOutagesNanos + (pauseNanos > OUTAGE_NANOS ? pauseNanos : 0);
     }
 
     /** Only pauses from now on count for {@link #endOfLongestPause}. */

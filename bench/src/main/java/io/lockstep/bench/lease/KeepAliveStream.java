@@ -5,7 +5,10 @@ import io.lockstep.api.LeaseGrpc.LeaseStub;
 import io.lockstep.api.LeaseKeepAliveRequest;
 import io.lockstep.api.LeaseKeepAliveResponse;
 import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicLongArray;
 import org.jspecify.annotations.Nullable;
@@ -18,6 +21,8 @@ final class KeepAliveStream {
     private final Renewals renewals;
     /** The send time of each unanswered renewal, by lease number. Guarded by this, like the stream. */
     private final Map<Integer, Long> sent = new HashMap<>();
+    /** The leases whose latest renewal was in flight when the stream failed. */
+    private final Set<Integer> failed = new HashSet<>();
 
     private @Nullable StreamObserver<LeaseKeepAliveRequest> stream;
     private boolean over;
@@ -50,8 +55,13 @@ final class KeepAliveStream {
             open = stub.leaseKeepAlive(new Answers());
             stream = open;
         }
+        failed.remove(number);
         sent.put(number, System.nanoTime());
         open.onNext(LeaseKeepAliveRequest.newBuilder().setID(firstId + number).build());
+    }
+
+    synchronized void retryFailed() {
+        List.copyOf(failed).forEach(this::renew);
     }
 
     /** Stops renewing. Responses to the renewals in flight are still counted. */
@@ -85,6 +95,7 @@ final class KeepAliveStream {
                 if (!over) {
                     renewals.broken.incrementAndGet();
                     stream = null;
+                    failed.addAll(sent.keySet());
                     sent.clear();
                 }
             }

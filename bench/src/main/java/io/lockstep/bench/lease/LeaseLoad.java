@@ -5,9 +5,11 @@ import io.grpc.CallOptions;
 import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
 import io.grpc.netty.NettyChannelBuilder;
+import io.lockstep.api.KVGrpc;
 import io.lockstep.api.LeaseGrantRequest;
 import io.lockstep.api.LeaseGrpc;
 import io.lockstep.api.PutRequest;
+import io.lockstep.api.RangeRequest;
 import io.lockstep.bench.load.BoundedCallBatch;
 import io.lockstep.bench.load.GrpcConnections;
 import io.lockstep.bench.load.LoadClient;
@@ -19,6 +21,7 @@ import java.util.List;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLongArray;
+import java.util.stream.IntStream;
 
 /**
  * Many leases with one key each, kept alive over one stream to each endpoint. Each lease is renewed about three times
@@ -30,6 +33,9 @@ public final class LeaseLoad implements AutoCloseable {
     private static final int TICKS_PER_SECOND = 20;
     private static final Duration CALL_TIMEOUT = Duration.ofSeconds(20);
     private static final int RENEWALS_PER_TTL = 3;
+    /** Failed renewals are repeated twice a second, as by etcd's client. */
+    private static final int TICKS_PER_RETRY = TICKS_PER_SECOND / 2;
+
     private static final long NOT_GRANTED = Long.MIN_VALUE;
 
     private final List<ManagedChannel> channels = new ArrayList<>();
@@ -111,12 +117,26 @@ public final class LeaseLoad implements AutoCloseable {
                 streams.get(number % streams.size()).renew(number);
             }
         }
+        if (tick % TICKS_PER_RETRY == 0) {
+            streams.forEach(KeepAliveStream::retryFailed);
+        }
     }
 
     /** Stops the renewals, so that all leases expire. */
     public void stopRenewals() throws InterruptedException {
         pacer.stop();
         streams.forEach(KeepAliveStream::end);
+    }
+
+    /** Counts the leases whose key is missing, with one linearizable read each. A broken watch does not affect it. */
+    public long countEnded() {
+        KVGrpc.KVBlockingStub kv = KVGrpc.newBlockingStub(channels.get(0)).withDeadlineAfter(CALL_TIMEOUT);
+        return IntStream.range(0, count)
+                .mapToObj(number -> RangeRequest.newBuilder()
+                        .setKey(LeaseExpiryWatcher.key(number))
+                        .build())
+                .filter(read -> kv.range(read).getCount() == 0)
+                .count();
     }
 
     /** Returns the expiries seen so far. */

@@ -2,12 +2,13 @@ package io.lockstep.bench.failover;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import io.lockstep.bench.ceiling.NullServer;
 import io.lockstep.bench.load.GrpcConnections;
 import io.lockstep.bench.load.LoadFailedException;
 import io.lockstep.bench.load.LoadSpec;
-import java.io.IOException;
+import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -19,9 +20,9 @@ class SteadyWriterTest {
     }
 
     /** Connects first: on a busy machine, the first puts could otherwise time out before there is a connection. */
-    private static GrpcConnections connected(NullServer server) throws IOException {
+    private static GrpcConnections connected(NullServer server) {
         GrpcConnections connections = to(server);
-        assertThat(connections.isServed()).isTrue();
+        await().atMost(Duration.ofSeconds(40)).until(connections::isServed);
         return connections;
     }
 
@@ -55,6 +56,7 @@ class SteadyWriterTest {
                     .hasMessage("no write has succeeded for 1 s");
             try (NullServer second = new NullServer(port)) {
                 writer.awaitWriteSince(System.nanoTime(), 10);
+                assertThat(writer.outageNanos(System.nanoTime())).isGreaterThan(900_000_000L);
 
                 SteadyWriter.Outcome outcome = writer.stop();
 

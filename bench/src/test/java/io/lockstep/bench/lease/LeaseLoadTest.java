@@ -33,11 +33,13 @@ final class LeaseLoadTest {
             await().atMost(Duration.ofSeconds(TIMEOUT_SECONDS)).until(() -> crowd.renewed() >= 4 * LEASES);
             assertThat(crowd.expiries().count()).isZero();
             assertThat(crowd.gone() + crowd.broken()).isZero();
+            assertThat(crowd.countEnded()).isZero();
 
             crowd.stopRenewals();
             crowd.expiries().await(LEASES, TIMEOUT_SECONDS);
 
             assertThat(crowd.expiries().early()).isZero();
+            assertThat(crowd.countEnded()).isEqualTo(LEASES);
         }
     }
 }

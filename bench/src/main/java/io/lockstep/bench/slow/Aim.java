@@ -1,0 +1,23 @@
+package io.lockstep.bench.slow;
+
+import java.util.function.DoubleBinaryOperator;
+
+/**
+ * A goal beyond a situation's requirement. It is shown, but does not affect the exit code.
+ *
+ * @param margin by how much a value beats the goal, given the peer's value; NaN if a value that it needs is missing
+ */
+record Aim(String text, DoubleBinaryOperator margin) {
+    static final Aim NONE = new Aim("none", (own, peer) -> Double.NaN);
+    static final Aim PEERS_TIME = new Aim("at most the peer's median", (own, peer) -> peer - own);
+    static final Aim PEERS_RATE = new Aim("at least the peer's rate", (own, peer) -> own - peer);
+
+    static Aim atMost(Number limit, String unit) {
+        return new Aim("at most " + limit + " " + unit, (own, peer) -> limit.doubleValue() - own);
+    }
+
+    String judge(double own, double peer) {
+        double ahead = margin.applyAsDouble(own, peer);
+        return Double.isNaN(ahead) ? text : text + (ahead >= 0 ? ": reached" : ": not reached");
+    }
+}

@@ -1,0 +1,54 @@
+package io.lockstep.bench.slow;
+
+import io.lockstep.bench.compare.SystemUnderTest;
+import io.lockstep.harness.server.ServerKind;
+import java.util.List;
+
+/** Lets the clusters of the fault tests start a system with the same command line as the other benchmarks. */
+record MeasuredServer(SystemUnderTest system, List<String> extraFlags) implements ServerKind {
+    private static final Snapshots OF_LOCKSTEP = new Snapshots(
+            List.of("--snapshot-count=10", "--log-margin=0"), 30, "lockstep_snapshot_install_duration_seconds_count");
+    private static final Snapshots OF_ETCD = new Snapshots(
+            List.of("--snapshot-count=10", "--experimental-snapshot-catchup-entries=1"),
+            30,
+            "etcd_network_snapshot_receive_success");
+
+    MeasuredServer {
+        if (!(system instanceof SystemUnderTest.Lockstep
+                || system instanceof SystemUnderTest.Patched
+                || system instanceof SystemUnderTest.Etcd)) {
+            throw new IllegalArgumentException(
+                    "--situations can't measure " + system.label() + ": choose lockstep or etcd");
+        }
+    }
+
+    boolean isEtcd() {
+        return system instanceof SystemUnderTest.Etcd;
+    }
+
+    @Override
+    public String name() {
+        return system.label();
+    }
+
+    /** Returns nothing, because {@link #command} takes the program from the system. */
+    @Override
+    public List<String> program() {
+        return List.of();
+    }
+
+    @Override
+    public List<String> command(Launch launch) {
+        return new SystemUnderTest.Wrapped(List.of(), system, extraFlags).command(launch);
+    }
+
+    @Override
+    public Snapshots snapshots() {
+        return isEtcd() ? OF_ETCD : OF_LOCKSTEP;
+    }
+
+    @Override
+    public MeasuredServer with(List<String> flags) {
+        return new MeasuredServer(system, ServerKind.merged(extraFlags, flags));
+    }
+}

@@ -1,0 +1,26 @@
+package io.lockstep.bench.slow;
+
+import io.lockstep.bench.load.LoadSpec;
+
+/**
+ * How much the situations measure.
+ *
+ * @param rounds how often the leader is lost
+ * @param seconds the duration of a measured load
+ * @param steadySeconds how long a leader must stay
+ * @param backlogMiB the data that a member misses before it catches up
+ */
+public record RunSize(int rounds, int seconds, int steadySeconds, int backlogMiB) {
+    /** Less data would not make the members take snapshots. */
+    private static final int MIN_BACKLOG_MIB = 10;
+
+    private static final int MAX_BACKLOG_MIB = 1_000;
+    /** Large puts run without a compaction, and would fill the quota in a longer time. */
+    private static final int MAX_SECONDS = 120;
+
+    public RunSize {
+        LoadSpec.within("--seconds", seconds, 1, MAX_SECONDS);
+        LoadSpec.within("--steady-seconds", steadySeconds, 1, LoadSpec.MAX_SECONDS);
+        LoadSpec.within("--backlog", backlogMiB, MIN_BACKLOG_MIB, MAX_BACKLOG_MIB);
+    }
+}

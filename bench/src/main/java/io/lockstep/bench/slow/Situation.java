@@ -1,0 +1,103 @@
+package io.lockstep.bench.slow;
+
+import java.io.IOException;
+import java.util.List;
+import java.util.Locale;
+import java.util.stream.Stream;
+
+/** The rows of the table, in the order in which they run. The first word of a name is the situation's group. */
+public enum Situation {
+    ELECTION_ONE_SLOW("the leader is lost, and one survivor syncs in 300 ms", Elections.REQUIREMENT, Aim.PEERS_TIME),
+    ELECTION_BOTH_SLOW("the leader is lost, and both survivors sync in 300 ms", Elections.REQUIREMENT, Aim.PEERS_TIME),
+    LEASES_SLOW_FOLLOWER("holders renew at a follower that syncs in 900 ms", RenewedLeases.REQUIREMENT, Aim.NONE),
+    LEASES_STOPPED_DISKS("all disks stop for 7 s, with a TTL of 5 s", RenewedLeases.REQUIREMENT, Aim.NONE),
+    LEASES_NO_MAJORITY("both followers are down for longer than the TTL", RenewedLeases.REQUIREMENT, Aim.NONE),
+    LEASES_DEAD_HOLDER("nobody renews, and the leader is lost every few seconds", DeadHolders.REQUIREMENT, Aim.NONE),
+    FAR_LEADER_READS(
+            "round trips of 150 ms, eight linearizable readers at the leader", FarLoads.REQUIREMENT, FarLoads.READ_AIM),
+    FAR_FOLLOWER_READS(
+            "round trips of 150 ms, eight linearizable readers at a follower", FarLoads.REQUIREMENT, FarLoads.READ_AIM),
+    FAR_PUTS("round trips of 150 ms, 16 clients put 100 KiB each", FarLoads.REQUIREMENT, Aim.PEERS_RATE),
+    CATCHUP_FAR_SNAPSHOT("a follower needs a snapshot, at a round trip of 150 ms", CatchUp.REQUIREMENT, Aim.PEERS_RATE),
+    CATCHUP_THIN_LINK(
+            "a follower behind 10 Mbit/s has missed writes", CatchUp.REQUIREMENT, Aim.atMost(1.2, "times the bytes")),
+    HANDOVER_SLOW_LEADER("the leader syncs in 300 ms", Handover.REQUIREMENT, Handover.AIM),
+    HANDOVER_FAR_LEADER(
+            "the leader has a round trip of 150 ms to two members that are close together",
+            Handover.REQUIREMENT,
+            Handover.AIM),
+    STEADY_ALL_SLOW("all members sync in 300 ms", SteadyLeader.REQUIREMENT, Aim.NONE),
+    STEADY_FULL_LOAD("64 clients put as fast as they can", SteadyLeader.REQUIREMENT, Aim.NONE);
+
+    static final int SLOW_SYNC_MILLIS = 300;
+    static final int FAR_ROUND_TRIP_MILLIS = 150;
+
+    private final String description;
+    final String requirement;
+
+    @SuppressWarnings("ImmutableEnumChecker") // its function has no state
+    final Aim aim;
+
+    Situation(String description, String requirement, Aim aim) {
+        this.description = description;
+        this.requirement = requirement;
+        this.aim = aim;
+    }
+
+    Outcome measure(SlowCluster cluster, RunSize size) throws IOException, InterruptedException {
+        return switch (this) {
+            case ELECTION_ONE_SLOW -> Elections.measure(cluster, 1, size.rounds());
+            case ELECTION_BOTH_SLOW -> Elections.measure(cluster, 2, size.rounds());
+            case LEASES_SLOW_FOLLOWER -> RenewedLeases.atSlowFollower(cluster);
+            case LEASES_STOPPED_DISKS -> RenewedLeases.withStoppedDisks(cluster);
+            case LEASES_NO_MAJORITY -> RenewedLeases.withoutMajority(cluster);
+            case LEASES_DEAD_HOLDER -> DeadHolders.measure(cluster);
+            case FAR_LEADER_READS -> FarLoads.reads(cluster, cluster.leader(), size.seconds());
+            case FAR_FOLLOWER_READS -> FarLoads.reads(cluster, cluster.follower(), size.seconds());
+            case FAR_PUTS -> FarLoads.puts(cluster, size.seconds());
+            case CATCHUP_FAR_SNAPSHOT -> CatchUp.byFarSnapshot(cluster, size.backlogMiB());
+            case CATCHUP_THIN_LINK -> CatchUp.overThinLink(cluster, size.backlogMiB());
+            case HANDOVER_SLOW_LEADER ->
+                Handover.measure(cluster, node -> cluster.slowSyncs(node, SLOW_SYNC_MILLIS), size.seconds());
+            case HANDOVER_FAR_LEADER ->
+                Handover.measure(cluster, node -> cluster.delayLinks(node, FAR_ROUND_TRIP_MILLIS), size.seconds());
+            case STEADY_ALL_SLOW -> SteadyLeader.withSlowDisks(cluster, size.steadySeconds());
+            case STEADY_FULL_LOAD -> SteadyLeader.underFullLoad(cluster, size.steadySeconds());
+        };
+    }
+
+    /** Earlier data would add to a member's backlog, and an earlier handover would prevent the next for minutes. */
+    boolean needsOwnCluster() {
+        return Stream.of("catchup", "handover", "steady").anyMatch(this::matches);
+    }
+
+    public String description() {
+        return description;
+    }
+
+    /** The name on command lines and in the table. */
+    public String label() {
+        return name().toLowerCase(Locale.ROOT).replace('_', '-');
+    }
+
+    public static List<String> labels() {
+        return Stream.of(values()).map(Situation::label).toList();
+    }
+
+    /** @throws IllegalArgumentException if a word is neither a label, a group nor "all" */
+    public static List<Situation> named(List<String> words) {
+        for (String word : words) {
+            if (Stream.of(values()).noneMatch(each -> each.matches(word))) {
+                throw new IllegalArgumentException(
+                        "unknown situation " + word + ": choose from all, " + String.join(", ", labels()));
+            }
+        }
+        return Stream.of(values())
+                .filter(each -> words.stream().anyMatch(each::matches))
+                .toList();
+    }
+
+    private boolean matches(String word) {
+        return word.equals("all") || word.equals(label()) || label().startsWith(word + "-");
+    }
+}

@@ -1,0 +1,82 @@
+package io.lockstep.bench.slow;
+
+import io.lockstep.bench.compare.SystemUnderTest;
+import io.lockstep.bench.load.LoadFailedException;
+import io.lockstep.harness.cluster.Cluster;
+import io.lockstep.harness.process.UserNamespace;
+import io.lockstep.proto.failure.ExceptionMessages;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/** Runs situations on one system. It keeps the cluster for the next situation where that is safe. */
+public final class SituationRunner implements AutoCloseable {
+    private final MeasuredServer server;
+    private final RunSize size;
+    private final Path logs;
+    private @Nullable SlowCluster cluster;
+
+    /** @throws IllegalArgumentException if the system is neither Lockstep nor etcd */
+    public SituationRunner(SystemUnderTest system, RunSize size, Path logs) {
+        this.server = new MeasuredServer(system, List.of());
+        this.size = size;
+        this.logs = logs;
+    }
+
+    /** @throws LoadFailedException if root or a program is missing */
+    public static void requireMachine() {
+        if (!UserNamespace.isRoot()) {
+            throw new LoadFailedException("--situations needs root, to give each member its own network: use sudo");
+        }
+        try {
+            Cluster.requireTools(SlowCluster.FEATURES);
+        } catch (IOException e) {
+            throw new LoadFailedException(String.valueOf(e.getMessage()));
+        }
+    }
+
+    public String label() {
+        return server.name();
+    }
+
+    /** Measures a situation. A failure becomes its outcome, and the next situation gets a new cluster. */
+    public Outcome run(Situation situation) throws InterruptedException {
+        try {
+            Outcome outcome = situation.measure(healthyCluster(situation), size);
+            Objects.requireNonNull(cluster).requireNoCrash();
+            return outcome;
+        } catch (IOException | RuntimeException e) {
+            close();
+            return Outcome.failed(ExceptionMessages.of(e) + "; the members' logs are in " + logs);
+        } finally {
+            if (situation.needsOwnCluster()) {
+                close();
+            }
+        }
+    }
+
+    private SlowCluster healthyCluster(Situation situation) throws IOException {
+        if (cluster == null || situation.needsOwnCluster()) {
+            close();
+            String name = label().replaceAll("\\W", "-") + "-" + situation.label() + "-";
+            cluster = new SlowCluster(
+                    situation == Situation.CATCHUP_FAR_SNAPSHOT
+                            ? server.with(server.snapshots().flags())
+                            : server,
+                    Files.createTempDirectory(Files.createDirectories(logs), name));
+        }
+        cluster.heal();
+        return cluster;
+    }
+
+    @Override
+    public void close() {
+        if (cluster != null) {
+            cluster.close();
+            cluster = null;
+        }
+    }
+}

@@ -1,0 +1,8 @@
+/**
+ * Situations with slow disks and far or thin links, and what a cluster must achieve in each. The command's thread
+ * injects the faults and waits; the loads have their own threads.
+ */
+@NullMarked
+package io.lockstep.bench.slow;
+
+import org.jspecify.annotations.NullMarked;
