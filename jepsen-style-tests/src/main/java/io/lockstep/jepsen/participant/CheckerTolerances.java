@@ -10,7 +10,7 @@ import java.util.List;
  * @param compactions the requested compactions, which may have removed old revisions and previous values
  * @param beforeAtOnce false if the server may omit the previous values in a watch's first response, as etcd does
  * @param clockDrift the fraction by which a server's clock may be off, which shortens or lengthens leases
- * @param troubles the times during which faults were in effect, or the cluster was recovering
+ * @param troubles the times during which faults were in effect, or the cluster did not work; they do not overlap
  */
 public record CheckerTolerances(
         List<RequestedCompaction> compactions, boolean beforeAtOnce, double clockDrift, List<FaultInterval> troubles) {

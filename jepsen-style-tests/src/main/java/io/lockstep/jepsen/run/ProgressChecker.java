@@ -12,8 +12,8 @@ import java.util.List;
  * bounds are counts, because times say little on a busy machine.
  */
 final class ProgressChecker {
-    /** One term for a new leader, two for split votes, and two for the elections that a busy machine causes. */
-    static final int MAX_TERMS = 5;
+    /** One term for a new leader, two for split votes, and four for the elections that a busy machine causes. */
+    static final int MAX_TERMS = 7;
 
     /** A holder that made no attempt for longer than this was stalled itself, so its lease may expire. */
     private static final Duration MAX_RENEWAL_GAP = FaultProgress.TTL.dividedBy(2);

@@ -40,7 +40,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
@@ -226,7 +225,7 @@ public final class TestRun {
                 cluster.compactions(),
                 cluster.kind().sendsPrevKvFromStart(),
                 options.clockDrift(),
-                faults.stream().map(TestRun::troubleBy).toList());
+                OutageIntervals.of(faults, recorder.history()));
     }
 
     private void announce(FaultSchedule plan) {
@@ -295,11 +294,6 @@ public final class TestRun {
             ParticipantHistory.write(folder.resolve(HistoryFile.PARTICIPANTS), seen, leeway);
             seen.forEach(each -> results.addAll(each.check(log, leeway)));
         }
-    }
-
-    private static CheckerTolerances.FaultInterval troubleBy(FaultRecord fault) {
-        long recoveryNanos = TimeUnit.MILLISECONDS.toNanos(Math.max(0, fault.recoveryMillis()));
-        return new CheckerTolerances.FaultInterval(fault.beganNanos(), fault.endedNanos() + recoveryNanos);
     }
 
     private void work(Cluster cluster, FaultSchedule plan, long originNanos) {

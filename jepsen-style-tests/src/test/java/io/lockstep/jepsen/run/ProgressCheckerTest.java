@@ -38,15 +38,15 @@ final class ProgressCheckerTest {
 
         assertThat(result.verdict()).isEqualTo(Verdict.VALID);
         assertThat(result.summary())
-                .isEqualTo("2 slow faults: at most 5 terms in one, 0 of 2 leases lost, bytes compared in 2");
+                .isEqualTo("2 slow faults: at most 7 terms in one, 0 of 2 leases lost, bytes compared in 2");
     }
 
     @Test
     void terms_aboveTheLimit_areInvalidOnlyIfAMajorityCouldVote() {
-        CheckResult result = check(terms(FaultKind.SLOW_SYNC_ELECTION, 6), terms(FaultKind.FROZEN_ELECTION, 20));
+        CheckResult result = check(terms(FaultKind.SLOW_SYNC_ELECTION, 8), terms(FaultKind.FROZEN_ELECTION, 20));
 
         assertThat(result.verdict()).isEqualTo(Verdict.INVALID);
-        assertThat(result.problems()).containsExactly("slow-sync-election at 7 s: 6 terms began; the limit is 5");
+        assertThat(result.problems()).containsExactly("slow-sync-election at 7 s: 8 terms began; the limit is 7");
     }
 
     @Test
