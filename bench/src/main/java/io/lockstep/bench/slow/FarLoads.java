@@ -9,8 +9,8 @@ final class FarLoads {
     static final String REQUIREMENT = "no call fails";
     static final Aim READ_AIM = Aim.atMost(1.2, "round trips");
 
-    /** The time for TCP's windows to open. Its calls are not timed, but their failures count. */
-    private static final int WARMUP_SECONDS = 3;
+    /** TCP's BBR keeps the old round trip for 10 s. These calls are not timed, but their failures count. */
+    private static final int WARMUP_SECONDS = 12;
 
     private FarLoads() {}
 
