@@ -101,6 +101,14 @@ final class SlowDiskElectionNode extends NodeImpl implements VoteWriteListener {
         }
     }
 
+    /** A slow disk can delay a pre-vote until the leader is back. JRaft would still count it, and depose that leader. */
+    @Override
+    public void handlePreVoteResponse(PeerId voter, long ofTerm, RequestVoteResponse response) {
+        if (!response.getGranted() || getLeaderId() == null) {
+            super.handlePreVoteResponse(voter, ofTerm, response);
+        }
+    }
+
     private void onLeader(long leaderTerm) {
         synchronized (timers) {
             if (leaderTerm == term) {

@@ -15,6 +15,7 @@ import io.lockstep.node.raft.transport.PeerIds;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.locks.Lock;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -87,6 +88,23 @@ class SlowDiskElectionNodeTest {
 
         heartbeat(storages.term());
         assertThat(timeoutsMillis()).containsOnly(1_000);
+    }
+
+    @Test
+    void preVote_grantedAfterTheLeaderIsBack_startsNoElection() {
+        long term = storages.term();
+        RequestVoteResponse grant =
+                RequestVoteResponse.newBuilder().setTerm(term).setGranted(true).build();
+        Lock lock = JRaftFields.read(node, "writeLock", Lock.class);
+        lock.lock(); // keeps the election timer from forgetting the leader
+        try {
+            heartbeat(term);
+            node.handlePreVoteResponse(PeerId.parsePeer(id(1)), term, grant);
+            node.handlePreVoteResponse(PeerId.parsePeer(id(2)), term, grant);
+        } finally {
+            lock.unlock();
+        }
+        assertThat(storages.term()).isEqualTo(term);
     }
 
     /** A shutdown holds the monitor while it waits for JRaft's lock, which a vote holds. */
