@@ -14,10 +14,13 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.zip.CRC32C;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * One attempt to fetch the files of a snapshot into a directory. It keeps several chunks in flight, also across files,
@@ -33,6 +36,7 @@ public final class SnapshotDownload {
     /** Enough for 50 MiB/s at a round trip of 150 ms. Both members may hold this many chunks in memory. */
     static final int MAX_CHUNKS_IN_FLIGHT = 8;
 
+    private static final Logger LOG = LoggerFactory.getLogger(SnapshotDownload.class);
     private static final int MAX_MANIFEST_BYTES = 16 << 20;
 
     /** The member that has the snapshot. */
@@ -77,6 +81,11 @@ public final class SnapshotDownload {
         List<SnapshotFile> files = parse(manifest);
         keepOnly(files);
         Files.write(directory.resolve(SnapshotFiles.MANIFEST), manifest.toByteArray());
+        linkUnchanged(files);
+        LOG.info(
+                "receiving a snapshot of {} bytes, of which {} are here already",
+                files.stream().mapToLong(SnapshotFile::getSizeBytes).sum(),
+                files.stream().mapToLong(file -> pathOf(file).toFile().length()).sum());
         List<SnapshotFile> missing = new ArrayList<>();
         for (SnapshotFile file : files) {
             if (!isIntact(file)) {
@@ -128,7 +137,7 @@ public final class SnapshotDownload {
     /** Deletes all other files. Those of an unfinished save are links to the live state, and must never be written. */
     private void keepOnly(List<SnapshotFile> wanted) throws IOException {
         Set<Path> kept = new HashSet<>();
-        wanted.stream().filter(earlierFiles()::contains).map(this::pathOf).forEach(kept::add);
+        wanted.stream().filter(filesOf(directory)::contains).map(this::pathOf).forEach(kept::add);
         Files.createDirectories(SnapshotFiles.checkpointIn(directory));
         for (Path file : SnapshotFiles.filesBelow(directory)) {
             if (!kept.contains(file)) {
@@ -137,9 +146,30 @@ public final class SnapshotDownload {
         }
     }
 
-    private Set<SnapshotFile> earlierFiles() throws IOException {
+    /**
+     * Reuses the files of this member's newest snapshot. If its transfer took so long that the leader has truncated the
+     * log meanwhile, the next one carries only what has changed.
+     */
+    private void linkUnchanged(List<SnapshotFile> wanted) {
         try {
-            return Set.copyOf(SnapshotFiles.read(directory).getFilesList());
+            Optional<Path> newest =
+                    SnapshotFiles.newestIn(directory.resolve("..").normalize());
+            Set<SnapshotFile> present = newest.isEmpty() ? Set.of() : filesOf(newest.get());
+            for (SnapshotFile file : wanted.stream().filter(present::contains).toList()) {
+                Path old = newest.orElseThrow().resolve(file.getName());
+                // A shorter file would be appended to.
+                if (!Files.exists(pathOf(file)) && Files.size(old) == file.getSizeBytes()) {
+                    Files.createLink(pathOf(file), old);
+                }
+            }
+        } catch (IOException e) {
+            LOG.debug("the newest snapshot's files can't be linked, so they are fetched", e);
+        }
+    }
+
+    private static Set<SnapshotFile> filesOf(Path snapshot) throws IOException {
+        try {
+            return Set.copyOf(SnapshotFiles.read(snapshot).getFilesList());
         } catch (NoSuchFileException | InvalidProtocolBufferException noneOrTorn) {
             return Set.of();
         }

@@ -67,6 +67,20 @@ class SnapshotDownloadTest {
     }
 
     @Test
+    void secondSnapshot_afterAnInstalledOne_carriesOnlyNewAndDamagedFiles() throws Exception {
+        List.of("state/a", "state/b", "state/c").forEach(name -> offer(name, 10));
+        download();
+        Path installed = Files.move(snapshots.resolve("temp"), snapshots.resolve("snapshot_5"));
+        Files.writeString(installed.resolve("state/b"), "0123456789");
+        Files.writeString(installed.resolve("state/c"), "cut");
+        offer("state/d", 10);
+        download();
+        assertThat(requests).containsExactly("files@0", "state/b@0", "state/c@0", "state/d@0");
+        assertThat(installed.resolve("state/b")).hasContent("0123456789");
+        assertThat(installed.resolve("state/c")).hasContent("cut");
+    }
+
+    @Test
     void keptFiles_thatACrashHasDamaged_areFetchedAgain() throws Exception {
         interruptInSecondFile();
         Files.write(snapshots.resolve("temp/state/a"), new byte[10]);
