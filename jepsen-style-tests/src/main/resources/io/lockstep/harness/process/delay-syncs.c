@@ -2,7 +2,7 @@
  * delay-syncs CONTROL COMMAND...: becomes the command, and delays its calls of fsync, fdatasync and msync.
  *
  * A seccomp filter reports each call to a supervisor process, so this also works for Go programs, which bypass libc.
- * After the delay the kernel executes the call, so synced data still survives a power cut. Needs Linux 5.19.
+ * After the delay the kernel executes the call, so synced data still survives a power cut. Needs Linux 5.5.
  */
 #define _GNU_SOURCE
 #include <err.h>
@@ -49,9 +49,13 @@ static int intercept_syncs(void) {
         BPF_STMT(BPF_RET | BPF_K, SECCOMP_RET_ALLOW),
     };
     struct sock_fprog filter = {.len = sizeof rules / sizeof *rules, .filter = rules};
-    /* As with a real disk, an ordinary signal does not end the wait. */
-    int flags = SECCOMP_FILTER_FLAG_NEW_LISTENER | SECCOMP_FILTER_FLAG_WAIT_KILLABLE_RECV;
+    int flags = SECCOMP_FILTER_FLAG_NEW_LISTENER;
     if (prctl(PR_SET_NO_NEW_PRIVS, 1, 0, 0, 0) < 0) return -1;
+#ifdef SECCOMP_FILTER_FLAG_WAIT_KILLABLE_RECV
+    /* From Linux 5.19 on, an ordinary signal does not end the wait, as with a real disk. */
+    int listener = syscall(SYS_seccomp, SECCOMP_SET_MODE_FILTER, flags | SECCOMP_FILTER_FLAG_WAIT_KILLABLE_RECV, &filter);
+    if (listener >= 0) return listener;
+#endif
     return syscall(SYS_seccomp, SECCOMP_SET_MODE_FILTER, flags, &filter);
 }
 
@@ -90,7 +94,7 @@ int main(int count, char **arguments) {
     if (control == MAP_FAILED) err(1, "cannot map %s", arguments[1]);
     int server = syscall(SYS_pidfd_open, getpid(), 0);
     int listener = intercept_syncs();
-    if (server < 0 || listener < 0) err(1, "slow syncs need seccomp and Linux 5.19 or newer");
+    if (server < 0 || listener < 0) err(1, "slow syncs need seccomp and Linux 5.5 or newer");
 
     /* Fork twice: tests signal the server's descendants too, and without the supervisor every sync would fail. */
     if (fork() == 0) {
