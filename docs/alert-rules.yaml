@@ -93,7 +93,7 @@ groups:
         annotations:
           summary: >-
             {{ $labels.instance }}: {{ if eq $labels.part "loss" }}{{ $value | humanizePercentage }} of its round trips are late{{ else }}its
-            {{ $labels.part }} takes {{ $value | humanizeDuration }}{{ end }}, which is much worse than at the other members
+            {{ $labels.part }} costs {{ $value | humanizeDuration }}{{ end }}, which is much worse than at the other members
           description: "\"kv endpoint status\" and lockstep_member_slow_baseline have the others' figure. Check the disk (iostat -x 1) or the link (ping)."
       # Each change stops writes for a second or two.
       - alert: LockstepLeaderChanges

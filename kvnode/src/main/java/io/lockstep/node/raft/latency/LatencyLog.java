@@ -20,6 +20,7 @@ final class LatencyLog {
     private final Executor writer;
     private Set<Map.Entry<Long, SlowPart.Kind>> logged = Set.of();
     private @Nullable Long loggedNanos;
+    private long pinnedTerm;
 
     /** @param writer another thread, because the log file may be on the slow disk */
     LatencyLog(Executor writer) {
@@ -39,6 +40,15 @@ final class LatencyLog {
             writer.execute(() -> LOG.info("the newest measurements show no slow member"));
         }
         SlowPart.lines(parts).forEach(line -> writer.execute(() -> LOG.warn("slow member {}", line)));
+    }
+
+    void onPinned(long term) {
+        if (term != pinnedTerm) {
+            pinnedTerm = term;
+            writer.execute(
+                    () -> LOG.warn(
+                            "this leader is slow, but stays because an operator chose it; choose another with \"kv move-leader\""));
+        }
     }
 
     void onHandover(SlowLeaderRule.Handover handover) {

@@ -39,8 +39,9 @@ public final class LatencyMonitor {
     /** This member's report, without the parts that depend on the entry in question. */
     private record Published(GuardedLogStorage log, LatencyReport report) {
         LatencyReport about(long index) {
-            LatencyReport.Builder answer =
-                    report.toBuilder().setCanLead(report.getCanLead() && log.durableIndex() >= index);
+            LatencyReport.Builder answer = report.toBuilder()
+                    .setDurableIndex(log.durableIndex())
+                    .setCanLead(report.getCanLead() && log.durableIndex() >= index);
             log.history().syncMicros(index).ifPresent(answer::setSyncMicros);
             return answer.build();
         }
@@ -107,6 +108,11 @@ public final class LatencyMonitor {
         log.onRound(slowParts, nowNanos);
         Optional<SlowLeaderRule.Handover> handover = judge(local, nowNanos);
         handover.ifPresent(log::onHandover);
+        if (rule.isPinned(local.leadership())
+                && slowParts.stream()
+                        .anyMatch(part -> part.memberId() == config.me().memberId())) {
+            log.onPinned(local.leadership().term());
+        }
         beginRound(local, nowNanos);
         return handover.map(SlowLeaderRule.Handover::memberId);
     }
@@ -140,9 +146,8 @@ public final class LatencyMonitor {
         roundNanos = nowNanos;
         Published own = new Published(
                 local.log(),
-                LatencyReport.newBuilder()
+                samples.ownFigures()
                         .setName(config.name())
-                        .putAllLinks(samples.ownLinks())
                         .setCanLead(local.isHealthy())
                         .setHasHandedOver(rule.hasHandedOver(nowNanos))
                         .build());

@@ -28,6 +28,7 @@ final class LatencySamples {
     private static final long BUSY_BYTES = 512 << 10;
 
     private final long self;
+    private final LogLag lag;
     private final Deque<LatencyRound> syncRounds = new ArrayDeque<>();
     private final Map<Long, LinkSamples> links = new HashMap<>();
     private final Map<Long, LinkLatency> unloadedLinks = new HashMap<>();
@@ -36,6 +37,7 @@ final class LatencySamples {
 
     LatencySamples(long self) {
         this.self = self;
+        this.lag = new LogLag(self);
     }
 
     void add(LatencyRound round) {
@@ -47,7 +49,10 @@ final class LatencySamples {
             syncRounds.remove();
         }
         syncRounds.removeIf(old -> round.nowNanos() - old.nowNanos() > MAX_AGE_NANOS);
-        links.keySet().retainAll(round.roundTripMicros().keySet());
+        lag.add(round);
+        links.entrySet()
+                .removeIf(link -> !round.roundTripMicros().containsKey(link.getKey())
+                        && link.getValue().miss());
         round.roundTripMicros()
                 .forEach((id, micros) ->
                         links.computeIfAbsent(id, any -> new LinkSamples()).add(micros));
@@ -60,7 +65,12 @@ final class LatencySamples {
         return quietRounds == WINDOW || now.getRoundTripMicros() < before.getRoundTripMicros() ? now : before;
     }
 
-    Map<Long, LinkLatency> ownLinks() {
+    /** Returns what this member has measured about itself, for its next report. */
+    LatencyReport.Builder ownFigures() {
+        return LatencyReport.newBuilder().putAllLinks(ownLinks()).setLagMicros(lag.micros());
+    }
+
+    private Map<Long, LinkLatency> ownLinks() {
         Map<Long, LinkLatency> known = new HashMap<>();
         links.forEach((id, samples) -> samples.latency().ifPresent(link -> known.put(id, link)));
         return known;
@@ -80,11 +90,11 @@ final class LatencySamples {
         return members;
     }
 
-    /** Returns this member's quickest sync of a full window, and its round trips without the delay of its own load. */
+    /** Returns this member's second quickest sync of a full window, and its round trips without its own load's delay. */
     LatencyReport ownBest() {
         long[] syncs = sortedSyncs(self);
         return LatencyReport.newBuilder()
-                .setSyncMicros(syncs.length == WINDOW ? syncs[0] : 0)
+                .setSyncMicros(syncs.length == WINDOW ? syncs[1] : 0)
                 .putAllLinks(unloadedLinks)
                 .build();
     }

@@ -11,16 +11,24 @@ import java.util.stream.IntStream;
 final class LinkSamples {
     private static final int MAX_SAMPLES = 30;
 
-    /** TCP waits at least 200 ms before it sends a lost packet again. */
-    private static final long LATE_MICROS = 200_000;
+    /** TCP notices a lost packet with the next heartbeat, or after its own timeout of 200 ms or more. */
+    private static final long LATE_MICROS = 80_000;
 
-    /** Fewer late round trips are ordinary pauses. */
-    private static final int MIN_LATE = 5;
+    /** A lossy link loses a connection now and then. After this many rounds without an answer, the member is gone. */
+    private static final int MAX_MISSES = 3;
 
     /** Newest first. */
     private final List<Long> micros = new ArrayList<>();
 
+    private int misses;
+
+    /** Records a round without an answer, and returns whether the samples are outdated. */
+    boolean miss() {
+        return ++misses >= MAX_MISSES;
+    }
+
     void add(long roundTripMicros) {
+        misses = 0;
         micros.add(0, roundTripMicros);
         if (micros.size() > MAX_SAMPLES) {
             micros.remove(MAX_SAMPLES);
@@ -35,7 +43,7 @@ final class LinkSamples {
         long late = IntStream.range(0, micros.size()).filter(this::isLate).count();
         return Optional.of(LinkLatency.newBuilder()
                 .setRoundTripMicros(shortest(0, LatencySamples.WINDOW))
-                .setLatePercent(late < MIN_LATE ? 0 : (int) (100 * late / micros.size()))
+                .setLatePercent((int) (100 * late / MAX_SAMPLES))
                 .build());
     }
 

@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * SlowPart#isMuchSlower much slower} than one of them, several rounds in a row. For example, with syncs of 2 ms, a
  * leader that is 150 ms from two members in one rack needs 152 ms, and each of those would need 2 ms.
  *
- * <p><b>Why leadership does not circle.</b> The leader counts with its best recent figures, and the others with their
+ * <p><b>Why leadership does not circle.</b> The leader counts with its better recent figures, and the others with their
  * typical ones. A member that has handed over says so for some minutes, and meanwhile no leader moves. A term that an
  * operator has chosen is left alone.
  *
@@ -59,6 +59,10 @@ final class SlowLeaderRule {
         pinRequestNanos = nowNanos;
     }
 
+    boolean isPinned(RaftLeadership leadership) {
+        return leadership.self() && leadership.term() == pinnedTerm;
+    }
+
     boolean hasHandedOver(long nowNanos) {
         return attempt != null && nowNanos - attempt.atNanos() < PAUSE_NANOS;
     }
@@ -80,7 +84,7 @@ final class SlowLeaderRule {
     }
 
     private boolean mayMove(RaftLeadership leadership, long nowNanos) {
-        if (!leadership.self() || leadership.term() == pinnedTerm) {
+        if (!leadership.self() || isPinned(leadership)) {
             return false;
         }
         return (attempt != null && attempt.term() == leadership.term())

@@ -20,12 +20,17 @@ import java.util.stream.Stream;
 public record SlowPart(long memberId, String member, Kind kind, long figure, long othersFigure) {
     private static final int RATIO = 3;
     private static final long FLOOR_MICROS = 50_000;
+    private static final long FLOOR_LATE_PERCENT = 15;
+    private static final long FLOOR_LAG_MICROS = 5_000_000;
 
-    /** A link counts by a member's best one, since a bad link also shows at its other end. */
     public enum Kind {
         DISK,
+        /** The member's best link, since a bad link also shows at its other end. */
         LINK,
-        LOSS;
+        /** A link that is much slower than the way through a third member. Both of its ends are named. */
+        ROUTE,
+        LOSS,
+        LAG;
 
         private OptionalLong figure(LatencyReport member) {
             Stream<LinkLatency> links = member.getLinksMap().values().stream();
@@ -33,11 +38,17 @@ public record SlowPart(long memberId, String member, Kind kind, long figure, lon
                 case DISK -> member.hasSyncMicros() ? OptionalLong.of(member.getSyncMicros()) : OptionalLong.empty();
                 case LINK -> links.mapToLong(LinkLatency::getRoundTripMicros).min();
                 case LOSS -> links.mapToLong(LinkLatency::getLatePercent).min();
+                case LAG -> OptionalLong.of(member.getLagMicros());
+                case ROUTE -> OptionalLong.empty();
             };
         }
 
         private boolean isMuchWorse(long figure, long best) {
-            return this == LOSS ? figure > RATIO * best : isMuchSlower(figure, best);
+            return switch (this) {
+                case DISK, LINK, ROUTE -> isMuchSlower(figure, best);
+                case LOSS -> figure >= Math.max(FLOOR_LATE_PERCENT, RATIO * best);
+                case LAG -> figure >= Math.max(FLOOR_LAG_MICROS, RATIO * best);
+            };
         }
     }
 
@@ -64,6 +75,7 @@ public record SlowPart(long memberId, String member, Kind kind, long figure, lon
                 }
             });
         }
+        members.keySet().forEach(id -> new SlowRoutes(members).from(id).ifPresent(found::add));
         return List.copyOf(found);
     }
 
@@ -82,6 +94,10 @@ public record SlowPart(long memberId, String member, Kind kind, long figure, lon
         return switch (kind) {
             case DISK -> "fsync takes " + times;
             case LINK -> "a round trip to its nearest voter takes " + times;
+            case ROUTE ->
+                "a round trip to one voter takes " + millis(figure) + "; through a third it would take "
+                        + millis(othersFigure);
+            case LAG -> "its log is " + figure / 1_000_000 + " s behind the others'";
             case LOSS ->
                 figure + " % of its round trips are late, because of lost packets or pauses; the others have "
                         + othersFigure + " %";

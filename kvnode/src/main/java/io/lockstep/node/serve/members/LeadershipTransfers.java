@@ -26,13 +26,14 @@ public final class LeadershipTransfers {
         if (!group.leadership().self()) {
             return CompletableFuture.failedFuture(new KvException.Failed(KvError.NOT_LEADER));
         }
-        group.latencies().pinLeader(target);
         if (group.leadership().leaderId() == target) {
+            group.latencies().pinLeader(target);
             return CompletableFuture.completedFuture(null);
         }
         return group.membership()
                 .transferLeadership(target)
                 .exceptionallyCompose(failure -> CompletableFuture.failedFuture(badTarget(failure)))
+                .thenRun(() -> group.latencies().pinLeader(target))
                 .thenCompose(accepted -> await(target, deadlineNanos));
     }
 

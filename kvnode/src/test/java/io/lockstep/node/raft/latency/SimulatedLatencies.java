@@ -19,6 +19,7 @@ import java.util.stream.Stream;
 final class SimulatedLatencies {
     IntToLongFunction syncMillis = member -> 2;
     ToLongBiFunction<Integer, Integer> roundTripMillis = (from, to) -> 1;
+    ToLongBiFunction<Integer, Integer> durableIndex = (member, atSecond) -> 100 + atSecond;
     long logBytes = 1_000;
     boolean transfersFail;
     final Set<Integer> down = new HashSet<>();
@@ -81,10 +82,11 @@ final class SimulatedLatencies {
     }
 
     private LatencyReport report(int member) {
-        LatencyReport.Builder report = LatencyReport.newBuilder()
+        LatencyReport.Builder report = samples.get(member)
+                .ownFigures()
                 .setName("node" + member)
                 .setCanLead(true)
-                .putAllLinks(samples.get(member).ownLinks())
+                .setDurableIndex(durableIndex.applyAsLong(member, second))
                 .setHasHandedOver(rules.get(member).hasHandedOver(nanos()));
         if (logBytes > 0) {
             report.setSyncMicros(1_000 * syncMillis.applyAsLong(member));

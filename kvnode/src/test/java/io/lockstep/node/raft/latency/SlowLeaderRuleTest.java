@@ -12,7 +12,7 @@ class SlowLeaderRuleTest {
     @Test
     void leader_withASlowDisk_handsOverOnce() {
         cluster.slowDisk(0, 300);
-        assertThat(cluster.run(600).handoverSeconds).containsExactly(7);
+        assertThat(cluster.run(600).handoverSeconds).containsExactly(6);
     }
 
     @Test
@@ -39,9 +39,18 @@ class SlowLeaderRuleTest {
     }
 
     @Test
+    void leader_whoseDiskIsThrottledMostOfTheTime_handsOver() {
+        for (int second = 0; second < 15; second++) {
+            cluster.slowDisk(0, second % 5 == 0 ? 2 : 400);
+            cluster.run(1);
+        }
+        assertThat(cluster.handoverSeconds).hasSize(1);
+    }
+
+    @Test
     void leader_slowForAMomentAndThenIdle_stays() {
         cluster.slowDisk(0, 400);
-        cluster.run(4).logBytes = 0;
+        cluster.run(3).logBytes = 0;
         assertThat(cluster.run(600).handoverSeconds).isEmpty();
     }
 
@@ -72,14 +81,14 @@ class SlowLeaderRuleTest {
     @Test
     void leaders_thatEachBecomeSlow_moveMinutesApart() {
         cluster.syncMillis = member -> member == cluster.leader ? 300 : 2;
-        assertThat(cluster.run(400).handoverSeconds).containsExactly(7, 190, 373);
+        assertThat(cluster.run(400).handoverSeconds).containsExactly(6, 189, 372);
     }
 
     @Test
     void transfer_thatFails_isRetriedAfterHalfAMinute() {
         cluster.transfersFail = true;
         cluster.slowDisk(0, 300);
-        assertThat(cluster.run(60).handoverSeconds).containsExactly(7, 40);
+        assertThat(cluster.run(60).handoverSeconds).containsExactly(6, 39);
     }
 
     @Test

@@ -46,6 +46,21 @@ class SlowPartTest {
     }
 
     @Test
+    void link_slowerThanADetour_isNamedAtBothEnds() {
+        cluster.roundTripMillis = (from, to) -> from + to == 1 ? 280 : 1;
+        String text = ": a round trip to one voter takes 280 ms; through a third it would take 2 ms";
+        assertThat(cluster.run(10).slowMembers()).containsExactly("node0" + text, "node1" + text);
+    }
+
+    @Test
+    void log_thatFallsBehind_isNamedUntilItHasCaughtUp() {
+        cluster.durableIndex = (member, second) -> 100 + (member == 2 ? second / 2 : second);
+        assertThat(cluster.run(22).slowMembers()).containsExactly("node2: its log is 9 s behind the others'");
+        cluster.durableIndex = (member, second) -> member == 2 ? 500 : 200;
+        assertThat(cluster.run(20).slowMembers()).isEmpty();
+    }
+
+    @Test
     void members_allSlowOrFar_areNotNamed() {
         cluster.syncMillis = member -> 200 + 100L * member;
         cluster.roundTripMillis = (from, to) -> 70L * Math.abs(from - to);

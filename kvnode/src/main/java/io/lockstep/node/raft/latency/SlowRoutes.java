@@ -1,0 +1,36 @@
+package io.lockstep.node.raft.latency;
+
+import io.lockstep.proto.peer.LatencyReport;
+import io.lockstep.proto.peer.LinkLatency;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.LongStream;
+
+/** Finds single links that are slow. Distance can't explain a link that is much slower than a detour. */
+record SlowRoutes(Map<Long, LatencyReport> members) {
+    /** Both ends report a link, at different times. So a link counts with the lower figure, and a detour with the higher. */
+    Optional<SlowPart> from(long id) {
+        for (long to : members.keySet()) {
+            long direct = roundTrips(id, to).min().orElse(0);
+            long detour = members.keySet().stream()
+                    .mapToLong(via -> roundTrips(id, via).max().orElse(direct)
+                            + roundTrips(via, to).max().orElse(direct))
+                    .min()
+                    .orElse(direct);
+            if (SlowPart.isMuchSlower(direct, detour)) {
+                return Optional.of(new SlowPart(
+                        id, LatencySamples.reportOf(id, members).getName(), SlowPart.Kind.ROUTE, direct, detour));
+            }
+        }
+        return Optional.empty();
+    }
+
+    /** Empty unless both ends report the link. */
+    private LongStream roundTrips(long one, long other) {
+        LinkLatency there = LatencySamples.reportOf(one, members).getLinksMap().get(other);
+        LinkLatency back = LatencySamples.reportOf(other, members).getLinksMap().get(one);
+        return there == null || back == null
+                ? LongStream.empty()
+                : LongStream.of(there.getRoundTripMicros(), back.getRoundTripMicros());
+    }
+}
