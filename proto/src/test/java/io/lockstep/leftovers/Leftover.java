@@ -42,6 +42,7 @@ sealed interface Leftover {
                 "Append-Entries-Thread-Send\\d+|JRaft-(Rpc-Closure|Internal-Closure|Group-Default)-Executor-\\d+",
                 "surefire-.*|junit-jupiter-timeout-watcher|JFR .*|JNA Cleaner|FailsafeDelayScheduler|UrlChecker-.*",
                 "test-clients-.*", // TestLoops
+                "lockstep-log", // belongs to the JVM's logging, and not to a node
                 "grpc-(default|timer|shared-destroyer|nio)-.*|globalEventExecutor-.*"));
 
         private static final int FRAMES = 12;
