@@ -26,6 +26,9 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** A program that was written, or compiled, with a release's Java classes works with today's: nothing that it can call is gone. */
 class ReleasedApiTest {
+    /** A new field of a message adds getters to an interface that only the generated message and its builder implement. */
+    private static final String NEW_FIELD = "METHOD_ADDED_TO_INTERFACE: io\\.lockstep\\.api\\.\\w+OrBuilder\\..*";
+
     @TempDir
     Path temp;
 
@@ -76,6 +79,7 @@ class ReleasedApiTest {
         return new JarArchiveComparator(options)
                 .compare(archive(before), archive(today)).stream()
                         .flatMap(ReleasedApiTest::breaks)
+                        .filter(change -> !change.matches(NEW_FIELD))
                         .toList();
     }
 
