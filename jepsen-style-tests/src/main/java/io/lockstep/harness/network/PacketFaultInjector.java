@@ -28,7 +28,7 @@ public final class PacketFaultInjector {
     /** The number of pings that verify packet corruption. It is high, because corruption is rare. */
     private static final int PINGS_FOR_DAMAGE = 300;
 
-    private static final long READY_MILLIS = 5_000;
+    private static final long READY_MILLIS = 30_000;
     private static final Pattern SEQUENCE = Pattern.compile("icmp_seq=(\\d+) ");
     private static final Pattern MEAN = Pattern.compile("= [\\d.]+/([\\d.]+)/");
 
@@ -74,10 +74,14 @@ public final class PacketFaultInjector {
         Shell.run("ip", "-n", space, "link", "set", inner, "master", bridge, "up");
         Shell.run("ip", "-n", space, "link", "set", outer, "master", "br0", "up");
         Path hub = run.path().resolve("hub-n" + node);
-        run("vde_switch", "--hub", "--tap", inner, "--sock", hub.toString());
-        await(hub.resolve("ctl"));
-        run("wirefilter", "-v", hub + ":tap://" + outer, "-M", socket(node).toString());
-        await(socket(node));
+        start(hub.resolve("ctl"), "vde_switch", "--hub", "--tap", inner, "--sock", hub.toString());
+        start(
+                socket(node),
+                "wirefilter",
+                "-v",
+                hub + ":tap://" + outer,
+                "-M",
+                socket(node).toString());
     }
 
     /** Returns the name of the switch port that leads to a node's wirefilter. */
@@ -92,20 +96,23 @@ public final class PacketFaultInjector {
     /**
      * Starts a program and keeps its standard input open. wirefilter exits when that closes, so it ends with this JVM.
      */
-    private void run(String... command) throws IOException {
+    private Process run(String... command) throws IOException {
         File log = run.path().resolve("links.log").toFile();
-        var unused = Shell.process(Stream.concat(Stream.of("nsenter", run.inside("sw")), Stream.of(command))
+        return Shell.process(Stream.concat(Stream.of("nsenter", run.inside("sw")), Stream.of(command))
                         .toList())
                 .redirectErrorStream(true)
                 .redirectOutput(ProcessBuilder.Redirect.appendTo(log))
                 .start();
     }
 
-    private static void await(Path path) throws IOException {
+    /** Waits for a program's socket. Restarts it if it ends, as wirefilter does while the hub is not listening yet. */
+    private void start(Path path, String... command) throws IOException {
+        Process program = run(command);
         for (long waited = 0; !Files.exists(path); waited += 10) {
             if (waited > READY_MILLIS) {
                 throw new IOException(path + " is missing: install vde-switch and vde-wirefilter");
             }
+            program = program.isAlive() ? program : run(command);
             Wait.millis(10);
         }
     }
