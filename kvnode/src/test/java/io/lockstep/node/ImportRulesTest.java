@@ -36,7 +36,7 @@ class ImportRulesTest {
     private static final String TABLE_HEAD = "| package | job |";
     private static final Pattern NAME = Pattern.compile("`([^`]+)`");
 
-    /** A row of the table: these packages may import each other, the clock, the layout, and what the row names. */
+    /** A row of the table: these packages may import each other, admission, the clock, the layout, and what the row names. */
     private record Row(List<String> packages, List<String> imports) {
         static Row parse(String line) {
             String[] cells = line.split("\\|", -1);
@@ -49,7 +49,7 @@ class ImportRulesTest {
 
         /** A name is that of a package, or of a class and what is nested in it. */
         boolean allows(JavaClass target) {
-            return Stream.of(packages, imports, List.of("base.clock", "base.layout"))
+            return Stream.of(packages, imports, List.of("base.admission", "base.clock", "base.layout"))
                     .flatMap(List::stream)
                     .map(name -> BASE + "." + name)
                     .anyMatch(name -> target.getPackageName().equals(name)

@@ -21,6 +21,11 @@ public abstract sealed class KvException extends RuntimeException {
         return error;
     }
 
+    /** Returns the error of a call that a limit has refused. */
+    public static KvException tooManyRequests() {
+        return new Failed(KvError.TOO_MANY_REQUESTS);
+    }
+
     /** Unwraps the {@link CompletionException}s that dependent futures put around a failure. */
     public static Throwable causeOf(Throwable failure) {
         Throwable cause = failure.getCause();

@@ -1,5 +1,6 @@
 package io.lockstep.node.rpc;
 
+import io.lockstep.node.base.admission.AdmissionControl;
 import io.lockstep.node.rpc.auth.AuthenticationMethods;
 import io.lockstep.node.serve.read.ReadBarrier;
 import io.lockstep.node.serve.read.StalenessProvider;
@@ -31,4 +32,5 @@ public record NodeServices(
         ShareLinkReporter shareLinks,
         AuthenticationMethods authentication,
         LargeResponseSpooler spooler,
+        AdmissionControl admission,
         PrometheusRegistry metrics) {}

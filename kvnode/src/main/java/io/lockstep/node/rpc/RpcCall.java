@@ -2,6 +2,7 @@ package io.lockstep.node.rpc;
 
 import com.google.protobuf.Message;
 import io.lockstep.api.ReadPath;
+import io.lockstep.node.base.admission.ClientId;
 import io.lockstep.node.error.KvError;
 import io.lockstep.node.rpc.auth.Credentials;
 import io.lockstep.node.serve.read.StalenessProvider;
@@ -11,7 +12,9 @@ import java.net.SocketAddress;
 import java.time.Duration;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -47,6 +50,12 @@ public final class RpcCall {
     private @Nullable ReadPath path;
 
     private long ageMillis;
+    /** Set before the call is passed to its service. */
+    private Function<RpcCall, Optional<String>> userLookup = call -> Optional.empty();
+
+    /** Null until the user is known. Threads may race for it, because it is immutable and can be looked up again. */
+    private @Nullable ClientId clientId;
+
     private boolean cancelled;
     private @Nullable CompletableFuture<?> pending;
 
@@ -107,6 +116,28 @@ public final class RpcCall {
         return client instanceof InetSocketAddress remote ? "client " + remote.getHostString() : "client local";
     }
 
+    /** Sets how {@link #clientId} finds the user if no permission check has done so yet. */
+    public void setUserLookup(Function<RpcCall, Optional<String>> lookup) {
+        userLookup = lookup;
+    }
+
+    public void setVerifiedUser(String user) {
+        clientId = clientIdOf(user);
+    }
+
+    /** Returns whose share of a budget this call uses. Callers without an address count as one connection. */
+    public ClientId clientId() {
+        if (clientId == null && !credentials.equals(Credentials.NONE)) {
+            userLookup.apply(this).ifPresent(this::setVerifiedUser);
+        }
+        ClientId known = clientId;
+        return known == null ? clientIdOf("") : known;
+    }
+
+    private ClientId clientIdOf(String user) {
+        return new ClientId(user, client == null ? "a local client" : client);
+    }
+
     public CallPhaseTimer phases() {
         return phases;
     }
@@ -150,6 +181,8 @@ public final class RpcCall {
         work.requestId = requestId;
         work.credentials = credentials;
         work.client = client;
+        work.clientId = clientId;
+        work.userLookup = userLookup;
         work.rule = rule;
         work.request = request;
         return work;

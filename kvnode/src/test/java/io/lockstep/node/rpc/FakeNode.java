@@ -16,6 +16,7 @@ import io.lockstep.api.ResponseOp;
 import io.lockstep.api.TxnRequest;
 import io.lockstep.api.TxnResponse;
 import io.lockstep.api.mvcc.KeyValue;
+import io.lockstep.node.base.admission.AdmissionControl;
 import io.lockstep.node.error.KvError;
 import io.lockstep.node.error.KvException;
 import io.lockstep.node.rpc.admin.HealthService;
@@ -139,6 +140,7 @@ public final class FakeNode
 
     public volatile AuthenticationMethods authentication =
             new AuthenticationMethods(tokens, new PasswordHasher(4), false);
+    public final AdmissionControl admission = new AdmissionControl(KvException::tooManyRequests);
 
     public final WatchHub watches = new WatchHub(WatchLimits.of(1 << 20, Duration.ofMinutes(10)), this::acquire);
 
@@ -183,6 +185,7 @@ public final class FakeNode
                 prefix -> CompletableFuture.completedFuture(List.of()),
                 authentication,
                 spooler,
+                admission,
                 new PrometheusRegistry());
     }
 

@@ -62,6 +62,7 @@ final class BackgroundTasksStage {
         clock = parts.opened(new TickScheduler()); // opened last, so that it closes before the parts that it drives
         List<TickScheduler.TickListener> ticked = new ArrayList<>(replication.ticked());
         ticked.addAll(List.of(
+                nowNanos -> setup.admission().onTick(),
                 lag::onTick,
                 nowNanos -> upkeep.onTick(storage.clock.nanoTime()),
                 nowNanos -> comparison.onTick(storage.clock.nanoTime()),

@@ -4,6 +4,7 @@ import io.lockstep.node.base.layout.DataDirEntry;
 import io.lockstep.node.base.version.Version;
 import io.lockstep.node.boot.metrics.CertificateMetrics;
 import io.lockstep.node.boot.metrics.ProcessCollector;
+import io.lockstep.node.boot.metrics.RefusalMetrics;
 import io.lockstep.node.boot.metrics.WatchMetrics;
 import io.lockstep.node.boot.metrics.WritePathMetrics;
 import io.lockstep.node.boot.ports.ListenAddresses;
@@ -70,6 +71,7 @@ final class ClientPortStage {
                 background.shares,
                 storage.authentication,
                 spooler,
+                setup.admission(),
                 setup.metrics());
     }
 
@@ -84,6 +86,7 @@ final class ClientPortStage {
                 "lockstep_client_connections_refused_total",
                 "Connections of clients that were closed at once, since the process has too many files open.",
                 replication.clientLoops::refusedConnections);
+        RefusalMetrics.register(registry, setup.admission());
         CertificateMetrics.register(registry, setup.config());
         registry.register(new ProcessCollector());
     }

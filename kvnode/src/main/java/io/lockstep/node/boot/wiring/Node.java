@@ -2,10 +2,12 @@ package io.lockstep.node.boot.wiring;
 
 import com.google.common.base.Throwables;
 import io.grpc.Channel;
+import io.lockstep.node.base.admission.AdmissionControl;
 import io.lockstep.node.base.loops.DaemonThreads;
 import io.lockstep.node.boot.ports.PortSecurityWarnings;
 import io.lockstep.node.config.HostPort;
 import io.lockstep.node.config.NodeConfig;
+import io.lockstep.node.error.KvException;
 import io.lockstep.node.raft.DiskLostException;
 import io.lockstep.node.raft.FatalErrorListener;
 import io.lockstep.node.raft.RaftStartException;
@@ -84,7 +86,14 @@ public final class Node implements AutoCloseable {
     private Running open(boolean isLost) throws IOException, RaftStartException {
         FatalErrorListener listener = (what, cause) -> onFatal(what, cause, isLost);
         StartupContext setup = new StartupContext(
-                config, listener, host.logLevel(), host.cut(), host.clock(), new PrometheusRegistry(), parts);
+                config,
+                listener,
+                host.logLevel(),
+                host.cut(),
+                host.clock(),
+                new AdmissionControl(KvException::tooManyRequests),
+                new PrometheusRegistry(),
+                parts);
         StorageStage storage = new StorageStage(setup, isLost);
         ReplicationStage replication = new ReplicationStage(setup, storage);
         BackgroundTasksStage background = new BackgroundTasksStage(setup, storage, replication);

@@ -1,5 +1,6 @@
 package io.lockstep.node.boot.wiring;
 
+import io.lockstep.node.base.admission.AdmissionControl;
 import io.lockstep.node.base.clock.MaintenanceClock;
 import io.lockstep.node.config.NodeConfig;
 import io.lockstep.node.raft.FatalErrorListener;
@@ -20,5 +21,6 @@ record StartupContext(
         Consumer<String> logLevel,
         SimulatedPeerFaults cut,
         MaintenanceClock clock,
+        AdmissionControl admission,
         PrometheusRegistry metrics,
         CloseableStack parts) {}

@@ -22,6 +22,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
@@ -48,6 +49,7 @@ public final class Authorization {
     private final ReadViewProvider views;
     private final ReadBarrier gate;
     private final CallerPermissionCheck access;
+    private final Function<RpcCall, Optional<String>> userLookup = this::user;
 
     public Authorization(NodeServices services) {
         this.views = services.views();
@@ -72,6 +74,7 @@ public final class Authorization {
     private <Q extends Message, R extends Message> RpcDefinition guardStream(StreamRpc<Q, R> rpc) {
         return new StreamRpc<>(rpc.method(), rpc.access(), rpc.json(), rpc.maxOpenRequests(), call -> {
             call.opened().setRequest(rpc.access(), null);
+            call.opened().setUserLookup(userLookup);
             return new AuthorizedListener<>(rpc.access(), rpc.handler().open(call), call, this);
         });
     }
@@ -79,6 +82,7 @@ public final class Authorization {
     private <Q extends Message, R> CompletableFuture<R> admit(UnaryRpc<Q, R> rpc, Q request, RpcCall call) {
         AccessRule rule = rpc.access().forRequest(request);
         call.setRequest(rule, request);
+        call.setUserLookup(userLookup);
         return rule.needsOnlyCaller() ? admitCaller(call, () -> rpc.handle(request, call)) : rpc.handle(request, call);
     }
 

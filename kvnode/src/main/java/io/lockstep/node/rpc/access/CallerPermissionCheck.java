@@ -121,6 +121,7 @@ final class CallerPermissionCheck {
         if (Long.compareUnsigned(principal.authRevision(), permissions.revision()) < 0) {
             throw new KvException.Rejected(KvError.AUTH_OLD_REVISION);
         }
+        call.setVerifiedUser(principal.user());
         return principal;
     }
 

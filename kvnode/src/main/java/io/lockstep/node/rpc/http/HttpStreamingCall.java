@@ -62,7 +62,7 @@ final class HttpStreamingCall<Q extends Message, R extends Message> {
         this.answers = new JsonStreamResponseQueue<>(
                 ctx, wire, pool, timer.share(), gateway.maxWaitingBytes(), this::ready, answered);
         answers.setStrict(gateway.isStrictJson() && !ExtensionFieldFilter.areUsedBy(wire.headers()));
-        this.open = gateway.open(answers, wire.headers());
+        this.open = gateway.open(answers, wire.headers(), ctx.channel().remoteAddress());
         long nanos = GrpcTimeout.nanos(wire.headers());
         this.timeout = nanos == GrpcTimeout.NONE
                 ? null

@@ -41,6 +41,8 @@ final class StreamCallHandler<Q extends Message, R extends Message> implements S
         metrics.begun();
         call.setOnReadyThreshold(openStreams.bytesForAnother());
         RpcCall opened = RpcCall.beginStream();
+        GrpcConnection connection = GrpcConnection.of(call);
+        opened.setClient(connection == null ? null : connection.client());
         opened.setCredentials(Credentials.of(call.getAttributes().get(Grpc.TRANSPORT_ATTR_SSL_SESSION)));
         try {
             admission.open(rpc.method().getFullMethodName(), metadata, opened);

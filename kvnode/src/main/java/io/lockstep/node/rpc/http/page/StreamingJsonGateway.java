@@ -16,6 +16,7 @@ import io.lockstep.node.rpc.http.json.GatewayJson;
 import io.lockstep.node.rpc.intake.AdmissionComponents;
 import io.lockstep.node.rpc.intake.OpenStreamTracker;
 import io.netty.handler.codec.http.HttpHeaders;
+import java.net.SocketAddress;
 import org.jspecify.annotations.Nullable;
 
 /** Serves one streaming method as JSON. The body holds consecutive request objects, and each answer is one line. */
@@ -46,9 +47,10 @@ public final class StreamingJsonGateway<Q extends Message, R extends Message> {
      * @param outlet receives the answers, or the error if the stream is rejected
      * @return null if the stream is rejected
      */
-    public @Nullable Open<Q> open(StreamCall.Outlet<R> outlet, HttpHeaders headers) {
+    public @Nullable Open<Q> open(StreamCall.Outlet<R> outlet, HttpHeaders headers, @Nullable SocketAddress client) {
         metrics.begun();
         RpcCall opened = RpcCall.beginStream();
+        opened.setClient(client);
         boolean needsLeader;
         try {
             Metadata metadata = GatewayJson.metadata(headers);

@@ -1,0 +1,84 @@
+package io.lockstep.node.base.admission;
+
+import io.lockstep.node.base.LogTextEscaper;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.ObjLongConsumer;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * A node's budgets, and the record of what its limits have refused. Clients match the text of "too many requests", so only
+ * the log and a metric can name the limit. Any thread may call.
+ */
+public final class AdmissionControl {
+    private static final Logger LOG = LoggerFactory.getLogger(AdmissionControl.class);
+
+    /** Each limit gets at most one line of the log in this time. */
+    private static final long LOG_INTERVAL_NANOS = TimeUnit.MINUTES.toNanos(1);
+
+    private final Supplier<RuntimeException> tooManyRequests;
+    private final List<Budget> budgets = new CopyOnWriteArrayList<>();
+    private final Map<String, Refusals> refusals = new ConcurrentHashMap<>();
+
+    /** Written by the threads that refuse, read by the one that serves the metrics. */
+    private record Refusals(AtomicLong count, AtomicLong nextLogNanos) {}
+
+    /** @param tooManyRequests creates the error of a refused call */
+    public AdmissionControl(Supplier<RuntimeException> tooManyRequests) {
+        this.tooManyRequests = tooManyRequests;
+    }
+
+    /**
+     * Creates a budget that lasts as long as the node.
+     *
+     * @param limit its name in the log, the metric and the manual, such as {@code open_calls}
+     */
+    public Budget newBudget(String limit, BudgetLimits limits) {
+        Budget budget = new Budget(limit, limits, this);
+        budgets.add(budget);
+        refusalsAt(limit);
+        return budget;
+    }
+
+    /** Logs and counts a refusal at a limit with a constant name, and returns the error for the client. */
+    public RuntimeException refuse(String limit, ClientId client) {
+        report(limit, client);
+        return tooManyRequests.get();
+    }
+
+    /** Logs and counts a refusal whose error the caller creates. */
+    public void report(String limit, ClientId client) {
+        Refusals at = refusalsAt(limit);
+        long count = at.count.incrementAndGet();
+        long nowNanos = System.nanoTime();
+        long dueNanos = at.nextLogNanos.get();
+        if (nowNanos - dueNanos >= 0 && at.nextLogNanos.compareAndSet(dueNanos, nowNanos + LOG_INTERVAL_NANOS)) {
+            LOG.warn(
+                    "too many requests: the limit {} refused a call of {} ({} since the start); see docs/use/limits.md",
+                    limit,
+                    LogTextEscaper.of(client.toString()),
+                    count);
+        }
+    }
+
+    private Refusals refusalsAt(String limit) {
+        return refusals.computeIfAbsent(
+                limit, name -> new Refusals(new AtomicLong(), new AtomicLong(System.nanoTime())));
+    }
+
+    /** Passes on the name of each limit, and how many calls it has refused. */
+    public void forEachLimit(ObjLongConsumer<String> refused) {
+        refusals.forEach((limit, at) -> refused.accept(limit, at.count.get()));
+    }
+
+    /** Refuses the waiting calls whose time is up. The node's clock calls this. */
+    public void onTick() {
+        budgets.forEach(Budget::onTick);
+    }
+}
