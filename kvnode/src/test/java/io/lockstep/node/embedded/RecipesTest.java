@@ -7,6 +7,7 @@ import static org.awaitility.Awaitility.await;
 import com.google.common.util.concurrent.ListenableFuture;
 import com.google.protobuf.ByteString;
 import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
 import io.lockstep.api.LeaseGrantRequest;
 import io.lockstep.api.LeaseGrpc;
 import io.lockstep.api.LeaseRevokeRequest;
@@ -134,6 +135,33 @@ class RecipesTest {
         await().atMost(TIMEOUT).until(() -> keysBelow("leaves") == 2);
         waiting.cancel(true);
         await().atMost(TIMEOUT).until(() -> keysBelow("leaves") == 1);
+    }
+
+    @Test
+    void caller_thatLeavesWhileItsMemberIsPartitioned_leavesTheQueueAfterwards() throws Exception {
+        int follower = (cluster.awaitLeader() + 1) % 3;
+        long lease = LeaseGrpc.newBlockingStub(cluster.channel(0))
+                .leaseGrant(LeaseGrantRequest.newBuilder().setTTL(3600).build())
+                .getID();
+        var unused = done(lock(0, "retried", grant()));
+        ListenableFuture<LockResponse> waiting = lock(follower, "retried", lease);
+        RangeRequest place = RangeRequest.newBuilder()
+                .setKey(bytes("retried/" + Long.toHexString(lease)))
+                .build();
+        await().atMost(TIMEOUT)
+                .until(() -> Calls.kv(cluster.channel(follower)).range(place).getCount() == 1);
+
+        cluster.isolate(follower);
+        // The first failure shows that the member has no leader, and the second that the deletion has failed too.
+        assertThatThrownBy(() -> Calls.kv(cluster.channel(follower)).range(place))
+                .isInstanceOf(StatusRuntimeException.class);
+        waiting.cancel(true);
+        assertThatThrownBy(() -> done(lock(follower, "probe", lease))).hasMessageContaining("no leader");
+        cluster.recover();
+
+        await().atMost(TIMEOUT)
+                .ignoreExceptions()
+                .until(() -> Calls.kv(cluster.channel(follower)).range(place).getCount() == 0);
     }
 
     @Test

@@ -142,7 +142,8 @@ public final class FakeNode
             new AuthenticationMethods(tokens, new PasswordHasher(4), false);
     public final AdmissionControl admission = new AdmissionControl(KvException::tooManyRequests);
 
-    public final WatchHub watches = new WatchHub(WatchLimits.of(1 << 20, Duration.ofMinutes(10)), this::acquire);
+    public final WatchHub watches =
+            new WatchHub(WatchLimits.of(1 << 20, Duration.ofMinutes(10)), () -> this.views.acquire());
 
     public final FakeSites sites = new FakeSites();
 

@@ -1,181 +1,123 @@
 package io.lockstep.node.rpc.lock;
 
 import com.google.protobuf.ByteString;
-import io.lockstep.api.WatchCreateRequest;
-import io.lockstep.api.WatchResponse;
 import io.lockstep.api.election.LeaderRequest;
 import io.lockstep.api.election.LeaderResponse;
-import io.lockstep.api.mvcc.Event;
 import io.lockstep.api.mvcc.KeyValue;
+import io.lockstep.node.rpc.RpcCall;
 import io.lockstep.node.rpc.StreamCall;
 import io.lockstep.node.rpc.StreamListener;
 import io.lockstep.node.rpc.StreamRpc;
-import io.lockstep.node.rpc.kv.ResponseHeaderFactory;
-import io.lockstep.node.serve.watch.WatchHub;
-import io.lockstep.node.serve.watch.WatchResponseSink;
-import io.lockstep.node.serve.watch.WatchStream;
+import io.lockstep.node.rpc.access.Authorization;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The stream of a client that observes an election. The client gets the current leader, then each value that the leader
  * proclaims, then the next leader. If nobody leads, the stream waits. The end of a leadership is not reported.
  *
+ * <p>The stream starts with a linearizable read of its own, and then follows {@link ElectionObservations}. It holds
+ * nothing while its client does not read, and resumes from history.
+ *
  * <p>Starts on the stream's event loop, and continues on the thread that completes each read or watch, one at a time.
  */
 final class ElectionObserveStream implements StreamListener<LeaderRequest> {
     private final StreamCall<LeaderResponse> call;
     private final LockWaitQueue queues;
-    private final WatchHub watches;
-    private final ResponseHeaderFactory headers;
+    private final ElectionObservations observations;
+    private final Authorization authorization;
+
+    /** Cancelled at the end of the stream, together with the current read or wait. */
+    private final RpcCall work;
+
+    /** Whether the stream waits for its client. Set by the thread that sends, and cleared by the one that resumes. */
+    private final AtomicBoolean paused = new AtomicBoolean();
+
     private ByteString prefix = ByteString.EMPTY;
+    private ElectionObservations.@Nullable Known known;
 
-    /** The current watch. Written by the thread that starts it, read by the event loop. */
-    private volatile @Nullable Wait wait;
-
-    /** Written by the event loop, read by the threads that complete reads and watches. */
-    private volatile boolean over;
+    /** A revision at which {@link #known} held. */
+    private long revision;
 
     ElectionObserveStream(
-            StreamCall<LeaderResponse> call, LockWaitQueue queues, WatchHub watches, ResponseHeaderFactory headers) {
+            StreamCall<LeaderResponse> call,
+            LockWaitQueue queues,
+            ElectionObservations observations,
+            Authorization authorization) {
         this.call = call;
         this.queues = queues;
-        this.watches = watches;
-        this.headers = headers;
+        this.observations = observations;
+        this.authorization = authorization;
+        this.work = call.beginRequest();
         call.whenOver(this::onEnd);
     }
 
     @Override
     public CompletableFuture<?> onRequest(LeaderRequest request) {
         prefix = LockWaitQueue.prefix(request.getName());
-        look();
+        awaitChange();
         return StreamRpc.DONE;
     }
 
-    private void look() {
-        if (over) {
+    private void awaitChange() {
+        if (work.isCancelled()) {
             return;
         }
-        var unused = queues.readKey(LockWaitQueue.oldest(prefix), call.beginRequest())
-                .whenComplete((keyLookup, failure) -> {
-                    if (failure != null) {
-                        call.fail(failure);
-                    } else if (keyLookup.found().isPresent()) {
-                        KeyValue leader = keyLookup.found().get();
-                        call.send(LeaderResponse.newBuilder()
-                                .setHeader(keyLookup.header())
-                                .setKv(leader)
-                                .build());
-                        await(
-                                leader.getKey(),
-                                ByteString.EMPTY,
-                                keyLookup.header().getRevision() + 1);
-                    } else {
-                        await(
-                                prefix,
-                                LockWaitQueue.endOf(prefix),
-                                keyLookup.header().getRevision() + 1);
-                    }
-                });
+        CompletableFuture<List<LockWaitQueue.KeyLookup>> states;
+        if (known == null) {
+            states = queues.readKey(LockWaitQueue.oldest(prefix), work).thenApply(List::of);
+        } else {
+            CompletableFuture<ElectionObservations.Change> next = observations.next(known, revision);
+            work.propagateCancellationTo(next);
+            states = next.thenApply(this::permitted);
+        }
+        var unused = states.thenAccept(this::send).whenComplete((sent, failure) -> {
+            if (failure != null && !work.isCancelled()) {
+                call.fail(failure);
+            }
+        });
     }
 
-    private void await(ByteString key, ByteString end, long from) {
-        Wait next = new Wait(end.isEmpty());
-        wait = next;
-        next.begin(WatchCreateRequest.newBuilder()
-                .setKey(key)
-                .setRangeEnd(end)
-                .setStartRevision(from)
-                .build());
-        if (over) {
-            next.end();
+    private List<LockWaitQueue.KeyLookup> permitted(ElectionObservations.Change change) {
+        if (change.wasRead()) {
+            authorization.read(work, prefix, LockWaitQueue.endOf(prefix));
         }
+        return change.states();
+    }
+
+    private void send(List<LockWaitQueue.KeyLookup> states) {
+        for (LockWaitQueue.KeyLookup state : states) {
+            if (!call.isReady()) {
+                paused.set(true);
+                onReady(); // The client may have become ready before the flag was set.
+                return;
+            }
+            if (known == null || state.header().getRevision() > revision) {
+                KeyValue leader = state.found().orElse(KeyValue.getDefaultInstance());
+                known = new ElectionObservations.Known(prefix, leader.getKey(), leader.getModRevision());
+                revision = state.header().getRevision();
+                if (state.found().isPresent()) {
+                    call.send(LeaderResponse.newBuilder()
+                            .setHeader(state.header())
+                            .setKv(leader)
+                            .build());
+                }
+            }
+        }
+        awaitChange();
     }
 
     @Override
     public void onReady() {
-        Wait now = wait;
-        if (now != null) {
-            now.stream.onReady();
+        if (call.isReady() && paused.compareAndSet(true, false)) {
+            awaitChange();
         }
     }
 
     @Override
     public void onEnd() {
-        over = true;
-        Wait now = wait;
-        if (now != null) {
-            now.end();
-        }
-    }
-
-    /**
-     * Watches the leader's key or, while nobody leads, all candidates. Apart from starting and ending, it runs on the
-     * watch thread.
-     */
-    private final class Wait implements WatchResponseSink {
-        private final WatchStream stream;
-        private final boolean ofLeader;
-        private boolean done;
-
-        Wait(boolean ofLeader) {
-            this.ofLeader = ofLeader;
-            this.stream = watches.open(this);
-        }
-
-        void begin(WatchCreateRequest request) {
-            var unused = stream.create(request);
-        }
-
-        void end() {
-            stream.close();
-        }
-
-        @Override
-        public boolean isReady() {
-            return call.isReady();
-        }
-
-        @Override
-        public void send(WatchResponse.Builder answer, long revision) {
-            if (done) {
-                return;
-            }
-            if (answer.getCanceled()) {
-                finish();
-                look();
-                return;
-            }
-            for (Event event : answer.getEventsList()) {
-                KeyValue kv = event.getKv();
-                boolean deleted = event.getType() == Event.EventType.DELETE;
-                if (deleted && ofLeader) {
-                    finish();
-                    look();
-                    return;
-                }
-                if (!deleted) {
-                    call.send(LeaderResponse.newBuilder()
-                            .setHeader(headers.at(kv.getModRevision()))
-                            .setKv(kv)
-                            .build());
-                    if (!ofLeader) {
-                        finish();
-                        await(kv.getKey(), ByteString.EMPTY, kv.getModRevision() + 1);
-                        return;
-                    }
-                }
-            }
-        }
-
-        private void finish() {
-            done = true;
-            end();
-        }
-
-        @Override
-        public void fail(Throwable failure) {
-            call.fail(failure);
-        }
+        work.cancel();
     }
 }

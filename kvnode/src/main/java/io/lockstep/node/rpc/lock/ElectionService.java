@@ -25,6 +25,7 @@ import io.lockstep.node.rpc.RpcCall;
 import io.lockstep.node.rpc.RpcDefinition;
 import io.lockstep.node.rpc.StreamRpc;
 import io.lockstep.node.rpc.UnaryRpc;
+import io.lockstep.node.rpc.access.Authorization;
 import io.lockstep.node.rpc.kv.ResponseHeaderFactory;
 import io.lockstep.node.serve.watch.WatchHub;
 import java.util.List;
@@ -35,13 +36,14 @@ import java.util.concurrent.CompletableFuture;
  */
 public final class ElectionService {
     private final LockWaitQueue queues;
-    private final WatchHub watches;
-    private final ResponseHeaderFactory headers;
+    private final ElectionObservations observations;
+    private final Authorization authorization;
 
-    public ElectionService(LockWaitQueue queues, WatchHub watches, ResponseHeaderFactory headers) {
+    public ElectionService(
+            LockWaitQueue queues, WatchHub watches, ResponseHeaderFactory headers, Authorization authorization) {
         this.queues = queues;
-        this.watches = watches;
-        this.headers = headers;
+        this.observations = new ElectionObservations(queues, watches, headers);
+        this.authorization = authorization;
     }
 
     public List<RpcDefinition> rpcs() {
@@ -55,7 +57,7 @@ public final class ElectionService {
                         KEYS,
                         json("election/observe"),
                         1,
-                        call -> new ElectionObserveStream(call, queues, watches, headers)));
+                        call -> new ElectionObserveStream(call, queues, observations, authorization)));
     }
 
     private CompletableFuture<CampaignResponse> campaign(CampaignRequest request, RpcCall call) {

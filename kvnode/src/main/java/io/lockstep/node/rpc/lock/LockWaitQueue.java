@@ -23,14 +23,17 @@ import io.lockstep.node.rpc.kv.RequestValidator;
 import io.lockstep.node.serve.watch.WatchHub;
 import io.lockstep.proto.log.Command;
 import java.time.Duration;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Function;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
 
 /**
  * The queue behind locks and elections. It follows etcd's recipe, so that etcd's clients and ours can queue for the
  * same name. Each client puts its own key below the name, attached to a lease, and the oldest key has its turn. A
- * client waits only for the deletion of the key just before its own, so a release wakes one client and not all.
+ * client waits only for the deletion of one older key ({@link LockQueueOrder}), so a release rarely wakes more
+ * than one client.
  *
  * <p>The older keys are read from this node's own state, which may lag. That is safe, because a deleted key can only
  * come back as a newer one. Only the last read, which checks that the client's own key still exists, is linearizable.
@@ -48,6 +51,11 @@ public final class LockWaitQueue {
     private final LeaseService leases;
     private final WatchHub watches;
     private final long limitNanos;
+    private final LockCleanupRetrier cleanups = new LockCleanupRetrier(
+            millis -> CompletableFuture.delayedExecutor(millis, TimeUnit.MILLISECONDS, Runnable::run));
+
+    /** The queues that have waiters at this member, by prefix. Updated by the threads that start and end waits. */
+    private final Map<ByteString, LockQueueOrder> orders = new ConcurrentHashMap<>();
 
     public LockWaitQueue(
             RequestValidator checks, AckLevelWriter writes, ReadExecutor reads, LeaseService leases, Bounds bounds) {
@@ -146,10 +154,10 @@ public final class LockWaitQueue {
      * @param created the revision that created its key; the place with the lowest one has its turn
      * @param taken the revision at which this call got the place. A lease has only one place, which a later call may
      *     take over
-     * @param first whether the place was first in the queue at {@code taken}
+     * @param alone whether the place was the only one in the queue at {@code taken}
      * @param header the response header at {@code taken}
      */
-    record Place(ByteString name, ByteString key, long created, long taken, boolean first, ResponseHeader header) {}
+    record Place(ByteString name, ByteString key, long created, long taken, boolean alone, ResponseHeader header) {}
 
     /**
      * Queues the lease, or takes over the place that it already has. Releases the place if the call is cancelled
@@ -160,13 +168,14 @@ public final class LockWaitQueue {
         TxnRequest.Builder enqueue = TxnRequest.newBuilder()
                 .addSuccess(put(key, value, lease))
                 .addSuccess(get(one(key)))
-                .addSuccess(get(oldest(prefix(name))));
+                .addSuccess(
+                        get(one(prefix(name)).setRangeEnd(endOf(prefix(name))).setCountOnly(true)));
         // Cancelling the call does not cancel this write. Its outcome must be known, so that a key that it created can
         // be deleted.
         return txn(enqueue, step(call)).thenCompose(queued -> {
             long created = kv(queued, 1).getCreateRevision();
-            boolean first = kv(queued, 2).getCreateRevision() == created;
-            Place place = new Place(name, key, created, queued.getHeader().getRevision(), first, queued.getHeader());
+            boolean alone = queued.getResponses(2).getResponseRange().getCount() == 1;
+            Place place = new Place(name, key, created, queued.getHeader().getRevision(), alone, queued.getHeader());
             return call.isCancelled()
                     ? leave(place, call, new KvException.Failed(KvError.CANCELLED))
                     : CompletableFuture.completedFuture(place);
@@ -195,8 +204,9 @@ public final class LockWaitQueue {
                 .addCompare(mine)
                 .addSuccess(RequestOp.newBuilder()
                         .setRequestDeleteRange(DeleteRangeRequest.newBuilder().setKey(place.key())));
-        return txn(delete, step(call))
-                .handle((left, unused) -> null)
+        RpcCall caller = step(call);
+        caller.setRequest(call.rule(), null); // A campaign's request may be large, and is not needed.
+        return cleanups.run(place.key().size(), () -> txn(delete, step(caller)))
                 .thenCompose(unused -> CompletableFuture.failedFuture(why));
     }
 
@@ -206,10 +216,10 @@ public final class LockWaitQueue {
     CompletableFuture<KeyLookup> readKey(RangeRequest.Builder range, RpcCall call) {
         RangeRequest request = range.build();
         RpcCall read = step(call);
-        read.setRequest(AccessRule.KEYS, request);
+        read.setRequest(call.rule(), request);
         CompletableFuture<KeyLookup> look = reads.linearizable(
                 read,
-                ReadExecutor.Cost.SCAN,
+                request.getRangeEnd().isEmpty() ? ReadExecutor.Cost.POINT : ReadExecutor.Cost.SCAN,
                 (view, header) -> new KeyLookup(
                         header,
                         view.range(request).toResponse().getKvsList().stream().findFirst()));
@@ -221,13 +231,12 @@ public final class LockWaitQueue {
      * Waits until no key is older than the place's key, and then checks that this key still exists. There is no time
      * limit. If the wait fails or the call is cancelled, the place is released.
      *
-     * @return the header of that last check, or the place's own header if it was first from the start
+     * @return the header of that last check, or the place's own header if it was alone from the start
      */
     CompletableFuture<ResponseHeader> awaitTurn(Place place, RpcCall call) {
-        CompletableFuture<ResponseHeader> turn = place.first()
+        CompletableFuture<ResponseHeader> turn = place.alone()
                 ? CompletableFuture.completedFuture(place.header())
-                : new Turn(prefix(place.name()), place.created(), call)
-                        .await()
+                : awaitOlderKeys(place, call)
                         .thenCompose(first -> readKey(one(place.key()), call))
                         .thenApply(keyLookup -> headerIfThere(place, keyLookup));
         return turn.thenApply(header -> {
@@ -250,57 +259,40 @@ public final class LockWaitQueue {
         return keyLookup.header();
     }
 
-    /** Waits for the deletion of the next older key in the queue, again and again until there is no older key. */
-    private final class Turn {
-        private final ByteString prefix;
-        private final long revision;
-        private final RpcCall call;
+    private CompletableFuture<Void> awaitOlderKeys(Place place, RpcCall call) {
+        ByteString prefix = prefix(place.name());
+        LockQueueOrder order =
+                orders.compute(prefix, (unused, old) -> (old == null ? new LockQueueOrder(prefix) : old).addWaiter());
+        return awaitOlderKeys(place, order, call)
+                .whenComplete((first, failure) ->
+                        orders.computeIfPresent(prefix, (unused, same) -> same.removeWaiter() ? same : null));
+    }
 
-        Turn(ByteString prefix, long revision, RpcCall call) {
-            this.prefix = prefix;
-            this.revision = revision;
-            this.call = call;
-        }
-
-        private record Before(long atRevision, Optional<ByteString> key) {}
-
-        CompletableFuture<Void> await() {
-            RangeRequest olderOnes = RangeRequest.newBuilder()
-                    .setKey(prefix)
-                    .setRangeEnd(endOf(prefix))
-                    .setMaxCreateRevision(revision - 1)
-                    .setSortTarget(RangeRequest.SortTarget.CREATE)
-                    .setSortOrder(RangeRequest.SortOrder.DESCEND)
-                    .setLimit(1)
-                    .setKeysOnly(true)
-                    .build();
-            RpcCall read = step(call);
-            read.setRequest(AccessRule.KEYS, olderOnes);
-            CompletableFuture<Before> looked = reads.local(
-                    read,
-                    ReadExecutor.Cost.SCAN,
-                    (view, header) -> new Before(
-                            view.revision(),
-                            view.range(olderOnes).toResponse().getKvsList().stream()
-                                    .map(KeyValue::getKey)
-                                    .findFirst()));
-            call.propagateCancellationTo(looked);
-            return looked.thenApply(this::awaitDeletion).thenCompose(Function.identity());
-        }
-
-        private CompletableFuture<Void> awaitDeletion(Before before) {
-            if (before.key().isEmpty()) {
+    /** Waits for the deletion of an older key in the queue, again and again until there is none. */
+    private CompletableFuture<Void> awaitOlderKeys(Place place, LockQueueOrder order, RpcCall call) {
+        RpcCall read = step(call);
+        read.setRequest(AccessRule.KEYS, oldest(prefix(place.name())).build());
+        CompletableFuture<Optional<WatchCreateRequest>> older = reads.local(
+                read,
+                ReadExecutor.Cost.SCAN,
+                (view, header) ->
+                        order.predecessor(place.created(), view).map(key -> deletionOf(key, view.revision())));
+        call.propagateCancellationTo(older);
+        return older.thenCompose(deletion -> {
+            if (deletion.isEmpty()) {
                 return CompletableFuture.completedFuture(null);
             }
-            CompletableFuture<Void> changed = OneShotWatch.next(
-                    watches,
-                    WatchCreateRequest.newBuilder()
-                            .setKey(before.key().get())
-                            .setStartRevision(before.atRevision() + 1)
-                            .addFilters(WatchCreateRequest.FilterType.NOPUT)
-                            .build());
-            call.propagateCancellationTo(changed);
-            return changed.thenCompose(gone -> await());
-        }
+            CompletableFuture<?> deleted = OneShotWatch.next(watches, deletion.get());
+            call.propagateCancellationTo(deleted);
+            return deleted.thenCompose(gone -> awaitOlderKeys(place, order, call));
+        });
+    }
+
+    private static WatchCreateRequest deletionOf(ByteString key, long afterRevision) {
+        return WatchCreateRequest.newBuilder()
+                .setKey(key)
+                .setStartRevision(afterRevision + 1)
+                .addFilters(WatchCreateRequest.FilterType.NOPUT)
+                .build();
     }
 }

@@ -2,14 +2,16 @@ package io.lockstep.node.rpc.lock;
 
 import io.lockstep.api.WatchCreateRequest;
 import io.lockstep.api.WatchResponse;
+import io.lockstep.api.mvcc.Event;
 import io.lockstep.node.serve.watch.WatchHub;
 import io.lockstep.node.serve.watch.WatchResponseSink;
 import io.lockstep.node.serve.watch.WatchStream;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
-/** An internal watch that waits for its first event, or for its cancellation. */
+/** An internal watch that waits for its first events. It yields none if their history is compacted. */
 final class OneShotWatch implements WatchResponseSink {
-    private final CompletableFuture<Void> changed = new CompletableFuture<>();
+    private final CompletableFuture<List<Event>> changed = new CompletableFuture<>();
 
     private OneShotWatch() {}
 
@@ -17,7 +19,7 @@ final class OneShotWatch implements WatchResponseSink {
      * Starts a watch. The future completes on the watch thread, so its callbacks must not block. Cancelling the future
      * ends the watch.
      */
-    static CompletableFuture<Void> next(WatchHub hub, WatchCreateRequest request) {
+    static CompletableFuture<List<Event>> next(WatchHub hub, WatchCreateRequest request) {
         OneShotWatch watch = new OneShotWatch();
         WatchStream stream = hub.open(watch);
         var unused = watch.changed.whenComplete((done, failure) -> stream.close());
@@ -34,7 +36,7 @@ final class OneShotWatch implements WatchResponseSink {
     public void send(WatchResponse.Builder answer, long revision) {
         // A watch that was cancelled by a compaction also wakes the caller, which then reads again.
         if (answer.getEventsCount() > 0 || answer.getCanceled()) {
-            changed.complete(null);
+            changed.complete(List.copyOf(answer.getEventsList()));
         }
     }
 

@@ -73,7 +73,7 @@ public final class ClientServicesFactory {
                         new WatchService(node.watches(), headers, authorization).rpcs(),
                         leases.rpcs(),
                         new LockService(queues).rpcs(),
-                        new ElectionService(queues, node.watches(), headers).rpcs(),
+                        new ElectionService(queues, node.watches(), headers, authorization).rpcs(),
                         new MaintenanceService(node, reads, writes).rpcs(),
                         new SnapshotService(node.care()::openBackup, readPool).rpcs(),
                         new ClusterService(node, headers, reads, writes).rpcs(),

@@ -1,5 +1,6 @@
 package io.lockstep.node.state.apply;
 
+import io.lockstep.api.AuthEnableRequest;
 import io.lockstep.node.state.mvcc.ReadView;
 import io.lockstep.proto.log.Command;
 import java.nio.file.Path;
@@ -36,6 +37,18 @@ public final class ChangingState implements AutoCloseable {
     /** Applies any command, which must be accepted. */
     public void run(Command.Builder command) {
         node.run(FeatureLevel.SUPPORTED, command).requireAccepted();
+    }
+
+    /** Turns auth on, with root as the only user. */
+    public void enableAuth() {
+        Command.Builder command = Command.newBuilder();
+        command.getUserAddBuilder().setName("root").getOptionsBuilder().setNoPassword(true);
+        run(command);
+        command.getRoleAddBuilder().setName("root");
+        run(command);
+        command.getUserGrantRoleBuilder().setUser("root").setRole("root");
+        run(command);
+        run(command.setAuthEnable(AuthEnableRequest.getDefaultInstance()));
     }
 
     public long grant() {

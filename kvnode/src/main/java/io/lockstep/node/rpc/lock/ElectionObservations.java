@@ -1,0 +1,134 @@
+package io.lockstep.node.rpc.lock;
+
+import com.google.protobuf.ByteString;
+import io.lockstep.api.WatchCreateRequest;
+import io.lockstep.api.mvcc.Event;
+import io.lockstep.node.rpc.AccessRule;
+import io.lockstep.node.rpc.RpcCall;
+import io.lockstep.node.rpc.kv.ResponseHeaderFactory;
+import io.lockstep.node.serve.watch.WatchHub;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Finds the next change of each election once, for all its observers. Observers that know the same leader and value
+ * share one watch, and one read after that leader is gone. So an election has one observation, unless slow clients lag
+ * behind and follow its history.
+ *
+ * <p>An observation belongs to no user. Each observer checks its own permission. Any thread may call.
+ */
+final class ElectionObservations {
+    /**
+     * What an observer knows of an election.
+     *
+     * @param leaderKey empty if nobody leads
+     * @param modRevision identifies the leader's value
+     */
+    record Known(ByteString prefix, ByteString leaderKey, long modRevision) {}
+
+    /**
+     * The next states of an election, in order. An observer skips those that are not newer than its own.
+     *
+     * @param wasRead whether they come from a new read of the election, and not from the watch
+     */
+    record Change(List<LockWaitQueue.KeyLookup> states, boolean wasRead) {}
+
+    private final LockWaitQueue queues;
+    private final WatchHub watches;
+    private final ResponseHeaderFactory headers;
+
+    /** Guarded by this, as are their observers: event loops, the read pool and the watch thread use them. */
+    private final Map<Known, Observation> running = new HashMap<>();
+
+    ElectionObservations(LockWaitQueue queues, WatchHub watches, ResponseHeaderFactory headers) {
+        this.queues = queues;
+        this.watches = watches;
+        this.headers = headers;
+    }
+
+    /** Waits for the change that follows a state which held at the revision. Cancelling the future ends the wait. */
+    CompletableFuture<Change> next(Known known, long revision) {
+        CompletableFuture<Change> observer = new CompletableFuture<>();
+        Observation observation;
+        boolean first;
+        synchronized (this) {
+            observation = running.computeIfAbsent(known, Observation::new);
+            first = observation.observers.isEmpty();
+            observation.observers.add(observer);
+        }
+        var unused = observer.whenComplete((change, failure) -> observation.remove(observer));
+        if (first) {
+            observation.start(revision);
+        }
+        return observer;
+    }
+
+    private final class Observation {
+        private final Known known;
+        private final Set<CompletableFuture<Change>> observers = new LinkedHashSet<>();
+        private final RpcCall call = RpcCall.beginStream();
+
+        Observation(Known known) {
+            this.known = known;
+            call.setRequest(AccessRule.OPEN, null);
+        }
+
+        void start(long revision) {
+            WatchCreateRequest.Builder watch =
+                    WatchCreateRequest.newBuilder().setKey(known.leaderKey()).setStartRevision(revision + 1);
+            if (known.leaderKey().isEmpty()) {
+                watch.setKey(known.prefix()).setRangeEnd(LockWaitQueue.endOf(known.prefix()));
+            }
+            CompletableFuture<List<Event>> events = OneShotWatch.next(watches, watch.build());
+            call.propagateCancellationTo(events);
+            var unused = events.thenCompose(this::changeBy).whenComplete(this::finish);
+        }
+
+        /** The first event is about the leader. Its values count until it is deleted, which the next observation finds. */
+        private CompletableFuture<Change> changeBy(List<Event> events) {
+            List<LockWaitQueue.KeyLookup> values = events.stream()
+                    .filter(event ->
+                            event.getKv().getKey().equals(events.get(0).getKv().getKey()))
+                    .takeWhile(event -> event.getType() == Event.EventType.PUT)
+                    .map(put -> new LockWaitQueue.KeyLookup(
+                            headers.at(put.getKv().getModRevision()), Optional.of(put.getKv())))
+                    .toList();
+            return values.isEmpty()
+                    ? queues.readKey(LockWaitQueue.oldest(known.prefix()), call)
+                            .thenApply(next -> new Change(List.of(next), true))
+                    : CompletableFuture.completedFuture(new Change(values, false));
+        }
+
+        private void finish(@Nullable Change change, @Nullable Throwable failure) {
+            List<CompletableFuture<Change>> all;
+            synchronized (ElectionObservations.this) {
+                running.remove(known, this);
+                all = List.copyOf(observers);
+            }
+            for (CompletableFuture<Change> observer : all) {
+                if (failure == null) {
+                    observer.complete(change);
+                } else {
+                    observer.completeExceptionally(failure);
+                }
+            }
+        }
+
+        void remove(CompletableFuture<Change> observer) {
+            synchronized (ElectionObservations.this) {
+                observers.remove(observer);
+                if (!observers.isEmpty()) {
+                    return;
+                }
+                running.remove(known, this);
+            }
+            call.cancel();
+        }
+    }
+}
