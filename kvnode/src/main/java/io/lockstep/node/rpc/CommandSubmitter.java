@@ -1,5 +1,6 @@
 package io.lockstep.node.rpc;
 
+import io.lockstep.node.base.admission.ClientId;
 import io.lockstep.node.state.apply.CommandKind;
 import io.lockstep.node.state.apply.CommandResult;
 import io.lockstep.proto.log.Command;
@@ -32,13 +33,13 @@ public interface CommandSubmitter {
      * @param command must not have an origin yet
      * @param deadlineNanos on the clock of {@link System#nanoTime}
      */
-    CompletableFuture<CommandResult> propose(Command.Builder command, long deadlineNanos);
+    CompletableFuture<CommandResult> propose(Command.Builder command, ClientId client, long deadlineNanos);
 
     /**
      * Submits a command, and completes once the leader has accepted it. If the command is lost or rejected later, that
      * shows only in the metrics. Earlier failures are the same as for {@link #propose}.
      */
-    CompletableFuture<Void> accept(Command.Builder command, long deadlineNanos);
+    CompletableFuture<Void> accept(Command.Builder command, ClientId client, long deadlineNanos);
 
     /**
      * Waits until all members have applied everything that this node has applied now. Returns the ids of those that
@@ -47,7 +48,7 @@ public interface CommandSubmitter {
      *
      * @param answerBytes the size of the answer that is held meanwhile
      */
-    CompletableFuture<List<Long>> appliedEverywhere(long answerBytes, long deadlineNanos);
+    CompletableFuture<List<Long>> appliedEverywhere(ClientId client, long answerBytes, long deadlineNanos);
 
     /** Completes once the history up to this compacted revision has been deleted from this member's disk. */
     CompletableFuture<Void> compactedOnDisk(long revision);

@@ -1,5 +1,6 @@
 package io.lockstep.node.rpc;
 
+import io.lockstep.node.base.admission.ClientId;
 import java.util.List;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
@@ -15,7 +16,7 @@ public interface LeaseRenewer {
      * @return its TTL in seconds, 0 if there is no such lease; fails with a {@link
      *     io.lockstep.node.error.KvException}
      */
-    CompletableFuture<Long> renew(long lease);
+    CompletableFuture<Long> renew(long lease, ClientId client);
 
     /** Returns the time until the lease expires; empty if the lease does not exist. */
     OptionalLong remainingNanos(long lease);

@@ -1,16 +1,22 @@
 package io.lockstep.node.rpc;
 
+import io.lockstep.node.base.admission.AdmissionControl;
+import io.lockstep.node.base.admission.Budget;
+import io.lockstep.node.base.admission.Budget.Permit;
+import io.lockstep.node.base.admission.BudgetLimits;
+import io.lockstep.node.base.admission.ClientId;
 import io.lockstep.node.error.KvError;
 import io.lockstep.node.error.KvException;
 import io.lockstep.proto.share.Share;
-import java.util.HashSet;
+import java.util.HashMap;
 import java.util.List;
-import java.util.Set;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /**
  * Lets calls wait, without a thread, until the records of the shared prefixes meet a condition. A pull waits for new
@@ -23,13 +29,15 @@ import java.util.function.Supplier;
 public final class SharedPrefixWaiters implements AutoCloseable {
     /** Why a call waits. Each kind has its own bound, so that clients can't crowd out the peers. */
     public enum Kind {
-        PULL(1_024),
-        CONFLICTS(4_096),
-        WRITE(10_000);
+        PULL("share_pulls", 1_024),
+        CONFLICTS("conflict_polls", 4_096),
+        WRITE("ack_sites_writes", 10_000);
 
+        private final String limit;
         private final int maxWaiting;
 
-        Kind(int maxWaiting) {
+        Kind(String limit, int maxWaiting) {
+            this.limit = limit;
             this.maxWaiting = maxWaiting;
         }
     }
@@ -57,6 +65,9 @@ public final class SharedPrefixWaiters implements AutoCloseable {
         }
     }
 
+    /** The memory of the waiting calls, by the ordinal of their kind. */
+    private final List<Budget> budgets;
+
     private final Executor passes;
     private final Supplier<Executor> callerExecutor;
 
@@ -67,10 +78,9 @@ public final class SharedPrefixWaiters implements AutoCloseable {
     private final AtomicBoolean passDue = new AtomicBoolean();
 
     /** This object's lock guards the fields below: callers, the passes and the clock thread use them. */
-    private final Set<Waiter> waiters = new HashSet<>();
+    private final Map<Waiter, Permit> waiters = new HashMap<>();
 
     private final int[] counts = new int[Kind.values().length];
-    private final long[] bytes = new long[Kind.values().length];
     private long writesNotAwaited;
     private boolean closed;
 
@@ -78,7 +88,11 @@ public final class SharedPrefixWaiters implements AutoCloseable {
      * @param passes runs the passes over the waiting calls
      * @param callerExecutor called on the waiting call's thread; returns the executor on which the call continues
      */
-    public SharedPrefixWaiters(Executor passes, Supplier<Executor> callerExecutor) {
+    public SharedPrefixWaiters(Executor passes, Supplier<Executor> callerExecutor, AdmissionControl admission) {
+        this.budgets = Stream.of(Kind.values())
+                .map(kind -> admission.newBudget(
+                        kind.limit, BudgetLimits.withoutQueue(MAX_BYTES / kind.maxWaiting * kind.maxWaiting)))
+                .toList();
         this.passes = passes;
         this.callerExecutor = callerExecutor;
     }
@@ -108,7 +122,7 @@ public final class SharedPrefixWaiters implements AutoCloseable {
      * @return completes once the condition holds or the time is over; fails at once with TOO_MANY_REQUESTS if too many
      *     calls of this kind are waiting, or with STOPPED
      */
-    public CompletableFuture<Void> await(Wait wait) {
+    public CompletableFuture<Void> await(Wait wait, ClientId client) {
         Waiter waiter = new Waiter(wait, callerExecutor.get());
         int kind = wait.kind().ordinal();
         synchronized (this) {
@@ -119,13 +133,14 @@ public final class SharedPrefixWaiters implements AutoCloseable {
             if (closed) {
                 return CompletableFuture.failedFuture(new KvException.Failed(KvError.STOPPED));
             }
-            if (counts[kind] >= wait.kind().maxWaiting || bytes[kind] + wait.heldBytes() > MAX_BYTES) {
+            long weight = Math.max(wait.heldBytes(), MAX_BYTES / wait.kind().maxWaiting);
+            Permit permit = weight > MAX_BYTES ? null : budgets.get(kind).tryAcquire(client, weight);
+            if (permit == null) {
                 writesNotAwaited += wait.kind() == Kind.WRITE ? 1 : 0;
-                return CompletableFuture.failedFuture(new KvException.Failed(KvError.TOO_MANY_REQUESTS));
+                return CompletableFuture.failedFuture(budgets.get(kind).refuse(client));
             }
-            waiters.add(waiter);
+            waiters.put(waiter, permit);
             counts[kind]++;
-            bytes[kind] += wait.heldBytes();
         }
         var unused = waiter.over.whenComplete((done, cancelled) -> remove(waiter));
         return waiter.over;
@@ -142,16 +157,19 @@ public final class SharedPrefixWaiters implements AutoCloseable {
             if (waiters.isEmpty()) {
                 return;
             }
-            over = waiters.stream().filter(waiter -> isOver.test(waiter.terms)).toList();
+            over = waiters.keySet().stream()
+                    .filter(waiter -> isOver.test(waiter.terms))
+                    .toList();
             over.forEach(this::remove);
         }
         over.forEach(waiter -> waiter.caller.execute(() -> waiter.over.complete(null)));
     }
 
     private synchronized void remove(Waiter waiter) {
-        if (waiters.remove(waiter)) {
+        Permit permit = waiters.remove(waiter);
+        if (permit != null) {
             counts[waiter.terms.kind().ordinal()]--;
-            bytes[waiter.terms.kind().ordinal()] -= waiter.terms.heldBytes();
+            permit.release();
         }
     }
 

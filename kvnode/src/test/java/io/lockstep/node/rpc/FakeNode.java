@@ -17,6 +17,8 @@ import io.lockstep.api.TxnRequest;
 import io.lockstep.api.TxnResponse;
 import io.lockstep.api.mvcc.KeyValue;
 import io.lockstep.node.base.admission.AdmissionControl;
+import io.lockstep.node.base.admission.ClientId;
+import io.lockstep.node.base.admission.TestAdmission;
 import io.lockstep.node.error.KvError;
 import io.lockstep.node.error.KvException;
 import io.lockstep.node.rpc.admin.HealthService;
@@ -139,7 +141,7 @@ public final class FakeNode
     public final SimpleTokens tokens = new SimpleTokens(Duration.ofMinutes(5), System::nanoTime);
 
     public volatile AuthenticationMethods authentication =
-            new AuthenticationMethods(tokens, new PasswordHasher(4), false);
+            new AuthenticationMethods(tokens, new PasswordHasher(4, TestAdmission.control()), false);
     public final AdmissionControl admission = new AdmissionControl(KvException::tooManyRequests);
 
     public final WatchHub watches =
@@ -147,7 +149,8 @@ public final class FakeNode
 
     public final FakeSites sites = new FakeSites();
 
-    public final SharedPrefixWaiters shareWaiters = new SharedPrefixWaiters(Runnable::run, () -> Runnable::run);
+    public final SharedPrefixWaiters shareWaiters =
+            new SharedPrefixWaiters(Runnable::run, () -> Runnable::run, admission);
 
     /** Set: what backups are taken of. */
     public volatile BackupChunkSource backup;
@@ -229,7 +232,7 @@ public final class FakeNode
     }
 
     @Override
-    public CompletableFuture<Long> renew(long lease) {
+    public CompletableFuture<Long> renew(long lease, ClientId client) {
         return CompletableFuture.completedFuture(0L);
     }
 
@@ -335,17 +338,18 @@ public final class FakeNode
     }
 
     @Override
-    public CompletableFuture<Void> accept(Command.Builder command, long deadlineNanos) {
-        return propose(command, deadlineNanos).thenApply(result -> null);
+    public CompletableFuture<Void> accept(Command.Builder command, ClientId client, long deadlineNanos) {
+        return propose(command, client, deadlineNanos).thenApply(result -> null);
     }
 
     @Override
-    public CompletableFuture<List<Long>> appliedEverywhere(long answerBytes, long deadlineNanos) {
+    public CompletableFuture<List<Long>> appliedEverywhere(ClientId client, long answerBytes, long deadlineNanos) {
         return CompletableFuture.completedFuture(missing);
     }
 
     @Override
-    public synchronized CompletableFuture<CommandResult> propose(Command.Builder command, long deadlineNanos) {
+    public synchronized CompletableFuture<CommandResult> propose(
+            Command.Builder command, ClientId client, long deadlineNanos) {
         lastDeadlineNanos = deadlineNanos;
         proposed.add(command.build());
         CompletableFuture<CommandResult> future = new CompletableFuture<>();

@@ -3,6 +3,7 @@ package io.lockstep.node.rpc;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.lockstep.node.base.admission.TestAdmission;
 import io.lockstep.node.error.KvError;
 import io.lockstep.node.rpc.SharedPrefixWaiters.Kind;
 import io.lockstep.node.rpc.SharedPrefixWaiters.Wait;
@@ -16,11 +17,17 @@ class SharedPrefixWaitersTest {
     private static final long END_NANOS = 1_000;
 
     private final List<Runnable> passes = new ArrayList<>();
-    private final SharedPrefixWaiters waits = new SharedPrefixWaiters(passes::add, () -> Runnable::run);
+    private final SharedPrefixWaiters waits =
+            new SharedPrefixWaiters(passes::add, () -> Runnable::run, TestAdmission.control());
 
     private CompletableFuture<Void> awaitSequence(Kind kind, long sequence, long heldBytes) {
-        return waits.await(new Wait(
-                kind, shares -> shares.stream().anyMatch(s -> s.getSequence() >= sequence), heldBytes, END_NANOS));
+        return waits.await(
+                new Wait(
+                        kind,
+                        shares -> shares.stream().anyMatch(s -> s.getSequence() >= sequence),
+                        heldBytes,
+                        END_NANOS),
+                TestAdmission.newClient());
     }
 
     private void publish(long sequence) {
@@ -93,6 +100,16 @@ class SharedPrefixWaitersTest {
         assertThat(waits.writesNotAwaited()).isEqualTo(1);
         waits.onTick(END_NANOS);
         assertThat(awaitSequence(Kind.WRITE, 1, 1)).isNotDone();
+    }
+
+    @Test
+    void waits_ofOneClient_leaveSpaceForOthers() {
+        Wait wait = new Wait(Kind.PULL, shares -> false, 0, END_NANOS);
+        for (int i = 0; i < 2_000; i++) {
+            var unused = waits.await(wait, TestAdmission.GREEDY);
+        }
+        assertThat(waits.await(wait, TestAdmission.GREEDY)).isCompletedExceptionally();
+        assertThat(waits.await(wait, TestAdmission.MODEST)).isNotDone();
     }
 
     @Test

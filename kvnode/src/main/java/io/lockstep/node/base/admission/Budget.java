@@ -63,7 +63,14 @@ public final class Budget {
      *     requests", which is then logged and counted
      */
     public CompletableFuture<Permit> acquire(ClientId client, long weight, long deadlineNanos) {
+        return acquire(client, weight, weight, deadlineNanos);
+    }
+
+    /** @param waitingWeight the call's weight in the queue, if that has another unit than the budget */
+    public CompletableFuture<Permit> acquire(ClientId client, long weight, long waitingWeight, long deadlineNanos) {
         Permit permit = new Permit(client, weight);
+        permit.waitingWeight = waitingWeight;
+        boolean refused;
         synchronized (this) {
             if (closedWith != null) {
                 return CompletableFuture.failedFuture(closedWith);
@@ -72,11 +79,17 @@ public final class Budget {
                 return CompletableFuture.completedFuture(permit);
             }
             queue.enqueue(permit, deadlineNanos, System.nanoTime());
+            // Under overload most calls are refused here. That work must not pile up on the thread that is notifying.
+            refused = permit.state == Claim.State.REFUSED && decided.removeLastOccurrence(permit);
         }
-        var unused = permit.granted.exceptionally(failure -> {
-            permit.release();
-            return permit;
-        });
+        if (refused) {
+            permit.granted.completeExceptionally(refuse(client));
+        } else {
+            var unused = permit.granted.exceptionally(failure -> {
+                permit.release();
+                return permit;
+            });
+        }
         onTick();
         return permit.granted;
     }
@@ -91,6 +104,11 @@ public final class Budget {
     /** Logs and counts a refusal at this limit, and returns the error for the client. */
     public RuntimeException refuse(ClientId client) {
         return control.refuse(name, client);
+    }
+
+    /** Logs and counts a refusal whose answer the caller creates. */
+    public void report(ClientId client) {
+        control.report(name, client);
     }
 
     public void resize(long capacity) {

@@ -12,6 +12,9 @@ class Claim {
 
     final ClientId client;
     long weight;
+    /** What the call counts towards {@link BudgetLimits#maxWaitingWeight}. */
+    long waitingWeight;
+
     State state = State.NEW;
     /** The order of arrival in the queue. */
     long sequence;
@@ -21,5 +24,6 @@ class Claim {
     Claim(ClientId client, long weight) {
         this.client = client;
         this.weight = weight;
+        this.waitingWeight = weight;
     }
 }

@@ -36,9 +36,9 @@ final class FairQueue {
     private long arrivals;
 
     private long windowStartNanos;
-    private long startedInWindow;
-    /** How many claims started in the last window; negative if the queue has not lasted for a whole one. */
-    private long startedInLastWindow = -1;
+    private long leftInWindow;
+    /** How many claims started or were cancelled in the last window; negative if the queue has not lasted for a whole one. */
+    private long leftInLastWindow = -1;
 
     /** @param decided gets each claim of {@link #enqueue} once it is held or refused; must not call this queue */
     FairQueue(BudgetLimits limits, Consumer<Claim> decided) {
@@ -81,7 +81,7 @@ final class FairQueue {
             startWindow(-1, nowNanos);
         }
         long waitNanos = Math.min(limits.maxWait().toNanos(), (deadlineNanos - nowNanos) / 4 * 3);
-        long space = limits.queueSpace(claim.weight);
+        long space = limits.queueSpace(claim.waitingWeight);
         claim.state = State.WAITING;
         claim.sequence = ++arrivals;
         claim.startByNanos = nowNanos + waitNanos;
@@ -98,11 +98,11 @@ final class FairQueue {
     }
 
     private long expectedWaitNanos(ClientId client) {
-        if (startedInLastWindow < 0) {
+        if (leftInLastWindow < 0) {
             return 0;
         }
         long ahead = Math.min(waiting.size(), shares.turnsUntilServed(client)) - 1;
-        return ahead * (windowNanos / (Math.max(startedInLastWindow, startedInWindow) + 1));
+        return ahead * (windowNanos / (Math.max(leftInLastWindow, leftInWindow) + 1));
     }
 
     /** Releases a held claim, or cancels a waiting one; may be repeated. {@link #advance} must follow. */
@@ -111,6 +111,7 @@ final class FairQueue {
             addHeld(claim, -claim.weight);
         } else if (claim.state == State.WAITING) {
             dequeue(claim);
+            leftInWindow++;
         }
         claim.state = State.RELEASED;
     }
@@ -134,13 +135,13 @@ final class FairQueue {
             refuse(waiting.first());
         }
         if (nowNanos - windowStartNanos >= windowNanos) {
-            startWindow(startedInWindow, nowNanos);
+            startWindow(leftInWindow, nowNanos);
         }
         while (!waiting.isEmpty() && fits(shares.nextToStart())) {
             Claim next = shares.nextToStart();
             charge(next);
             dequeue(next);
-            startedInWindow++;
+            leftInWindow++;
             decided.accept(next);
         }
     }
@@ -151,9 +152,9 @@ final class FairQueue {
         }
     }
 
-    private void startWindow(long startedBefore, long nowNanos) {
-        startedInLastWindow = startedBefore;
-        startedInWindow = 0;
+    private void startWindow(long leftBefore, long nowNanos) {
+        leftInLastWindow = leftBefore;
+        leftInWindow = 0;
         windowStartNanos = nowNanos;
     }
 
@@ -164,7 +165,7 @@ final class FairQueue {
     }
 
     private void dequeue(Claim claim) {
-        long space = limits.queueSpace(claim.weight);
+        long space = limits.queueSpace(claim.waitingWeight);
         waiting.remove(claim);
         backlog -= space;
         shares.update(claim, 0, -space);

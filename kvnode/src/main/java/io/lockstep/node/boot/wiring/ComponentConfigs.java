@@ -1,5 +1,6 @@
 package io.lockstep.node.boot.wiring;
 
+import io.lockstep.node.base.admission.AdmissionControl;
 import io.lockstep.node.base.clock.MaintenanceClock;
 import io.lockstep.node.base.layout.DataDirEntry;
 import io.lockstep.node.base.version.Version;
@@ -107,10 +108,11 @@ final class ComponentConfigs {
                 .withTruncationLagBytes(keepsLogShort(config) ? SHORT_LOG_MARGIN_BYTES : defaults.truncationLagBytes());
     }
 
-    static AuthenticationMethods logIns(NodeConfig config, JwtTokens.Issuers issuers, MaintenanceClock clock) {
+    static AuthenticationMethods logIns(
+            NodeConfig config, JwtTokens.Issuers issuers, MaintenanceClock clock, AdmissionControl admission) {
         AuthSettings auth = config.auth();
         return new AuthenticationMethods(
-                tokens(auth, issuers, clock), new PasswordHasher(auth.bcryptCost()), auth.clientCertAuth());
+                tokens(auth, issuers, clock), new PasswordHasher(auth.bcryptCost(), admission), auth.clientCertAuth());
     }
 
     private static AuthTokenProvider tokens(AuthSettings auth, JwtTokens.Issuers issuers, MaintenanceClock clock) {

@@ -1,5 +1,6 @@
 package io.lockstep.node.boot.wiring;
 
+import io.lockstep.node.base.admission.ClientId;
 import io.lockstep.node.rpc.CallbackMetrics;
 import io.lockstep.node.rpc.LeaseRenewer;
 import io.lockstep.node.serve.expiry.KeepAliveBatcher;
@@ -18,8 +19,8 @@ record LeaseRenewerAdapter(LeaseClock clock, KeepAliveBatcher keepAlives, long m
     }
 
     @Override
-    public CompletableFuture<Long> renew(long lease) {
-        return keepAlives.renew(lease);
+    public CompletableFuture<Long> renew(long lease, ClientId client) {
+        return keepAlives.renew(lease, client);
     }
 
     @Override

@@ -60,7 +60,7 @@ final class RaftGroupAdapter implements ReplicatedLog, CommitIndexQuery.Group {
     }
 
     void connect(RaftGroup started, Proposer proposer, CommitIndexQuery committed, ReadGate reads) {
-        started.messenger().handle(FORWARD, (from, payload) -> proposer.onForwarded(payload));
+        started.messenger().handle(FORWARD, (from, payload) -> proposer.onForwarded(from, payload));
         started.messenger().handle(APPLIED, (from, payload) -> AppliedIndexRpc.answer(reads, payload));
         started.messenger().handle(READ_INDEX, (from, payload) -> committed.answer(reads, from, payload));
         synchronized (this) {

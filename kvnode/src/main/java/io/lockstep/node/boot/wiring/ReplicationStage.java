@@ -1,5 +1,6 @@
 package io.lockstep.node.boot.wiring;
 
+import io.lockstep.node.base.admission.AdmissionControl;
 import io.lockstep.node.base.clock.MaintenanceClock;
 import io.lockstep.node.base.loops.EventLoops;
 import io.lockstep.node.boot.metrics.RaftGroupMetrics;
@@ -78,7 +79,7 @@ final class ReplicationStage {
         site = parts.opened(new RemoteSiteClients(config.site(), clientLoops));
 
         link = new RaftGroupAdapter(memberId, clock);
-        proposer = parts.opened(newProposer(config, storage));
+        proposer = parts.opened(newProposer(config, storage, setup.admission()));
 
         double drift = config.maxClockDrift();
         StalenessBound bound = decorators.wrap(new StalenessBound(drift), (each, plain) -> each.bound(plain, drift));
@@ -101,8 +102,8 @@ final class ReplicationStage {
         lead = parts.opened(new SiteLeadershipGuard(localSiteContext, site, gate::awaitCluster));
         probe = new StalenessBoundRefresher(gate, bound);
 
-        elsewhere = parts.opened(new AckAllTracker(link::askApplied, config.electionTimeout()));
-        shareWaiters = new SharedPrefixWaiters(answers.pool(), answers::forCurrentThread);
+        elsewhere = parts.opened(new AckAllTracker(link::askApplied, config.electionTimeout(), setup.admission()));
+        shareWaiters = new SharedPrefixWaiters(answers.pool(), answers::forCurrentThread, setup.admission());
         writes = new SiteFencedSubmitter(memberId, proposer, elsewhere, storage.state, lead);
 
         expirer =
@@ -125,18 +126,19 @@ final class ReplicationStage {
         group.messenger().handle(RenewalForwarder.KIND, (from, payload) -> renewals.answer(payload, System.nanoTime()));
         leases = new LeaseRenewerAdapter(
                 storage.leaseClock,
-                new KeepAliveBatcher(renewals::renew, System::nanoTime),
+                new KeepAliveBatcher(renewals::renew, System::nanoTime, setup.admission()),
                 LeaseRenewerAdapter.minTtlSeconds(config.electionTimeout()));
     }
 
-    private Proposer newProposer(NodeConfig config, StorageStage storage) {
+    private Proposer newProposer(NodeConfig config, StorageStage storage, AdmissionControl admission) {
         return new Proposer(
                 storage.identity.memberId(),
                 storage.bootId,
                 ProposerLimits.defaults(config.electionTimeout()),
                 link,
                 decorators.<FeatureLevelGate>wrap(storage::level, FaultInjectionDecorator::levels),
-                storage.answers::forCurrentThread);
+                storage.answers::forCurrentThread,
+                admission);
     }
 
     private RaftGroup startGroup(StartupContext setup, StorageStage storage) throws RaftStartException {

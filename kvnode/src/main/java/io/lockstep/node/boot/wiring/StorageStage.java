@@ -60,7 +60,7 @@ final class StorageStage {
         identity = NodeIdentity.of(config, tls.peer(), isLost);
         answers = parts.opened(new CompletionExecutors());
         authentication = ComponentConfigs.logIns(
-                config, new JwtTokens.Issuers(identity.clusterId(), this::hasFirstRelease), clock);
+                config, new JwtTokens.Issuers(identity.clusterId(), this::hasFirstRelease), clock, setup.admission());
         parts.opened(authentication.passwords());
         watches = parts.opened(new WatchHub(ComponentConfigs.watches(config), this::view));
         events = new ApplyEventDispatcher(

@@ -187,7 +187,7 @@ public final class AuthService {
         if (password.isEmpty()) {
             return next.apply("");
         }
-        CompletableFuture<String> hash = passwords.hash(password, call.deadlineNanos());
+        CompletableFuture<String> hash = passwords.hash(password, AuthenticateHandler.passwordCaller(call));
         call.propagateCancellationTo(hash);
         return hash.thenCompose(next);
     }

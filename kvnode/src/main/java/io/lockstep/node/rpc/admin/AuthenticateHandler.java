@@ -1,23 +1,27 @@
 package io.lockstep.node.rpc.admin;
 
 import com.google.protobuf.ByteString;
+import com.google.protobuf.Message;
 import io.lockstep.api.Ack;
 import io.lockstep.api.AuthenticateRequest;
 import io.lockstep.api.AuthenticateResponse;
 import io.lockstep.api.ResponseHeader;
 import io.lockstep.api.auth.User;
+import io.lockstep.node.base.admission.ClientId;
 import io.lockstep.node.error.KvError;
 import io.lockstep.node.error.KvException;
 import io.lockstep.node.rpc.RpcCall;
 import io.lockstep.node.rpc.auth.AuthTokenProvider;
 import io.lockstep.node.rpc.auth.AuthenticationMethods;
 import io.lockstep.node.rpc.auth.JwtTokens;
+import io.lockstep.node.rpc.auth.PasswordHasher;
 import io.lockstep.node.rpc.auth.SimpleTokens;
 import io.lockstep.node.rpc.kv.AckLevelWriter;
 import io.lockstep.node.rpc.kv.ReadExecutor;
 import io.lockstep.node.state.auth.Permissions;
 import io.lockstep.proto.log.Command;
 import io.lockstep.proto.log.LogIn;
+import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
@@ -116,14 +120,30 @@ final class AuthenticateHandler {
             throw known.refusal(KvError.AUTH_NOT_ENABLED);
         }
         User user = known.now().user(request.getName());
-        CompletableFuture<Boolean> matches =
-                authentication.passwords().matches(request.getPassword(), hash(user), call.deadlineNanos());
+        // Only the client's own deadline counts the time in the queue of passwords.
+        Duration left = Duration.ofNanos(call.deadlineNanos() - System.nanoTime());
+        call.extend(PasswordHasher.TIMEOUT);
+        CompletableFuture<Boolean> matches = authentication
+                .passwords()
+                .matches(request.getName(), request.getPassword(), hash(user), passwordCaller(call));
         call.propagateCancellationTo(matches);
         return matches.thenAccept(right -> {
+            call.extend(left);
             if (!right) {
                 throw known.refusal(KvError.AUTH_FAILED);
             }
         });
+    }
+
+    /** Callers that have not logged in count as one user for each host, so more connections gain a host nothing. */
+    static PasswordHasher.Caller passwordCaller(RpcCall call) {
+        ClientId client = call.clientId();
+        if (client.user().isEmpty() && call.client() instanceof InetSocketAddress remote) {
+            client = new ClientId("unknown@" + remote.getHostString(), remote);
+        }
+        Message request = call.request();
+        return new PasswordHasher.Caller(
+                client, request == null ? 0 : request.getSerializedSize(), call.deadlineNanos());
     }
 
     /** Returns the user's password hash, or null if the user does not exist or has no password. */

@@ -3,51 +3,74 @@ package io.lockstep.node.rpc.auth;
 import at.favre.lib.crypto.bcrypt.BCrypt;
 import at.favre.lib.crypto.bcrypt.LongPasswordStrategies;
 import com.google.protobuf.ByteString;
+import io.lockstep.node.base.admission.AdmissionControl;
+import io.lockstep.node.base.admission.Budget;
+import io.lockstep.node.base.admission.BudgetLimits;
+import io.lockstep.node.base.admission.ClientId;
 import io.lockstep.node.error.KvError;
 import io.lockstep.node.error.KvException;
 import java.nio.charset.StandardCharsets;
 import java.security.SecureRandom;
+import java.time.Duration;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Hashes and verifies passwords with bcrypt, which is slow on purpose (about 60 ms at cost 10). It has a few
- * low-priority threads and a short queue of its own, so a flood of log-ins can hold up only other password work.
+ * low-priority threads and a queue of its own, so a flood of log-ins can hold up only other password work.
  */
 public final class PasswordHasher implements AutoCloseable {
     /** The longest password that bcrypt accepts. */
     public static final int MAX_BYTES = 72;
 
-    /** How many passwords may wait for a thread; further ones are rejected as "too many requests". */
-    static final int MAX_WAITING = 64;
+    /** The time limit of a log-in. It may wait for three quarters of it. */
+    public static final Duration TIMEOUT = Duration.ofSeconds(40);
+
+    private static final int MAX_WAITING = 16_384;
+    private static final long MAX_WAITING_BYTES = 16 << 20;
 
     private static final BCrypt.Version VERSION = BCrypt.Version.VERSION_2A;
 
     private final int cost;
     private final ThreadPoolExecutor threads;
+    private final Budget turns;
+    private final PasswordWorkQueue queue;
     /**
      * The hash of a random password. An unknown user's password is checked against it, so that the rejection takes as
      * long as for a known user.
      */
     private final byte[] nobodysHash;
 
+    /**
+     * The call that waits for the work.
+     *
+     * @param requestBytes the memory that it holds meanwhile
+     * @param deadlineNanos on the clock of {@link System#nanoTime}
+     */
+    public record Caller(ClientId client, int requestBytes, long deadlineNanos) {}
+
+    /** Includes the name, because unknown users would otherwise share their checks, which would give them away. */
+    private record CheckInputs(
+            String user,
+            ByteString passwordDigest,
+            @Nullable ByteString hash) {}
+
     /** @param cost 4 to 31: each step doubles the work */
-    public PasswordHasher(int cost) {
+    public PasswordHasher(int cost, AdmissionControl admission) {
         this.cost = cost;
-        int count = Math.max(1, Runtime.getRuntime().availableProcessors() / 4);
-        threads = new ThreadPoolExecutor(
-                count, count, 10, TimeUnit.SECONDS, new ArrayBlockingQueue<>(MAX_WAITING), task -> {
-                    Thread thread = new Thread(task, "lockstep-passwords");
-                    thread.setDaemon(true);
-                    thread.setPriority(Thread.MIN_PRIORITY);
-                    return thread;
-                });
+        int count = Math.max(1, Runtime.getRuntime().availableProcessors() / 2);
+        threads = new ThreadPoolExecutor(count, count, 10, TimeUnit.SECONDS, new ArrayBlockingQueue<>(count), task -> {
+            Thread thread = new Thread(task, "lockstep-passwords");
+            thread.setDaemon(true);
+            thread.setPriority(Thread.MIN_PRIORITY);
+            return thread;
+        });
         threads.allowCoreThreadTimeOut(true);
+        turns = admission.newBudget("log_ins", new BudgetLimits(count, MAX_WAITING, MAX_WAITING_BYTES, TIMEOUT));
+        queue = new PasswordWorkQueue(turns, threads);
         byte[] unguessable = new byte[32];
         new SecureRandom().nextBytes(unguessable);
         // Compute a cheap hash and overwrite its cost field, which alone decides how long verifying takes.
@@ -56,67 +79,41 @@ public final class PasswordHasher implements AutoCloseable {
         System.arraycopy(digits, 0, nobodysHash, 4, 2);
     }
 
-    /**
-     * Hashes a password. Fails with PASSWORD_TOO_LONG, TOO_MANY_REQUESTS or TIMEOUT.
-     *
-     * @param deadlineNanos on the clock of {@link System#nanoTime}; the work is not started after it
-     */
-    public CompletableFuture<String> hash(String password, long deadlineNanos) {
+    /** Hashes a password. Fails with PASSWORD_TOO_LONG or TOO_MANY_REQUESTS. */
+    public CompletableFuture<String> hash(String password, Caller caller) {
         byte[] bytes = password.getBytes(StandardCharsets.UTF_8);
         if (bytes.length > MAX_BYTES) {
             return CompletableFuture.failedFuture(new KvException.Rejected(KvError.PASSWORD_TOO_LONG));
         }
-        return onThreads(
+        return queue.run(
+                caller,
                 () -> new String(
                         BCrypt.with(VERSION, new SecureRandom(), LongPasswordStrategies.none())
                                 .hash(cost, bytes),
-                        StandardCharsets.US_ASCII),
-                deadlineNanos);
+                        StandardCharsets.US_ASCII));
     }
 
     /**
      * Whether the password matches the hash. An empty password never does, even though Lockstep 0.1.0 stored hashes of
-     * empty passwords. Fails with TOO_MANY_REQUESTS or TIMEOUT.
+     * empty passwords. Fails with TOO_MANY_REQUESTS.
      *
      * @param hash null if the user has no password, so that none matches
      */
-    public CompletableFuture<Boolean> matches(String password, @Nullable ByteString hash, long deadlineNanos) {
+    public CompletableFuture<Boolean> matches(String user, String password, @Nullable ByteString hash, Caller caller) {
         byte[] bytes = password.getBytes(StandardCharsets.UTF_8);
         byte[] compared = hash == null ? nobodysHash : hash.toByteArray();
-        return onThreads(
+        return queue.check(
+                caller,
+                new CheckInputs(user, ByteString.copyFrom(Sha256.of(bytes)), hash),
                 () -> BCrypt.verifyer(VERSION, LongPasswordStrategies.none()).verify(bytes, compared).verified
                         && hash != null
                         && bytes.length > 0
-                        && bytes.length <= MAX_BYTES,
-                deadlineNanos);
-    }
-
-    private <T> CompletableFuture<T> onThreads(Supplier<T> work, long deadlineNanos) {
-        CompletableFuture<T> done = new CompletableFuture<>();
-        Runnable task = () -> {
-            if (done.isDone()) {
-                return; // The caller is gone.
-            }
-            if (System.nanoTime() - deadlineNanos >= 0) {
-                done.completeExceptionally(new KvException.Failed(KvError.TIMEOUT));
-                return;
-            }
-            try {
-                done.complete(work.get());
-            } catch (RuntimeException | Error e) {
-                done.completeExceptionally(e);
-            }
-        };
-        try {
-            threads.execute(task);
-        } catch (RejectedExecutionException full) {
-            done.completeExceptionally(new KvException.Failed(KvError.TOO_MANY_REQUESTS));
-        }
-        return done;
+                        && bytes.length <= MAX_BYTES);
     }
 
     @Override
     public void close() {
-        threads.shutdownNow();
+        turns.close(new KvException.Failed(KvError.STOPPED));
+        threads.shutdown();
     }
 }

@@ -8,9 +8,13 @@ import io.lockstep.node.state.auth.Principal;
 import java.nio.charset.StandardCharsets;
 import java.security.SecureRandom;
 import java.time.Duration;
-import java.util.Iterator;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -21,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  * thread adds.
  */
 public final class SimpleTokens implements AuthTokenProvider {
-    /** Above this number the least recently used token is dropped, and its client must log in again. */
+    /** Above this number the user with the most tokens loses its least recently used one. */
     static final int MAX_TOKENS = 100_000;
 
     private static final int LETTERS = 24;
@@ -32,6 +36,9 @@ public final class SimpleTokens implements AuthTokenProvider {
     private final LongSupplier nanoTime;
     /** The tokens by hash, least recently used first. Guarded by itself. */
     private final Map<ByteString, Known> byHash = new LinkedHashMap<>(16, 0.75f, true);
+
+    /** The same tokens in the same order, for each user that has any. Guarded by {@link #byHash}. */
+    private final Map<String, Set<ByteString>> byUser = new HashMap<>();
 
     private static final class Known {
         private final AuthEvent.LoggedIn in;
@@ -88,6 +95,9 @@ public final class SimpleTokens implements AuthTokenProvider {
                 return null;
             }
             known.shownNanos = nowNanos;
+            Set<ByteString> own = tokensOf(known.in.user());
+            own.remove(hash);
+            own.add(known.in.tokenHash());
             return new Principal(known.in.user(), now.revision());
         }
     }
@@ -97,25 +107,43 @@ public final class SimpleTokens implements AuthTokenProvider {
         synchronized (byHash) {
             if (event instanceof AuthEvent.LoggedIn in) {
                 dropIdle();
+                if (byHash.size() >= MAX_TOKENS) {
+                    drop(Collections.max(byUser.values(), Comparator.comparingInt(Set::size))
+                            .iterator()
+                            .next());
+                }
+                tokensOf(in.user()).add(in.tokenHash());
                 byHash.put(in.tokenHash(), new Known(in, nanoTime.getAsLong()));
             } else if (event instanceof AuthEvent.UserTokensRevoked ended) {
-                byHash.values().removeIf(known -> known.in.user().equals(ended.user()));
+                tokensOf(ended.user()).forEach(byHash::remove);
+                byUser.remove(ended.user());
             } else {
                 byHash.clear();
+                byUser.clear();
             }
         }
     }
 
     private void dropIdle() {
         long nowNanos = nanoTime.getAsLong();
-        Iterator<Known> oldest = byHash.values().iterator();
-        while (oldest.hasNext()) {
-            Known known = oldest.next();
-            if (nowNanos - known.shownNanos <= idleNanos && byHash.size() < MAX_TOKENS) {
+        while (!byHash.isEmpty()) {
+            Known oldest = byHash.values().iterator().next();
+            if (nowNanos - oldest.shownNanos <= idleNanos) {
                 return;
             }
-            oldest.remove();
+            drop(oldest.in.tokenHash());
         }
+    }
+
+    private void drop(ByteString hash) {
+        Known known = byHash.remove(hash);
+        if (known != null) {
+            byUser.computeIfPresent(known.in.user(), (user, own) -> own.remove(hash) && own.isEmpty() ? null : own);
+        }
+    }
+
+    private Set<ByteString> tokensOf(String user) {
+        return byUser.computeIfAbsent(user, name -> new LinkedHashSet<>());
     }
 
     int size() {

@@ -85,7 +85,7 @@ public final class AckLevelWriter {
             return noSpace(call);
         }
         if (ack == Ack.ACK_ACCEPTED) {
-            return writes.accept(command, call.deadlineNanos())
+            return writes.accept(command, call.clientId(), call.deadlineNanos())
                     .thenApply(taken -> new AckedWrite(headers.ofAccepted(services.views()), null));
         }
         if (ack == Ack.ACK_SITES) {
@@ -103,7 +103,7 @@ public final class AckLevelWriter {
 
     private CompletableFuture<AckedWrite> propose(Command.Builder command, RpcCall call) {
         call.phases().enter(Phase.LOG);
-        CompletableFuture<CommandResult> result = writes.propose(command, call.deadlineNanos());
+        CompletableFuture<CommandResult> result = writes.propose(command, call.clientId(), call.deadlineNanos());
         call.propagateCancellationTo(result);
         return result.thenApply(applied -> {
             call.phases().applied(applied.applyNanos());
@@ -131,7 +131,8 @@ public final class AckLevelWriter {
     /** Waits until all members have applied a write. The write is committed, so this never fails (invariant I16). */
     private CompletableFuture<AckedWrite> awaitAllMembers(AckedWrite here, RpcCall call) {
         call.phases().enter(Phase.OTHERS);
-        CompletableFuture<List<Long>> missing = writes.appliedEverywhere(here.responseBytes(), call.deadlineNanos());
+        CompletableFuture<List<Long>> missing =
+                writes.appliedEverywhere(call.clientId(), here.responseBytes(), call.deadlineNanos());
         return missing.thenApply(ids ->
                 new AckedWrite(here.header().toBuilder().addAllAckMissing(ids).build(), here.response()));
     }

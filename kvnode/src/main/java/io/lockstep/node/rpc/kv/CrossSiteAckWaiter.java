@@ -114,11 +114,13 @@ final class CrossSiteAckWaiter {
      * confirmed.
      */
     private CompletableFuture<AckedWrite> confirmed(AckedWrite here, List<Awaited> peers, RpcCall call) {
-        CompletableFuture<Void> over = waits.await(new SharedPrefixWaiters.Wait(
-                SharedPrefixWaiters.Kind.WRITE,
-                shares -> peers.stream().noneMatch(peer -> peer.isPending(shares)),
-                here.responseBytes(),
-                call.deadlineNanos()));
+        CompletableFuture<Void> over = waits.await(
+                new SharedPrefixWaiters.Wait(
+                        SharedPrefixWaiters.Kind.WRITE,
+                        shares -> peers.stream().noneMatch(peer -> peer.isPending(shares)),
+                        here.responseBytes(),
+                        call.deadlineNanos()),
+                call.clientId());
         call.propagateCancellationTo(over);
         return over.handle((done, notAwaited) -> new AckedWrite(withMissing(here.header(), peers), here.response()));
     }

@@ -66,7 +66,7 @@ final class LeaseKeepAliveStream implements StreamListener<LeaseKeepAliveRequest
 
     private CompletableFuture<Long> renew(long lease) {
         SiteRefusal.requireLeading(services.status().site());
-        return services.leases().renew(lease);
+        return services.leases().renew(lease, call.opened().clientId());
     }
 
     private @Nullable Void answer(

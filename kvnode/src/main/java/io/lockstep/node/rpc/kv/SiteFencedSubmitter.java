@@ -1,5 +1,6 @@
 package io.lockstep.node.rpc.kv;
 
+import io.lockstep.node.base.admission.ClientId;
 import io.lockstep.node.error.SiteRefusal;
 import io.lockstep.node.rpc.CommandSubmitter;
 import io.lockstep.node.serve.propose.AckAllTracker;
@@ -45,13 +46,13 @@ public record SiteFencedSubmitter(
     }
 
     @Override
-    public CompletableFuture<CommandResult> propose(Command.Builder command, long deadlineNanos) {
-        return guarded(command, deadlineNanos, () -> proposer.propose(command, deadlineNanos));
+    public CompletableFuture<CommandResult> propose(Command.Builder command, ClientId client, long deadlineNanos) {
+        return guarded(command, deadlineNanos, () -> proposer.propose(command, client, deadlineNanos));
     }
 
     @Override
-    public CompletableFuture<Void> accept(Command.Builder command, long deadlineNanos) {
-        return guarded(command, deadlineNanos, () -> proposer.proposeAccepted(command, deadlineNanos));
+    public CompletableFuture<Void> accept(Command.Builder command, ClientId client, long deadlineNanos) {
+        return guarded(command, deadlineNanos, () -> proposer.proposeAccepted(command, client, deadlineNanos));
     }
 
     /**
@@ -79,9 +80,10 @@ public record SiteFencedSubmitter(
     }
 
     @Override
-    public CompletableFuture<List<Long>> appliedEverywhere(long answerBytes, long deadlineNanos) {
+    public CompletableFuture<List<Long>> appliedEverywhere(ClientId client, long answerBytes, long deadlineNanos) {
         try (ReadView view = state.acquireView()) {
-            return elsewhere.await(view.begunIndex(), others(view), answerBytes, deadlineNanos);
+            return elsewhere.await(
+                    view.begunIndex(), others(view), new AckAllTracker.Caller(client, answerBytes, deadlineNanos));
         }
     }
 

@@ -126,7 +126,7 @@ final class ShareLongPollHandler {
 
         private CompletableFuture<Void> await(Predicate<List<Share>> until, long untilNanos) {
             long heldBytes = Objects.requireNonNull(call.request()).getSerializedSize();
-            return waits.await(new SharedPrefixWaiters.Wait(kind, until, heldBytes, untilNanos));
+            return waits.await(new SharedPrefixWaiters.Wait(kind, until, heldBytes, untilNanos), call.clientId());
         }
     }
 }

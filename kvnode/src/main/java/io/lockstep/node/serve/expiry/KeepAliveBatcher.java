@@ -1,8 +1,14 @@
 package io.lockstep.node.serve.expiry;
 
+import io.lockstep.node.base.admission.AdmissionControl;
+import io.lockstep.node.base.admission.Budget;
+import io.lockstep.node.base.admission.BudgetLimits;
+import io.lockstep.node.base.admission.ClientId;
+import io.lockstep.node.base.clock.Deadlines;
 import io.lockstep.node.error.KvException;
 import io.lockstep.node.serve.expiry.KeepAliveBatches.PendingBatch;
 import io.lockstep.proto.log.RenewedLeases;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.LongSupplier;
@@ -14,6 +20,10 @@ import org.jspecify.annotations.Nullable;
  * may simply retry.
  */
 public final class KeepAliveBatcher {
+    /** Bounds the keep-alives that are in a batch or in flight, and those that wait for a place there. */
+    static final BudgetLimits LIMITS = new BudgetLimits(32_768, 65_536, Duration.ofSeconds(3));
+
+    private final Budget budget;
     private final Renewer renewer;
     private final LongSupplier nanoTime;
 
@@ -27,7 +37,8 @@ public final class KeepAliveBatcher {
         CompletableFuture<RenewedLeases> renew(List<Long> leases, long deadlineNanos);
     }
 
-    public KeepAliveBatcher(Renewer renewer, LongSupplier nanoTime) {
+    public KeepAliveBatcher(Renewer renewer, LongSupplier nanoTime, AdmissionControl admission) {
+        this.budget = admission.newBudget("keep_alives", LIMITS);
         this.renewer = renewer;
         this.nanoTime = nanoTime;
         this.batches = new KeepAliveBatches(nanoTime.getAsLong());
@@ -38,7 +49,12 @@ public final class KeepAliveBatcher {
      *
      * @return its TTL in seconds, 0 if there is no such lease; fails with a {@link KvException}
      */
-    public CompletableFuture<Long> renew(long lease) {
+    public CompletableFuture<Long> renew(long lease, ClientId client) {
+        return budget.acquire(client, 1, Deadlines.after(KeepAliveBatches.TIMEOUT_NANOS))
+                .thenCompose(permit -> addToBatch(lease).whenComplete((ttl, failure) -> permit.release()));
+    }
+
+    private CompletableFuture<Long> addToBatch(long lease) {
         long nowNanos = nanoTime.getAsLong();
         CompletableFuture<Long> answer;
         synchronized (batches) {

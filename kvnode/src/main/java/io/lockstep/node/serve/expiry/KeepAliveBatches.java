@@ -20,13 +20,11 @@ import org.jspecify.annotations.Nullable;
 final class KeepAliveBatches {
     private static final long MAX_WAIT_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
     private static final int MAX_PER_COMMAND = 5_000;
-    private static final int MAX_WAITING = 100_000;
 
     /** How long a batch may take from its first keep-alive to its result, retries included. */
     static final long TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(5);
 
     private final Deque<PendingBatch> batches = new ArrayDeque<>();
-    private int waiting;
     private int inFlight;
     private long pausedUntilNanos;
 
@@ -51,16 +49,12 @@ final class KeepAliveBatches {
         if (shared != null) {
             return shared;
         }
-        if (waiting >= MAX_WAITING) {
-            return CompletableFuture.failedFuture(new KvException.Failed(KvError.TOO_MANY_REQUESTS));
-        }
         if (last == null || last.isFull()) {
             last = new PendingBatch(new LinkedHashMap<>(), nowNanos);
             batches.addLast(last);
         }
         CompletableFuture<Long> caller = new CompletableFuture<>();
         last.callers.put(lease, caller);
-        waiting++;
         return caller;
     }
 
@@ -75,7 +69,6 @@ final class KeepAliveBatches {
             return null;
         }
         inFlight++;
-        waiting -= first.callers.size();
         return batches.pollFirst();
     }
 
@@ -91,7 +84,6 @@ final class KeepAliveBatches {
                 && failed.error() == KvError.TOO_MANY_REQUESTS
                 && nowNanos - batch.deadlineNanos() < 0) {
             batches.addFirst(batch);
-            waiting += batch.callers.size();
             pausedUntilNanos = nowNanos + MAX_WAIT_NANOS;
             return false;
         }

@@ -1,5 +1,10 @@
 package io.lockstep.node.serve.propose;
 
+import io.lockstep.node.base.admission.AdmissionControl;
+import io.lockstep.node.base.admission.Budget;
+import io.lockstep.node.base.admission.Budget.Permit;
+import io.lockstep.node.base.admission.BudgetLimits;
+import io.lockstep.node.base.admission.ClientId;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -38,6 +43,7 @@ public final class AckAllTracker implements AutoCloseable {
     private static final long MAX_BYTES =
             Math.min(64L << 20, Runtime.getRuntime().maxMemory() / 32);
 
+    private final Budget budget;
     private final AppliedIndexQuery query;
     /** How long a member may be silent before writes stop waiting for it. */
     private final Duration maxSilence;
@@ -54,12 +60,17 @@ public final class AckAllTracker implements AutoCloseable {
     private long notAwaited;
     private boolean closed;
 
-    public AckAllTracker(AppliedIndexQuery query, Duration electionTimeout) {
+    public AckAllTracker(AppliedIndexQuery query, Duration electionTimeout, AdmissionControl admission) {
+        this.budget =
+                admission.newBudget("ack_all_writes", BudgetLimits.withoutQueue(MAX_BYTES / MAX_WAITING * MAX_WAITING));
         this.query = query;
         this.maxSilence = electionTimeout.multipliedBy(2);
         this.answerWithin = electionTimeout.dividedBy(2);
         this.minWait = electionTimeout.dividedBy(4);
     }
+
+    /** @param bytes the size of the response that is held during the wait */
+    public record Caller(ClientId client, long bytes, long deadlineNanos) {}
 
     private static final class Peer {
         private long applied;
@@ -89,19 +100,26 @@ public final class AckAllTracker implements AutoCloseable {
      *
      * @param index a log index that this node has applied
      * @param members the ids of the members to wait for
-     * @param bytes the size of the response that is held during the wait
      * @return completes with the members that have not reported the index, by the deadline at the latest
      */
-    public CompletableFuture<List<Long>> await(long index, Collection<Long> members, long bytes, long deadlineNanos) {
-        Waiter waiter = new Waiter(index, members, bytes, deadlineNanos);
+    public CompletableFuture<List<Long>> await(long index, Collection<Long> members, Caller caller) {
+        long bytes = caller.bytes();
+        Waiter waiter = new Waiter(index, members, bytes, caller.deadlineNanos());
         synchronized (this) {
             waiter.missing.removeIf(member -> peer(member).applied >= index);
-            boolean full = waiters.size() >= MAX_WAITING || waitingBytes + bytes > MAX_BYTES;
-            if (waiter.missing.isEmpty() || closed || full) {
-                notAwaited += waiter.missing.isEmpty() || closed ? 0 : 1;
+            boolean mustWait = !waiter.missing.isEmpty() && !closed;
+            Permit permit = mustWait && bytes <= MAX_BYTES
+                    ? budget.tryAcquire(caller.client(), Math.max(bytes, MAX_BYTES / MAX_WAITING))
+                    : null;
+            if (permit == null) {
+                if (mustWait) {
+                    notAwaited++;
+                    budget.report(caller.client());
+                }
                 waiter.answer.complete(waiter.missing.stream().sorted().toList());
                 return waiter.answer;
             }
+            var unused = waiter.answer.whenComplete((missing, failure) -> permit.release());
             waiters.add(waiter);
             waitingBytes += bytes;
         }

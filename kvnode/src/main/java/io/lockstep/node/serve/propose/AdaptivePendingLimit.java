@@ -1,14 +1,14 @@
 package io.lockstep.node.serve.propose;
 
 /**
- * Limits the number of pending calls to about as many as this node can answer within a second.
+ * Limits the number of admitted calls to about as many as this node can answer within a second.
  *
  * <p>Admitting more would not raise throughput. Calls would only wait longer and eventually miss their deadlines, and
  * the node would work on commands whose callers have given up. So the limit shrinks while the mean wait is above a
- * second, and grows while it is below half a second and calls are being refused.
+ * second, and grows while it is below half a second and calls have to wait for admission.
  *
  * <p>The delay of far links and slow disks does not count as waiting, because fewer calls would not shorten it. A low
- * limit does not outlast its cause: it returns to its initial value without refusals, and at once under a new leader.
+ * limit does not outlast its cause: it returns to its initial value under light load too, and at once under a new leader.
  */
 final class AdaptivePendingLimit {
     static final int MIN = 64;
@@ -25,7 +25,7 @@ final class AdaptivePendingLimit {
     /** The totals at the start of the current measurement. Only the clock thread uses this and the fields below. */
     private Results before = Results.NONE;
 
-    private long refusedBefore;
+    private long delayedBefore;
     private long sinceNanos;
     private long term;
 
@@ -56,10 +56,10 @@ final class AdaptivePendingLimit {
     }
 
     /**
-     * @param refused how many calls were refused since the start
+     * @param delayed how many calls have met the limit since the start
      * @param delayNanos how long a call may take without any overload
      */
-    void onTick(Results results, long refused, long delayNanos, long nowNanos) {
+    void onTick(Results results, long delayed, long delayNanos, long nowNanos) {
         long count = results.count - before.count;
         if (nowNanos - sinceNanos < WINDOW_NANOS || count == 0) {
             return;
@@ -67,13 +67,13 @@ final class AdaptivePendingLimit {
         long meanNanos = (results.waitedNanos - before.waitedNanos) / count - delayNanos;
         if (meanNanos > TARGET_NANOS) {
             limit = Math.max(Math.min(MIN, max), limit * 4 / 5);
-        } else if (refused > refusedBefore && meanNanos < TARGET_NANOS / 2) {
+        } else if (delayed > delayedBefore && meanNanos < TARGET_NANOS / 2) {
             limit = Math.min(max, limit * 5 / 4);
         } else if (limit < START && meanNanos < TARGET_NANOS / 2) {
             limit = Math.min(Math.min(START, max), limit * 5 / 4);
         }
         before = results;
-        refusedBefore = refused;
+        delayedBefore = delayed;
         sinceNanos = nowNanos;
     }
 }

@@ -1,40 +1,36 @@
 package io.lockstep.node.serve.propose;
 
 import com.google.protobuf.ByteString;
-import io.lockstep.node.error.KvError;
+import io.lockstep.node.base.admission.Budget;
+import io.lockstep.node.base.admission.Budget.Permit;
+import io.lockstep.node.base.admission.ClientId;
 import io.lockstep.node.error.KvException;
 import io.lockstep.proto.forward.ForwardRequest;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.atomic.AtomicLong;
 
 /** The leader's side of the write path: accepts commands from followers and appends batches to the local log. */
 final class LeaderAppender {
     private final ReplicatedLog replication;
     private final ProposalSender sender;
-    private final long maxForwardedBytes;
+    /** The bytes of the forwarded commands that are still unanswered. Refused ones wait in their follower's queue. */
+    private final Budget forwarded;
 
-    /**
-     * The size of the forwarded commands that are still unanswered. Peer port threads add to it, and the thread that
-     * answers subtracts.
-     */
-    private final AtomicLong forwardedBytes = new AtomicLong();
-
-    LeaderAppender(ReplicatedLog replication, ProposalSender sender, long maxForwardedBytes) {
+    LeaderAppender(ReplicatedLog replication, ProposalSender sender, Budget forwarded) {
         this.replication = replication;
         this.sender = sender;
-        this.maxForwardedBytes = maxForwardedBytes;
+        this.forwarded = forwarded;
     }
 
     /** Queues a follower's commands, or refuses them if too many bytes are waiting. Any thread may call. */
-    CompletableFuture<ByteString> onForwarded(ForwardRequest request) {
-        int bytes = request.getCommands().size();
-        if (forwardedBytes.addAndGet(bytes) > maxForwardedBytes) {
-            forwardedBytes.addAndGet(-bytes);
-            return CompletableFuture.completedFuture(
-                    ForwardedCommands.encode(new KvException.Failed(KvError.TOO_MANY_REQUESTS)));
+    CompletableFuture<ByteString> onForwarded(long followerId, ForwardRequest request) {
+        ClientId follower = new ClientId("", "member " + Long.toHexString(followerId));
+        Permit permit = forwarded.tryAcquire(follower, request.getCommands().size());
+        if (permit == null) {
+            forwarded.report(follower);
+            return CompletableFuture.completedFuture(ForwardedCommands.encode(KvException.tooManyRequests()));
         }
         ForwardedCommands commands = new ForwardedCommands(request, System.nanoTime());
-        var unused = commands.answer.whenComplete((answer, failure) -> forwardedBytes.addAndGet(-bytes));
+        var unused = commands.answer.whenComplete((answer, failure) -> permit.release());
         sender.add(commands);
         return commands.answer;
     }

@@ -1,5 +1,6 @@
 package io.lockstep.node.serve.propose;
 
+import io.lockstep.node.base.admission.Budget.Permit;
 import io.lockstep.node.error.KvError;
 import io.lockstep.node.error.KvException;
 import io.lockstep.node.serve.propose.ReplicatedLog.Leadership;
@@ -40,6 +41,15 @@ final class PendingCall extends Proposal {
     /** Updated by compare-and-set from the sender, the peer event loops, the apply thread and the clock thread. */
     private final AtomicReference<State> state = new AtomicReference<>(Phase.QUEUED);
 
+    /** Written by the thread that admits the call, read by the one that ends it. */
+    private volatile @Nullable Permit permit;
+
+    /** Written by the thread that admits the call, read by the apply thread. */
+    volatile long admittedNanos;
+
+    /** Set before the call is passed to the sender. */
+    boolean renewsLeases;
+
     /**
      * The caller that waits for the command.
      *
@@ -63,6 +73,32 @@ final class PendingCall extends Proposal {
     @Override
     void writeTo(ByteBuffer entry) {
         entry.put(encoded);
+    }
+
+    void admit(Permit given, long nowNanos) {
+        admittedNanos = nowNanos;
+        permit = given;
+    }
+
+    boolean wasAdmitted() {
+        return permit != null;
+    }
+
+    void releasePermit() {
+        Permit held = permit;
+        if (held != null) {
+            held.release();
+        }
+    }
+
+    @Override
+    boolean isUrgent() {
+        return renewsLeases;
+    }
+
+    @Override
+    boolean hasEnded() {
+        return result.isDone();
     }
 
     private State state() {

@@ -6,7 +6,7 @@ import io.lockstep.node.serve.propose.PendingCall.Attempt;
 import java.util.Collection;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.IntToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -23,23 +23,12 @@ final class PendingCalls {
     /** How long past its deadline a command in flight still counts towards the limits once its call has ended. */
     private static final long ABANDONED_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(10);
 
-    private final ProposerLimits.Admission limits;
     private final ConcurrentHashMap<Long, PendingCall> calls = new ConcurrentHashMap<>();
-    /** The total size of the pending commands. Updated by each thread that adds or removes a call. */
-    private final AtomicLong bytes = new AtomicLong();
-
-    /**
-     * The number of calls whose connection to the leader broke. Their commands may never have arrived, so they do not
-     * count towards the {@link AdaptivePendingLimit}. Otherwise a link that breaks under load would block this node until those
-     * calls end. Written by the clock thread, read by callers.
-     */
-    private volatile int cutOff;
 
     /** Used only by the clock thread. */
     private final LeaderPatience leaderTimeout;
 
     PendingCalls(ProposerLimits limits, long nowNanos) {
-        this.limits = limits.admission();
         this.leaderTimeout = new LeaderPatience(limits.electionTimeout(), nowNanos);
     }
 
@@ -51,41 +40,44 @@ final class PendingCalls {
         return calls.values();
     }
 
-    boolean isFull(int limit) {
-        long open = calls.mappingCount();
-        return open - cutOff >= limit || open >= limits.maxCalls();
-    }
-
-    /** Adds the call, or returns false if the pending commands would exceed their byte limit. */
-    boolean add(PendingCall call) {
-        if (bytes.addAndGet(call.bytes) > limits.maxBytes()) {
-            bytes.addAndGet(-call.bytes);
-            return false;
-        }
+    void add(PendingCall call) {
         calls.put(call.counter, call);
-        return true;
     }
 
+    /** Removes the call that has this result. The caller must release its permit. */
     @Nullable
-    PendingCall remove(long counter) {
-        PendingCall call = calls.remove(counter);
-        if (call != null) {
-            bytes.addAndGet(-call.bytes);
+    PendingCall take(long counter) {
+        return calls.remove(counter);
+    }
+
+    void remove(PendingCall call) {
+        calls.remove(call.counter);
+        call.releasePermit();
+    }
+
+    /**
+     * Returns the weight of the calls whose connection to the leader broke. Their commands may never have arrived, so they
+     * do not count towards the {@link AdaptivePendingLimit}. Otherwise a link that breaks under load would block this node
+     * until those calls end.
+     */
+    long cutOffWeight(IntToLongFunction weightOfBytes) {
+        long weight = 0;
+        for (PendingCall call : calls.values()) {
+            Attempt attempt = call.attempt();
+            weight += attempt != null && attempt.cutOff ? weightOfBytes.applyAsLong(call.bytes) : 0;
         }
-        return call;
+        return weight;
     }
 
     /** Ends overdue calls and removes those that need no more tracking. Runs on the clock thread. */
     void onTick(boolean leaderKnown, long nowNanos) {
         leaderTimeout.observe(leaderKnown, nowNanos);
-        int nowCutOff = 0;
         for (PendingCall call : calls.values()) {
             Attempt attempt = call.attempt();
-            nowCutOff += attempt != null && attempt.cutOff ? 1 : 0;
             long lateNanos = nowNanos - call.deadlineNanos;
             if (call.result.isDone()) {
                 if (attempt == null || lateNanos > ABANDONED_TIMEOUT_NANOS) {
-                    remove(call.counter);
+                    remove(call);
                 }
             } else if (call.isQueued() && leaderTimeout.isOver(call.arrivedNanos, call.deadlineNanos, nowNanos)) {
                 call.end(KvError.NO_LEADER, KvError.TIMEOUT_LEADER_FAILED);
@@ -93,6 +85,5 @@ final class PendingCalls {
                 call.end(KvError.TIMEOUT, KvError.TIMEOUT);
             }
         }
-        cutOff = nowCutOff;
     }
 }

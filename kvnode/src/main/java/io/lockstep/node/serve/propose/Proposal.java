@@ -22,6 +22,16 @@ abstract sealed class Proposal permits PendingCall, ForwardedCommands {
         this.deadlineNanos = deadlineNanos;
     }
 
+    /** Whether the proposal overtakes the queue. Renewals do, because a lease must outlast a backlog of writes. */
+    boolean isUrgent() {
+        return false;
+    }
+
+    /** Whether nobody waits for the proposal any more. */
+    boolean hasEnded() {
+        return false;
+    }
+
     /** Writes the commands as records of {@code CommandBatch.commands}. */
     abstract void writeTo(ByteBuffer entry);
 

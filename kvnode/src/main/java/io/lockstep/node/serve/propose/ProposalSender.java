@@ -1,5 +1,7 @@
 package io.lockstep.node.serve.propose;
 
+import io.lockstep.node.base.admission.AdmissionControl;
+import io.lockstep.node.base.admission.BudgetLimits;
 import io.lockstep.node.serve.propose.ReplicatedLog.Leadership;
 import io.lockstep.node.state.apply.ClusterFeatureLevel;
 import io.lockstep.node.state.apply.FeatureLevel;
@@ -56,11 +58,18 @@ final class ProposalSender {
     /** Written by the sender, read by the node's clock. */
     private volatile long delayNanos;
 
-    ProposalSender(ProposerLimits.Sending limits, ReplicatedLog replication, FeatureLevelGate levels) {
+    ProposalSender(
+            ProposerLimits.Sending limits,
+            ReplicatedLog replication,
+            FeatureLevelGate levels,
+            AdmissionControl control) {
         this.replication = replication;
         this.levels = levels;
         this.queue = new SendQueue(limits, System.nanoTime());
-        this.appender = new LeaderAppender(replication, this, limits.maxForwardedBytes());
+        this.appender = new LeaderAppender(
+                replication,
+                this,
+                control.newBudget("forwarded_writes", BudgetLimits.withoutQueue(limits.maxForwardedBytes())));
         this.forwarder = new ProposalForwarder(replication, this);
     }
 

@@ -2,6 +2,9 @@ package io.lockstep.node.serve.propose;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
+import io.lockstep.node.base.admission.AdmissionControl;
+import io.lockstep.node.base.admission.Budget.Permit;
+import io.lockstep.node.base.admission.ClientId;
 import io.lockstep.node.error.KvError;
 import io.lockstep.node.error.KvException;
 import io.lockstep.node.serve.propose.PendingCall.Attempt;
@@ -25,8 +28,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The start of the write path: admits a command if the limits allow, gives it an origin, and passes it to the
- * {@link ProposalSender}. The call waits, without blocking a thread, until this node has applied the command and its effect is
+ * The start of the write path: gives a command an origin, and passes it to the {@link ProposalSender} once
+ * {@link WriteAdmission} allows. The call waits, without blocking a thread, until this node has applied the command and its effect is
  * visible.
  *
  * <p>Any thread may call. Results arrive on the apply thread, which hands them to the callers' executors, in one task
@@ -42,6 +45,8 @@ public final class Proposer implements AutoCloseable {
     private final PendingCalls calls;
 
     private final AdaptivePendingLimit limit;
+    private final AdmissionControl control;
+    private final WriteAdmission admission;
     private final AtomicLong counters = new AtomicLong();
     /** The counters, indexed by the ordinal of {@link Total}. */
     private final LongAdder[] totals = new LongAdder[Total.values().length];
@@ -77,16 +82,19 @@ public final class Proposer implements AutoCloseable {
             ProposerLimits limits,
             ReplicatedLog replication,
             FeatureLevelGate levels,
-            Supplier<Executor> callerExecutor) {
+            Supplier<Executor> callerExecutor,
+            AdmissionControl control) {
         this.origin =
                 Origin.newBuilder().setMemberId(memberId).setBootId(bootId).build();
         this.limits = limits;
         this.replication = replication;
         this.levels = levels;
         this.callerExecutor = callerExecutor;
-        this.sender = new ProposalSender(limits.sending(), replication, levels);
+        this.sender = new ProposalSender(limits.sending(), replication, levels, control);
         this.calls = new PendingCalls(limits, System.nanoTime());
         this.limit = new AdaptivePendingLimit(limits.admission().maxCalls(), System.nanoTime());
+        this.control = control;
+        this.admission = new WriteAdmission(limits.admission(), limit.limit(), control);
         Arrays.setAll(totals, total -> new LongAdder());
     }
 
@@ -120,8 +128,13 @@ public final class Proposer implements AutoCloseable {
      * @return the result, rejections included; fails with {@link KvException.Failed} if the command certainly did not
      *     happen, with {@link KvException.Unknown} if that can't be known
      */
+    public CompletableFuture<CommandResult> propose(Command.Builder command, ClientId client, long deadlineNanos) {
+        return submit(command, client, deadlineNanos, null);
+    }
+
+    /** Proposes a command of the node itself, which does not wait behind those of clients for admission. */
     public CompletableFuture<CommandResult> propose(Command.Builder command, long deadlineNanos) {
-        return submit(command, deadlineNanos, null);
+        return propose(command, ClientId.NODE, deadlineNanos);
     }
 
     /**
@@ -130,9 +143,9 @@ public final class Proposer implements AutoCloseable {
      *
      * @return fails as {@link #propose} does, if it fails before the leader has the command
      */
-    public CompletableFuture<Void> proposeAccepted(Command.Builder command, long deadlineNanos) {
+    public CompletableFuture<Void> proposeAccepted(Command.Builder command, ClientId client, long deadlineNanos) {
         CompletableFuture<Void> accepted = new CompletableFuture<>();
-        var unused = submit(command, deadlineNanos, accepted).whenComplete((result, failure) -> {
+        var unused = submit(command, client, deadlineNanos, accepted).whenComplete((result, failure) -> {
             if (failure == null) {
                 accepted.complete(null);
                 if (result.rejection() != null) {
@@ -146,15 +159,11 @@ public final class Proposer implements AutoCloseable {
     }
 
     private CompletableFuture<CommandResult> submit(
-            Command.Builder command, long deadlineNanos, @Nullable CompletableFuture<Void> accepted) {
+            Command.Builder command, ClientId client, long deadlineNanos, @Nullable CompletableFuture<Void> accepted) {
         int featureLevel = levels.neededBy(command);
         if (!allKnow(featureLevel)) {
             return CompletableFuture.failedFuture(new KvException.Failed(
                     KvError.NOT_ALL_UPDATED, levels.cluster().missing(featureLevel)));
-        }
-        // Renewals come in few batches, and an overload of writes must not end leases.
-        if (isFull() && !command.hasRenewLeases()) {
-            return refuse();
         }
         long counter = counters.incrementAndGet();
         // Encode a batch of one command: concatenating these gives a valid larger batch.
@@ -164,48 +173,67 @@ public final class Proposer implements AutoCloseable {
                 .toByteArray();
         Caller caller = new Caller(callerExecutor.get(), System.nanoTime(), deadlineNanos, accepted);
         PendingCall call = new PendingCall(counter, encoded, featureLevel, caller);
-        if (!calls.add(call)) {
-            return refuse();
-        }
-        add(Total.ADMITTED);
+        call.renewsLeases = command.hasRenewLeases();
+        calls.add(call);
         var unused = call.result.whenComplete((result, failure) -> {
             if (failure != null) {
-                add(Total.FAILED);
-                if (call.attempt() == null) {
-                    calls.remove(counter);
-                }
+                onFailed(call, client, failure);
             }
         });
-        sender.add(call);
+        Permit permit = admission.tryAdmit(command, client, call.bytes);
+        if (permit == null) {
+            sendWhenAdmitted(call, admission.await(command, client, call));
+        } else {
+            send(call, permit, call.arrivedNanos);
+        }
         if (closed) {
             call.end(KvError.STOPPED, KvError.STOPPED);
         }
         return call.result;
     }
 
-    /** Ignores the adaptive limit while no leader is known, because waiting for a leader is no sign of overload. */
-    private boolean isFull() {
-        return calls.isFull(isLeaderKnown() ? limit.limit() : limits.admission().maxCalls())
-                || replication.applyLag() > limits.admission().maxApplyLagEntries();
+    private void sendWhenAdmitted(PendingCall call, CompletableFuture<Permit> turn) {
+        var unused = turn.whenComplete((permit, refusal) -> {
+            if (refusal == null) {
+                send(call, permit, System.nanoTime());
+            } else if (!turn.isCancelled()) {
+                add(Total.REFUSED);
+                call.refuse(KvError.TOO_MANY_REQUESTS);
+            }
+        });
+        var unusedToo = call.result.whenComplete((result, failure) -> turn.cancel(false));
     }
 
-    private boolean isLeaderKnown() {
-        return replication.leadership().leaderId() != 0;
+    private void send(PendingCall call, Permit permit, long nowNanos) {
+        call.admit(permit, nowNanos);
+        if (call.result.isDone()) {
+            permit.release(); // the thread that ended the call may have seen no permit
+        } else {
+            add(Total.ADMITTED);
+            sender.add(call);
+        }
     }
 
-    private CompletableFuture<CommandResult> refuse() {
-        add(Total.REFUSED);
-        return CompletableFuture.failedFuture(new KvException.Failed(KvError.TOO_MANY_REQUESTS));
+    private void onFailed(PendingCall call, ClientId client, Throwable failure) {
+        if (call.wasAdmitted()) {
+            add(Total.FAILED);
+            if (failure instanceof KvException known && known.error() == KvError.TOO_MANY_REQUESTS) {
+                control.report("log_queue", client);
+            }
+        }
+        if (call.attempt() == null) {
+            calls.remove(call);
+        }
     }
 
     /** Handles commands from a follower that believes this node is the leader. Any thread may call. */
-    public CompletableFuture<ByteString> onForwarded(ByteString payload) {
+    public CompletableFuture<ByteString> onForwarded(long followerId, ByteString payload) {
         try {
             ForwardRequest request = ForwardRequest.parseFrom(payload);
             return closed
                     ? CompletableFuture.completedFuture(
                             ForwardedCommands.encode(new KvException.Failed(KvError.STOPPED)))
-                    : sender.appender.onForwarded(request);
+                    : sender.appender.onForwarded(followerId, request);
         } catch (InvalidProtocolBufferException e) {
             return CompletableFuture.failedFuture(e);
         }
@@ -224,12 +252,12 @@ public final class Proposer implements AutoCloseable {
         int count = 0;
         long waitedNanos = 0;
         for (CommandResult result : applied) {
-            PendingCall call = calls.remove(result.counter());
+            PendingCall call = calls.take(result.counter());
             if (call == null) {
                 result.delivered().run();
             } else {
                 count++;
-                waitedNanos += nowNanos - call.arrivedNanos;
+                waitedNanos += nowNanos - call.admittedNanos;
                 answers.computeIfAbsent(call.caller.executor(), executor -> new ArrayList<>())
                         .add(() -> answer(call, result));
             }
@@ -249,7 +277,7 @@ public final class Proposer implements AutoCloseable {
             Attempt attempt = call.attempt();
             if (attempt != null && attempt.term < term) {
                 if (call.result.isDone()) {
-                    calls.remove(call.counter);
+                    calls.remove(call);
                 } else if (call.returnToQueue(attempt)) {
                     sender.add(call);
                 }
@@ -259,6 +287,7 @@ public final class Proposer implements AutoCloseable {
 
     private static void answer(PendingCall call, CommandResult result) {
         try {
+            call.releasePermit();
             call.result.complete(result);
         } finally {
             result.delivered().run();
@@ -297,8 +326,15 @@ public final class Proposer implements AutoCloseable {
     /** Adjusts the pending limit and ends overdue calls. The clock thread calls this on every tick. */
     public void onTick(long nowNanos) {
         limit.onTerm(replication.leadership().term());
-        limit.onTick(results, total(Total.REFUSED), sender.delayNanos(), nowNanos);
-        calls.onTick(isLeaderKnown(), nowNanos);
+        limit.onTick(results, admission.delayed(), sender.delayNanos(), nowNanos);
+        boolean leaderKnown = replication.leadership().leaderId() != 0;
+        calls.onTick(leaderKnown, nowNanos);
+        // Waiting for a leader is no sign of overload, and must end with "no leader".
+        admission.update(new WriteAdmission.Load(
+                leaderKnown ? limit.limit() : limits.admission().maxCalls(),
+                calls.cutOffWeight(admission::weight),
+                sender.delayNanos(),
+                replication.applyLag() > limits.admission().maxApplyLagEntries()));
     }
 
     /** The number of calls whose commands have no result yet. */
@@ -306,7 +342,7 @@ public final class Proposer implements AutoCloseable {
         return calls.size();
     }
 
-    /** The current limit on the number of pending calls. */
+    /** The current limit on the number of admitted calls. */
     public int pendingLimit() {
         return limit.limit();
     }

@@ -13,10 +13,10 @@ public record ProposerLimits(Admission admission, Sending sending, Duration elec
     private static final int HEAP_SHARE = 8;
 
     /**
-     * The limits beyond which a call is refused at once with {@code TOO_MANY_REQUESTS}.
+     * The limits of {@link WriteAdmission}.
      *
-     * @param maxCalls the number of pending calls; {@link AdaptivePendingLimit} allows fewer while results are slow
-     * @param maxBytes the total size of the pending commands
+     * @param maxCalls how many calls may wait, and the highest value of the {@link AdaptivePendingLimit}
+     * @param maxBytes the total size of the waiting commands; the admitted ones may have a third of it
      * @param maxApplyLagEntries the number of entries that are durable in this node's log but not applied yet
      */
     public record Admission(int maxCalls, long maxBytes, long maxApplyLagEntries) {
@@ -30,8 +30,8 @@ public record ProposerLimits(Admission admission, Sending sending, Duration elec
      *
      * @param maxForwardedBytes the total size of the forwarded commands that this leader has not answered yet
      * @param maxQueueWait how long a command may stay queued while a leader is available, in addition to
-     *     {@link SendWindow#delayNanos}; after that it is refused with {@code TOO_MANY_REQUESTS}, unless the backlog is
-     *     small and moving
+     *     {@link SendWindow#delayNanos}; after that it is refused with {@code TOO_MANY_REQUESTS} once only as much
+     *     time is left until its deadline
      * @param maxBatchBytes the size of the commands in one log entry, unless a single command is larger
      * @param maxEntriesInFlight the number of entries handed to the log and not yet committed: see {@link SendWindow}
      */

@@ -7,7 +7,6 @@ import io.lockstep.node.serve.propose.ProposalBatch.InFlight;
 import io.lockstep.node.serve.propose.ReplicatedLog.Leadership;
 import io.lockstep.node.state.apply.ClusterFeatureLevel;
 import java.util.ArrayDeque;
-import java.util.Iterator;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
@@ -15,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The queue in front of the log. It decides when commands are sent, packs them into entries, and refuses those that
- * have waited too long.
+ * can't be committed in time.
  *
  * <p>One entry per command would cost one fsync per command. So under load, the commands that accumulate while the
  * {@link SendWindow} is closed share the next entry. Without load a command is sent at once.
@@ -42,9 +41,6 @@ final class SendQueue {
      */
     static final long MAX_ACCEPTED_BYTES = 256 << 10;
 
-    /** A backlog of at most this size and {@link AdaptivePendingLimit#MIN} proposals is no overload while it moves. */
-    private static final long SMALL_BACKLOG_BYTES = 2 << 20;
-
     private final ProposerLimits.Sending limits;
     private final ArrayDeque<Proposal> queue = new ArrayDeque<>();
     private long queuedBytes;
@@ -56,22 +52,25 @@ final class SendQueue {
     private long term;
     private long announcedTerm;
     private long pauseUntilNanos;
+    private long sweptNanos;
 
     /** When the leader last became available. Time queued before that does not count towards {@code maxQueueWait}. */
     private long servedSinceNanos;
-
-    private long lastCommitNanos;
 
     SendQueue(ProposerLimits.Sending limits, long nowNanos) {
         this.limits = limits;
         this.window = new SendWindow(limits.maxEntriesInFlight(), nowNanos);
         this.pauseUntilNanos = nowNanos;
+        this.sweptNanos = nowNanos;
         this.servedSinceNanos = nowNanos;
-        this.lastCommitNanos = nowNanos;
     }
 
     void add(Proposal proposal) {
-        queue.add(proposal);
+        if (proposal.isUrgent()) {
+            queue.addFirst(proposal);
+        } else {
+            queue.addLast(proposal);
+        }
         queuedBytes += proposal.bytes;
     }
 
@@ -170,9 +169,19 @@ final class SendQueue {
      * commands behind a slow entry would wait until they are refused.
      */
     private boolean hasLingered(long nowNanos) {
-        Proposal oldest = queue.peek();
+        Proposal oldest = oldest();
         return oldest != null
                 && nowNanos - oldest.arrivedNanos > limits.maxQueueWait().toNanos() / 10;
+    }
+
+    /** Returns the first proposal that has overtaken no other. */
+    private @Nullable Proposal oldest() {
+        for (Proposal proposal : queue) {
+            if (!proposal.isUrgent()) {
+                return proposal;
+            }
+        }
+        return queue.peekLast();
     }
 
     private void acceptHead(long nowNanos) {
@@ -188,47 +197,34 @@ final class SendQueue {
         }
     }
 
-    /** Refuses the proposals that have waited too long, oldest first. Called while nothing can be sent. */
+    /** Removes the proposals that have ended or can't wait any longer. Called while nothing can be sent. */
     private void refuseOverdue(long nowNanos) {
-        for (Iterator<Proposal> oldest = queue.iterator(); oldest.hasNext(); ) {
-            Proposal proposal = oldest.next();
-            KvError overdue = overdue(proposal, nowNanos);
-            if (overdue == null) {
-                return;
-            }
-            if (proposal.refuse(overdue)) {
-                oldest.remove();
-                queuedBytes -= proposal.bytes;
-            }
+        if (nowNanos - sweptNanos < PAUSE_NANOS) {
+            return;
         }
+        sweptNanos = nowNanos;
+        queue.removeIf(proposal -> {
+            KvError overdue = overdue(proposal, nowNanos);
+            boolean leaves = proposal.hasEnded() || (overdue != null && proposal.refuse(overdue));
+            queuedBytes -= leaves ? proposal.bytes : 0;
+            return leaves;
+        });
     }
 
-    /** The error with which to refuse a proposal that has waited too long; null if it may keep waiting. */
+    /** The error with which to refuse a proposal that has too little time left; null if it may keep waiting. */
     private @Nullable KvError overdue(Proposal proposal, long nowNanos) {
         long maxNanos = limits.maxQueueWait().toNanos() + delayNanos();
         if (nowNanos - proposal.arrivedNanos > maxNanos
                 && nowNanos - servedSinceNanos > maxNanos
-                && !mayWaitLonger(proposal, maxNanos, nowNanos)) {
+                && proposal.deadlineNanos - nowNanos <= maxNanos) {
             return KvError.TOO_MANY_REQUESTS;
         }
         return nowNanos - proposal.deadlineNanos >= 0 ? KvError.TIMEOUT : null;
     }
 
-    /**
-     * Whether only a few callers wait for a log that is slow but still commits, and this one has time to spare. TCP alone
-     * can slow a link for ten seconds after its round trip has grown.
-     */
-    private boolean mayWaitLonger(Proposal proposal, long maxNanos, long nowNanos) {
-        return queue.size() <= AdaptivePendingLimit.MIN
-                && queuedBytes <= SMALL_BACKLOG_BYTES
-                && nowNanos - lastCommitNanos <= maxNanos
-                && proposal.deadlineNanos - nowNanos > maxNanos;
-    }
-
     /** Records that the entry is committed, which frees its space in the window. */
     void committed(InFlight entry, long nowNanos) {
         if (!entry.announcesTerm() && entry.term() == term) {
-            lastCommitNanos = nowNanos;
             window.committed(entry, nowNanos);
         }
     }

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.lockstep.api.AuthGrpc;
 import io.lockstep.api.AuthenticateRequest;
 import io.lockstep.api.AuthenticateResponse;
+import io.lockstep.node.base.admission.TestAdmission;
 import io.lockstep.node.error.KvError;
 import io.lockstep.node.rpc.FakeNode;
 import io.lockstep.node.rpc.RpcCall;
@@ -15,6 +16,7 @@ import io.lockstep.node.rpc.UnaryRpc;
 import io.lockstep.node.rpc.auth.AuthenticationMethods;
 import io.lockstep.node.rpc.auth.JwtKeys;
 import io.lockstep.node.rpc.auth.JwtTokens;
+import io.lockstep.node.rpc.auth.PasswordHasher;
 import io.lockstep.node.rpc.intake.OpenCallLimiter;
 import io.lockstep.node.rpc.port.ClientServicesFactory;
 import io.lockstep.node.state.auth.KnownUsers;
@@ -42,7 +44,10 @@ class AuthenticateHandlerTest {
     void addAnn() {
         String hash = node.authentication
                 .passwords()
-                .hash("right", System.nanoTime() + TimeUnit.SECONDS.toNanos(30))
+                .hash(
+                        "right",
+                        new PasswordHasher.Caller(
+                                TestAdmission.MODEST, 0, System.nanoTime() + TimeUnit.SECONDS.toNanos(30)))
                 .join();
         node.permissions = KnownUsers.at(7, "ann", hash);
     }

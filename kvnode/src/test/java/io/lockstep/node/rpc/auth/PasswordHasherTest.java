@@ -4,28 +4,27 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
-import io.lockstep.node.error.KvError;
-import io.lockstep.node.error.KvException;
+import io.lockstep.node.base.admission.TestAdmission;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class PasswordHasherTest {
-    private static long later() {
-        return System.nanoTime() + 60_000_000_000L;
+    private static PasswordHasher.Caller later() {
+        return new PasswordHasher.Caller(TestAdmission.newClient(), 20, System.nanoTime() + 60_000_000_000L);
     }
 
     private static boolean matches(PasswordHasher passwords, String password, String hash) {
         return passwords
-                .matches(password, ByteString.copyFromUtf8(hash), later())
+                .matches("ann", password, ByteString.copyFromUtf8(hash), later())
                 .join();
     }
 
     @Test
     void password_ofUpTo72Bytes_countsWhole() {
-        try (PasswordHasher passwords = new PasswordHasher(4)) {
+        try (PasswordHasher passwords = new PasswordHasher(4, TestAdmission.control())) {
             for (String password : List.of("p", "\u00e4\u00f6", "x".repeat(71), "x".repeat(72))) {
                 String hash = passwords.hash(password, later()).join();
                 assertThat(hash).startsWith("$2a$04$").hasSize(60);
@@ -41,7 +40,7 @@ class PasswordHasherTest {
 
     @Test
     void emptyPassword_thoughItsHashIsStored_isNeverRight() {
-        try (PasswordHasher passwords = new PasswordHasher(4)) {
+        try (PasswordHasher passwords = new PasswordHasher(4, TestAdmission.control())) {
             assertThat(matches(passwords, "", passwords.hash("", later()).join()))
                     .isFalse();
         }
@@ -49,35 +48,25 @@ class PasswordHasherTest {
 
     @Test
     void userUnknown_isComparedAndRefused() {
-        try (PasswordHasher passwords = new PasswordHasher(4)) {
-            assertThat(passwords.matches("p", null, later()).join()).isFalse();
+        try (PasswordHasher passwords = new PasswordHasher(4, TestAdmission.control())) {
+            assertThat(passwords.matches("ann", "p", null, later()).join()).isFalse();
         }
     }
 
     @Test
-    void work_beyondTheQueue_isRefusedAndWhatIsLateIsNotDone() {
-        try (PasswordHasher passwords = new PasswordHasher(14)) {
-            List<CompletableFuture<String>> slow = new ArrayList<>();
-            for (int i = 0; i < Runtime.getRuntime().availableProcessors(); i++) {
-                slow.add(passwords.hash("p", later()));
+    void logIns_manyAtOnce_eachGetsTheResultOfItsOwnPasswordAndHash() {
+        try (PasswordHasher passwords = new PasswordHasher(6, TestAdmission.control())) {
+            List<ByteString> hashes = Stream.of("p0", "p1")
+                    .map(password -> ByteString.copyFromUtf8(
+                            passwords.hash(password, later()).join()))
+                    .toList();
+            List<CompletableFuture<Boolean>> herd = new ArrayList<>();
+            for (int i = 0; i < 1_000; i++) {
+                herd.add(passwords.matches("ann", "p" + i % 3, hashes.get(i % 2), later()));
             }
-            List<CompletableFuture<String>> all = new ArrayList<>();
-            for (int i = 0; i < PasswordHasher.MAX_WAITING + 10; i++) {
-                all.add(passwords.hash("p", System.nanoTime()));
+            for (int i = 0; i < herd.size(); i++) {
+                assertThat(herd.get(i).join()).isEqualTo(i % 3 == i % 2);
             }
-            List<KvError> errors = all.stream().map(PasswordHasherTest::errorOf).toList();
-            assertThat(errors).contains(KvError.TOO_MANY_REQUESTS).doesNotContainNull();
-            assertThat(errors).containsOnly(KvError.TOO_MANY_REQUESTS, KvError.TIMEOUT);
-            assertThat(slow).allSatisfy(hash -> assertThat(hash.join()).startsWith("$2a$14$"));
-        }
-    }
-
-    private static KvError errorOf(CompletableFuture<String> future) {
-        try {
-            future.join();
-            return null;
-        } catch (CompletionException e) {
-            return ((KvException) e.getCause()).error();
         }
     }
 }

@@ -59,15 +59,17 @@ class SimpleTokensTest {
     }
 
     @Test
-    void tokens_beyondTheBound_replaceTheOneIdleForLongest() {
+    void tokens_beyondTheBound_replaceTheIdlestOfTheUserWithTheMost() {
+        String modest = logIn("bob");
         String first = logIn("ann");
         String second = logIn("ann");
-        for (int i = 2; i < SimpleTokens.MAX_TOKENS; i++) {
-            tokens.onEvent(new AuthEvent.LoggedIn("many", ByteString.copyFromUtf8("token " + i), ByteString.EMPTY));
+        for (int i = 3; i < SimpleTokens.MAX_TOKENS; i++) {
+            tokens.onEvent(new AuthEvent.LoggedIn("ann", ByteString.copyFromUtf8("token " + i), ByteString.EMPTY));
         }
         assertThat(isKnown(first)).isTrue();
         logIn("one more");
         assertThat(tokens.size()).isEqualTo(SimpleTokens.MAX_TOKENS);
+        assertThat(isKnown(modest)).isTrue();
         assertThat(isKnown(first)).isTrue();
         assertThat(isKnown(second)).isFalse();
     }

@@ -3,6 +3,7 @@ package io.lockstep.node.serve.expiry;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.lockstep.node.base.admission.TestAdmission;
 import io.lockstep.node.error.KvError;
 import io.lockstep.node.error.KvException;
 import io.lockstep.proto.log.RenewedLeases;
@@ -23,7 +24,12 @@ class KeepAliveBatcherTest {
                 open.add(result);
                 return result;
             },
-            () -> nowNanos);
+            () -> nowNanos,
+            TestAdmission.control());
+
+    private CompletableFuture<Long> renew(long lease) {
+        return keepAlives.renew(lease, TestAdmission.MODEST);
+    }
 
     private void later() {
         nowNanos += TimeUnit.MILLISECONDS.toNanos(60);
@@ -36,11 +42,11 @@ class KeepAliveBatcherTest {
 
     @Test
     void first_isSentAtOnceAndWhatFollowsTogether() {
-        var first = keepAlives.renew(1);
+        var first = renew(1);
         assertThat(sent).containsExactly(List.of(1L));
-        var second = keepAlives.renew(-2);
-        var third = keepAlives.renew(3);
-        var again = keepAlives.renew(-2);
+        var second = renew(-2);
+        var third = renew(3);
+        var again = renew(-2);
         keepAlives.onTick(nowNanos);
         later();
         assertThat(sent).containsExactly(List.of(1L), List.of(-2L, 3L));
@@ -56,7 +62,7 @@ class KeepAliveBatcherTest {
     @Test
     void oneAfterTheOther_noneWaits() {
         for (int i = 0; i < 100; i++) {
-            var renewal = keepAlives.renew(1);
+            var renewal = renew(1);
             assertThat(open).hasSize(i + 1);
             open.get(i).complete(renewed(60L));
             assertThat(renewal).isCompletedWithValue(60L);
@@ -65,9 +71,9 @@ class KeepAliveBatcherTest {
 
     @Test
     void pack_isSentWhenTheLastIsAnswered() {
-        var first = keepAlives.renew(1);
-        var second = keepAlives.renew(2);
-        var third = keepAlives.renew(3);
+        var first = renew(1);
+        var second = renew(2);
+        var third = renew(3);
         open.get(0).completeExceptionally(new KvException.Unknown(KvError.TIMEOUT));
         assertThat(sent).containsExactly(List.of(1L), List.of(2L, 3L));
         open.get(1).complete(renewed(20L, 30L));
@@ -79,7 +85,7 @@ class KeepAliveBatcherTest {
     @Test
     void pack_isSentWhenItIsFull() {
         for (int id = 1; id <= 12_000; id++) {
-            var unused = keepAlives.renew(id);
+            var unused = renew(id);
         }
         assertThat(sent.stream().map(List::size)).containsExactly(1, 5_000, 5_000);
         later();
@@ -88,7 +94,7 @@ class KeepAliveBatcherTest {
 
     @Test
     void packThatFindsNoSpace_isSentAgain() {
-        var renewal = keepAlives.renew(1);
+        var renewal = renew(1);
         open.get(0).completeExceptionally(new KvException.Failed(KvError.TOO_MANY_REQUESTS));
         assertThat(renewal).isNotDone();
         assertThat(sent).as("not at once").hasSize(1);
@@ -99,8 +105,23 @@ class KeepAliveBatcherTest {
     }
 
     @Test
+    void keepAlives_ofOneClientBeyondTheLimit_waitAndDelayNoOther() {
+        for (int id = 1; id < KeepAliveBatcher.LIMITS.capacity(); id++) {
+            var unused = keepAlives.renew(id, TestAdmission.GREEDY);
+        }
+        var greedy = keepAlives.renew(-1, TestAdmission.GREEDY);
+        var unused = renew(-2);
+        later();
+        assertThat(sent.get(sent.size() - 1)).endsWith(-2L).doesNotContain(-1L);
+        for (int i = 0; i < open.size(); i++) {
+            open.get(i).complete(renewed());
+        }
+        assertThat(greedy).isCompleted();
+    }
+
+    @Test
     void leaderThatIsLost_isReported() {
-        var renewal = keepAlives.renew(1);
+        var renewal = renew(1);
         open.get(0).completeExceptionally(new KvException.Unknown(KvError.TIMEOUT_LEADER_FAILED));
         assertThatThrownBy(renewal::join).hasCauseInstanceOf(KvException.Unknown.class);
     }

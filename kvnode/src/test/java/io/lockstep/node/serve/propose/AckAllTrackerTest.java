@@ -2,6 +2,7 @@ package io.lockstep.node.serve.propose;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.lockstep.node.base.admission.TestAdmission;
 import io.lockstep.node.error.KvError;
 import io.lockstep.node.error.KvException;
 import java.time.Duration;
@@ -16,7 +17,7 @@ class AckAllTrackerTest {
     private record Asked(long member, long index, Duration timeout, CompletableFuture<Long> answer) {}
 
     private final List<Asked> asked = new ArrayList<>();
-    private final AckAllTracker elsewhere = new AckAllTracker(this::ask, ELECTION);
+    private final AckAllTracker elsewhere = new AckAllTracker(this::ask, ELECTION, TestAdmission.control());
     private final long start = System.nanoTime();
     private final long deadline = in(Duration.ofSeconds(7));
 
@@ -24,6 +25,11 @@ class AckAllTrackerTest {
         Asked question = new Asked(member, index, wait, new CompletableFuture<>());
         asked.add(question);
         return question.answer;
+    }
+
+    private CompletableFuture<List<Long>> await(long index, List<Long> members, long bytes, long deadlineNanos) {
+        return elsewhere.await(
+                index, members, new AckAllTracker.Caller(TestAdmission.newClient(), bytes, deadlineNanos));
     }
 
     private long in(Duration time) {
@@ -36,21 +42,19 @@ class AckAllTrackerTest {
 
     @Test
     void await_allReport_namesNobody() {
-        CompletableFuture<List<Long>> write = elsewhere.await(10, List.of(2L, 3L), 100, deadline);
+        CompletableFuture<List<Long>> write = await(10, List.of(2L, 3L), 100, deadline);
         answer(0, 10);
         assertThat(write).isNotDone();
         answer(1, 12);
         assertThat(write).isCompletedWithValue(List.of());
-        assertThat(elsewhere.await(12, List.of(3L), 100, deadline))
-                .as("known already")
-                .isCompletedWithValue(List.of());
+        assertThat(await(12, List.of(3L), 100, deadline)).as("known already").isCompletedWithValue(List.of());
     }
 
     @Test
     void await_severalWrites_askEachMemberOnceAtATime() {
-        CompletableFuture<List<Long>> first = elsewhere.await(10, List.of(2L), 100, deadline);
-        CompletableFuture<List<Long>> second = elsewhere.await(11, List.of(2L), 100, deadline);
-        CompletableFuture<List<Long>> third = elsewhere.await(20, List.of(2L), 100, deadline);
+        CompletableFuture<List<Long>> first = await(10, List.of(2L), 100, deadline);
+        CompletableFuture<List<Long>> second = await(11, List.of(2L), 100, deadline);
+        CompletableFuture<List<Long>> third = await(20, List.of(2L), 100, deadline);
         assertThat(asked).hasSize(1);
         answer(0, 15);
         assertThat(first).isCompleted();
@@ -63,13 +67,13 @@ class AckAllTrackerTest {
     /** They are committed, so the client learns at once which members may not have them yet. */
     @Test
     void await_moreWritesOrBytesThanMayWait_areAnsweredAtOnceWithWhoIsMissing() {
-        CompletableFuture<List<Long>> large = elsewhere.await(1, List.of(3L, 2L), Long.MAX_VALUE / 2, deadline);
+        CompletableFuture<List<Long>> large = await(1, List.of(3L, 2L), Long.MAX_VALUE / 2, deadline);
         assertThat(large).isCompletedWithValue(List.of(2L, 3L));
         List<CompletableFuture<List<Long>>> waiting = new ArrayList<>();
         for (int i = 0; i < AckAllTracker.MAX_WAITING; i++) {
-            waiting.add(elsewhere.await(1, List.of(2L), 100, deadline));
+            waiting.add(await(1, List.of(2L), 100, deadline));
         }
-        assertThat(elsewhere.await(1, List.of(2L), 100, deadline)).isCompletedWithValue(List.of(2L));
+        assertThat(await(1, List.of(2L), 100, deadline)).isCompletedWithValue(List.of(2L));
         assertThat(elsewhere.waiting()).isEqualTo(AckAllTracker.MAX_WAITING);
         assertThat(elsewhere.waitingBytes()).isEqualTo(100L * AckAllTracker.MAX_WAITING);
         assertThat(elsewhere.notAwaitedTotal()).isEqualTo(2);
@@ -79,12 +83,12 @@ class AckAllTrackerTest {
 
         assertThat(waiting).allMatch(CompletableFuture::isDone);
         assertThat(elsewhere.waitingBytes()).isZero();
-        assertThat(elsewhere.await(2, List.of(2L), 100, deadline)).isNotDone();
+        assertThat(await(2, List.of(2L), 100, deadline)).isNotDone();
     }
 
     @Test
     void tick_memberLagsUntilTheDeadline_isNamed() {
-        CompletableFuture<List<Long>> write = elsewhere.await(10, List.of(2L), 100, in(Duration.ofMillis(1_800)));
+        CompletableFuture<List<Long>> write = await(10, List.of(2L), 100, in(Duration.ofMillis(1_800)));
         answer(0, 9);
         elsewhere.onTick(in(Duration.ofMillis(1_700)));
         assertThat(write).as("it has answered").isNotDone();
@@ -95,7 +99,7 @@ class AckAllTrackerTest {
 
     @Test
     void tick_memberSilentForTwoElectionTimeouts_isNamedAndTheOthersAwaited() {
-        CompletableFuture<List<Long>> write = elsewhere.await(10, List.of(2L, 3L), 100, deadline);
+        CompletableFuture<List<Long>> write = await(10, List.of(2L, 3L), 100, deadline);
         asked.get(0).answer.completeExceptionally(new KvException.Failed(KvError.NO_LEADER));
         elsewhere.onTick(in(Duration.ofMillis(1_900)));
         assertThat(write).isNotDone();
@@ -106,10 +110,10 @@ class AckAllTrackerTest {
 
     @Test
     void await_memberIsBackAfterSilence_isAwaitedAgain() {
-        elsewhere.await(10, List.of(2L), 100, deadline);
+        await(10, List.of(2L), 100, deadline);
         asked.get(0).answer.completeExceptionally(new KvException.Failed(KvError.NO_LEADER));
         elsewhere.onTick(in(Duration.ofMillis(2_100)));
-        CompletableFuture<List<Long>> next = elsewhere.await(11, List.of(2L), 100, deadline);
+        CompletableFuture<List<Long>> next = await(11, List.of(2L), 100, deadline);
         assertThat(asked.get(1).timeout())
                 .as("one that is back and lags says so in time")
                 .isLessThan(ELECTION.dividedBy(4));
@@ -118,8 +122,16 @@ class AckAllTrackerTest {
     }
 
     @Test
+    void await_writesOfOneClient_leaveSpaceForOthers() {
+        for (int i = 0; i < AckAllTracker.MAX_WAITING; i++) {
+            elsewhere.await(1, List.of(2L), new AckAllTracker.Caller(TestAdmission.GREEDY, 100, deadline));
+        }
+        assertThat(await(1, List.of(2L), 100, deadline)).isNotDone();
+    }
+
+    @Test
     void close_openWrites_areAnsweredWithWhoIsMissing() {
-        CompletableFuture<List<Long>> write = elsewhere.await(10, List.of(2L), 100, deadline);
+        CompletableFuture<List<Long>> write = await(10, List.of(2L), 100, deadline);
         elsewhere.close();
         assertThat(write).isCompletedWithValue(List.of(2L));
     }

@@ -9,16 +9,16 @@ class AdaptivePendingLimitTest {
 
     private final AdaptivePendingLimit limit = new AdaptivePendingLimit(MAX, 0);
     private AdaptivePendingLimit.Results results = AdaptivePendingLimit.Results.NONE;
-    private long refused;
+    private long delayed;
     private long delayNanos;
     private long nowNanos;
 
-    private void windows(int count, long waitedNanos, boolean refusing) {
+    private void windows(int count, long waitedNanos, boolean delaying) {
         for (int i = 0; i < count; i++) {
             nowNanos += AdaptivePendingLimit.WINDOW_NANOS;
-            refused += refusing ? 1 : 0;
+            delayed += delaying ? 1 : 0;
             results = results.plus(10, 10 * waitedNanos);
-            limit.onTick(results, refused, delayNanos, nowNanos);
+            limit.onTick(results, delayed, delayNanos, nowNanos);
         }
     }
 
@@ -32,13 +32,13 @@ class AdaptivePendingLimitTest {
     }
 
     @Test
-    void limit_quickResultsWhileCallsAreRefused_growsToTheMost() {
+    void limit_quickResultsWhileCallsWait_growsToTheMost() {
         windows(50, AdaptivePendingLimit.TARGET_NANOS / 10, true);
         assertThat(limit.limit()).isEqualTo(MAX);
     }
 
     @Test
-    void limit_quickResultsAndNothingRefused_staysAsItIs() {
+    void limit_quickResultsAndNothingWaits_staysAsItIs() {
         int before = limit.limit();
         windows(50, AdaptivePendingLimit.TARGET_NANOS / 10, false);
         assertThat(limit.limit()).isEqualTo(before);
@@ -49,8 +49,8 @@ class AdaptivePendingLimitTest {
         int before = limit.limit();
         for (int i = 0; i < 50; i++) {
             nowNanos += AdaptivePendingLimit.WINDOW_NANOS;
-            refused++;
-            limit.onTick(results, refused, delayNanos, nowNanos);
+            delayed++;
+            limit.onTick(results, delayed, delayNanos, nowNanos);
         }
         assertThat(limit.limit()).isEqualTo(before);
     }
@@ -64,7 +64,7 @@ class AdaptivePendingLimitTest {
     }
 
     @Test
-    void limit_slowPhaseIsOver_recoversWithoutRefusals() {
+    void limit_slowPhaseIsOver_recoversUnderLightLoad() {
         int before = limit.limit();
         windows(50, 2 * AdaptivePendingLimit.TARGET_NANOS, true);
         windows(15, AdaptivePendingLimit.TARGET_NANOS / 10, false);

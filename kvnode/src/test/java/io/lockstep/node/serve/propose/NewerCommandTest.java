@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import com.google.protobuf.ByteString;
 import io.lockstep.api.PutRequest;
+import io.lockstep.node.base.admission.TestAdmission;
 import io.lockstep.node.error.KvError;
 import io.lockstep.node.error.KvException;
 import io.lockstep.node.state.apply.ClusterFeatureLevel;
@@ -27,8 +28,14 @@ import org.junit.jupiter.api.Test;
 class NewerCommandTest {
     private final ScheduledExecutorService sender = Executors.newSingleThreadScheduledExecutor();
     private final FakeLog log = new FakeLog(1);
-    private final Proposer proposer =
-            new Proposer(1, 7, ProposerLimits.defaults(Duration.ofSeconds(1)), log, log, () -> Runnable::run);
+    private final Proposer proposer = new Proposer(
+            1,
+            7,
+            ProposerLimits.defaults(Duration.ofSeconds(1)),
+            log,
+            log,
+            () -> Runnable::run,
+            TestAdmission.control());
 
     NewerCommandTest() {
         log.serve(proposer);
@@ -97,7 +104,7 @@ class NewerCommandTest {
         otherKnows(9);
         List<CompletableFuture<CommandResult>> calls = List.of(propose(1), propose(3), propose(2), propose(1));
         CompletableFuture<ByteString> forwarded =
-                proposer.onForwarded(forward(1, 2).toByteString());
+                proposer.onForwarded(2, forward(1, 2).toByteString());
         proposer.start(sender);
         for (CompletableFuture<CommandResult> call : calls) {
             call.get(60, TimeUnit.SECONDS);
@@ -124,7 +131,8 @@ class NewerCommandTest {
     void forwarded_aMemberCannotExecuteIt_isRefusedByTheLeader() throws Exception {
         otherKnows(1);
         proposer.start(sender);
-        ByteString answer = proposer.onForwarded(forward(1, 2).toByteString()).get(60, TimeUnit.SECONDS);
+        ByteString answer =
+                proposer.onForwarded(2, forward(1, 2).toByteString()).get(60, TimeUnit.SECONDS);
         assertThat(ForwardResponse.parseFrom(answer))
                 .isEqualTo(ForwardResponse.newBuilder()
                         .setOutcome(ForwardResponse.Outcome.FAILED)

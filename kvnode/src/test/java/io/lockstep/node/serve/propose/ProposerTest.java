@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 
 import com.google.protobuf.ByteString;
 import io.lockstep.api.PutRequest;
+import io.lockstep.node.base.admission.TestAdmission;
 import io.lockstep.node.error.KvError;
 import io.lockstep.node.error.KvException;
 import io.lockstep.node.serve.propose.Proposer.Total;
@@ -15,6 +16,7 @@ import io.lockstep.node.state.apply.CommandResult;
 import io.lockstep.proto.forward.ForwardRequest;
 import io.lockstep.proto.forward.ForwardResponse;
 import io.lockstep.proto.log.Command;
+import io.lockstep.proto.log.CommandBatch;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -47,7 +49,7 @@ class ProposerTest {
     private final Proposer proposer = open(log, LIMITS);
 
     private static Proposer open(FakeLog log, ProposerLimits limits) {
-        Proposer proposer = new Proposer(1, 7, limits, log, log, () -> Runnable::run);
+        Proposer proposer = new Proposer(1, 7, limits, log, log, () -> Runnable::run, TestAdmission.control());
         log.serve(proposer);
         proposer.start(SENDER);
         return proposer;
@@ -74,7 +76,7 @@ class ProposerTest {
     }
 
     private CompletableFuture<CommandResult> propose() {
-        return proposer.propose(put(), System.nanoTime() + TimeUnit.SECONDS.toNanos(30));
+        return proposer.propose(put(), TestAdmission.newClient(), System.nanoTime() + TimeUnit.SECONDS.toNanos(30));
     }
 
     private static KvException failure(CompletableFuture<CommandResult> call) {
@@ -160,7 +162,8 @@ class ProposerTest {
     }
 
     private CompletableFuture<Void> proposeAccepted() {
-        return proposer.proposeAccepted(put(), System.nanoTime() + TimeUnit.SECONDS.toNanos(30));
+        return proposer.proposeAccepted(
+                put(), TestAdmission.newClient(), System.nanoTime() + TimeUnit.SECONDS.toNanos(30));
     }
 
     @Test
@@ -210,7 +213,7 @@ class ProposerTest {
     @Test
     void proposeAccepted_noLeader_fails() {
         try (Proposer leaderless = openLeaderless()) {
-            CompletableFuture<Void> call = leaderless.proposeAccepted(put(), later());
+            CompletableFuture<Void> call = leaderless.proposeAccepted(put(), TestAdmission.newClient(), later());
             leaderless.onTick(System.nanoTime() + 10_000_000_000L);
             assertThatThrownBy(call::join).hasMessageContaining(KvError.NO_LEADER.text());
             assertThat(leaderless.total(Total.ACCEPTED_LOST))
@@ -232,14 +235,14 @@ class ProposerTest {
         log.hold();
         ForwardRequest request = forwarded(1).setAnswerWhenTaken(true).build();
         ForwardResponse answer = ForwardResponse.parseFrom(
-                proposer.onForwarded(request.toByteString()).get(60, TimeUnit.SECONDS));
+                proposer.onForwarded(2, request.toByteString()).get(60, TimeUnit.SECONDS));
         assertThat(answer.getOutcome()).isEqualTo(ForwardResponse.Outcome.TAKEN);
     }
 
     @Test
     void tick_deadlinePassedWhileSent_isUnknown() {
         log.hold();
-        CompletableFuture<CommandResult> call = proposer.propose(put(), later());
+        CompletableFuture<CommandResult> call = proposer.propose(put(), TestAdmission.newClient(), later());
         await().until(() -> log.held() == 1);
         proposer.onTick(later() + TimeUnit.SECONDS.toNanos(1));
         assertThat(failure(call)).isInstanceOf(KvException.Unknown.class);
@@ -249,18 +252,18 @@ class ProposerTest {
     @Test
     void tick_noLeaderForLongerThanTimeout_failsAndIsNotSentLater() throws Exception {
         try (Proposer leaderless = openLeaderless()) {
-            CompletableFuture<CommandResult> call = leaderless.propose(put(), later());
+            CompletableFuture<CommandResult> call = leaderless.propose(put(), TestAdmission.newClient(), later());
             leaderless.onTick(System.nanoTime() + 10_000_000_000L);
             assertThat(failure(call)).isInstanceOf(KvException.Failed.class);
             assertThat(failure(call).error()).isEqualTo(KvError.NO_LEADER);
             log.electAgain(0);
-            leaderless.propose(put(), later()).get(60, TimeUnit.SECONDS);
+            leaderless.propose(put(), TestAdmission.newClient(), later()).get(60, TimeUnit.SECONDS);
             assertThat(log.applied()).containsExactly(2L);
         }
     }
 
     @Test
-    void renewal_whileWritesAreRefused_isAdmitted() {
+    void renewal_whileWritesWait_isAdmitted() {
         log.hold();
         for (int i = 0; i < LIMITS.admission().maxCalls(); i++) {
             propose();
@@ -268,15 +271,32 @@ class ProposerTest {
         Command.Builder renewal = Command.newBuilder();
         renewal.getRenewLeasesBuilder().addLeases(7);
         var unused = proposer.propose(renewal, later());
-        assertThat(proposer.total(Total.REFUSED)).isZero();
+        assertThat(proposer.total(Total.ADMITTED)).isEqualTo(LIMITS.admission().maxCalls() + 1);
+    }
+
+    @Test
+    void propose_beyondTheLimit_waitsAndIsSentUnlessCancelled() throws Exception {
+        log.hold();
+        for (int i = 0; i < LIMITS.admission().maxCalls(); i++) {
+            propose();
+        }
+        propose().cancel(false);
+        CompletableFuture<CommandResult> waiting = propose();
+        assertThat(proposer.total(Total.ADMITTED)).isEqualTo(100);
+
+        log.commitAll();
+
+        assertThat(waiting.get(60, TimeUnit.SECONDS).counter()).isEqualTo(102);
+        assertThat(log.applied()).doesNotContain(101L);
     }
 
     @Test
     void propose_beyondItsBounds_isRefused() {
         log.hold();
-        for (int i = 0; i < LIMITS.admission().maxCalls(); i++) {
+        for (int i = 0; i < 2 * LIMITS.admission().maxCalls(); i++) {
             propose();
         }
+
         assertThat(failure(propose()).error()).isEqualTo(KvError.TOO_MANY_REQUESTS);
         assertThat(proposer.total(Total.REFUSED)).isEqualTo(1);
     }
@@ -300,6 +320,10 @@ class ProposerTest {
         return ForwardResponse.parseFrom(answer.get(60, TimeUnit.SECONDS));
     }
 
+    private static long soon() {
+        return System.nanoTime() + TimeUnit.SECONDS.toNanos(1);
+    }
+
     private static long later() {
         return System.nanoTime() + TimeUnit.SECONDS.toNanos(30);
     }
@@ -313,11 +337,11 @@ class ProposerTest {
     void propose_queuedForTooLongWhileTheLogStandsStill_isRefusedMeanwhile() {
         FakeLog jammed = new FakeLog(1);
         jammed.hold();
-        try (Proposer writer = queueing(jammed, Duration.ofMillis(20))) {
+        try (Proposer writer = queueing(jammed, Duration.ofMillis(200))) {
             long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(30);
-            CompletableFuture<CommandResult> first = writer.propose(put(), deadline);
+            CompletableFuture<CommandResult> first = writer.propose(put(), TestAdmission.newClient(), deadline);
             await().until(() -> jammed.held() == 1);
-            CompletableFuture<CommandResult> second = writer.propose(put(), deadline);
+            CompletableFuture<CommandResult> second = writer.propose(put(), soon());
             assertThat(failure(second).error()).isEqualTo(KvError.TOO_MANY_REQUESTS);
             assertThat(first).isNotDone();
         }
@@ -330,12 +354,14 @@ class ProposerTest {
         try (Proposer writer = open(following, limits(2_000, Duration.ofSeconds(30), 1 << 10))) {
             int most = writer.pendingLimit();
             for (int i = 0; i < most; i++) {
-                writer.propose(put(), later());
+                writer.propose(put(), TestAdmission.newClient(), later());
             }
-            assertThat(failure(writer.propose(put(), later())).error()).isEqualTo(KvError.TOO_MANY_REQUESTS);
+            writer.propose(put(), TestAdmission.newClient(), later());
+            assertThat(writer.total(Total.ADMITTED)).isEqualTo(most);
+
             await().until(() -> {
                 writer.onTick(System.nanoTime());
-                return !writer.propose(put(), later()).isDone();
+                return writer.total(Total.ADMITTED) > most;
             });
         }
     }
@@ -352,8 +378,8 @@ class ProposerTest {
     void propose_leaderThatIsTooBusyForLong_isRefused() {
         FakeLog following = new FakeLog(1);
         following.follow(refusal(KvError.TOO_MANY_REQUESTS));
-        try (Proposer writer = queueing(following, Duration.ofMillis(20))) {
-            assertThat(failure(writer.propose(put(), later())).error()).isEqualTo(KvError.TOO_MANY_REQUESTS);
+        try (Proposer writer = queueing(following, Duration.ofMillis(200))) {
+            assertThat(failure(writer.propose(put(), soon())).error()).isEqualTo(KvError.TOO_MANY_REQUESTS);
         }
     }
 
@@ -401,9 +427,12 @@ class ProposerTest {
     @Test
     void onForwarded_beyondItsBytes_isRefused() throws Exception {
         log.hold();
+        ByteString one = CommandBatch.newBuilder().addCommands(put()).build().toByteString();
+        var unused =
+                proposer.onForwarded(2, forwarded(1).setCommands(one).build().toByteString());
         ForwardRequest large =
                 forwarded(1).setCommands(ByteString.copyFrom(new byte[2 << 10])).build();
-        assertThat(answer(proposer.onForwarded(large.toByteString())).getError())
+        assertThat(answer(proposer.onForwarded(2, large.toByteString())).getError())
                 .isEqualTo(KvError.TOO_MANY_REQUESTS.name());
     }
 
@@ -449,7 +478,8 @@ class ProposerTest {
                 stormy.hold();
             }
             for (int i = random.nextInt(8); i >= 0; i--) {
-                calls.add(writer.propose(put(), System.nanoTime() + random.nextInt(20_000_000)));
+                calls.add(writer.propose(
+                        put(), TestAdmission.newClient(), System.nanoTime() + random.nextInt(20_000_000)));
             }
             switch (random.nextInt(4)) {
                 case 0 -> stormy.commitAll();

@@ -123,7 +123,7 @@ class SendQueueTest {
     @Test
     void next_waitedForTooLong_isRefusedAndNotSent() {
         PendingCall first = jam();
-        PendingCall second = sender.put();
+        PendingCall second = sender.put(2_000, 0, false);
         sender.pass(1_001);
         assertThat(sender.send()).isEqualTo(NOTHING);
         assertRefused(second, KvError.TOO_MANY_REQUESTS);
@@ -156,6 +156,27 @@ class SendQueueTest {
     }
 
     @Test
+    void next_logStandsStillForSeconds_aCallWithTimeLeftWaits() {
+        jam();
+        sender.put(7_000, 0, false);
+        sender.pass(3_000);
+        assertThat(sender.send()).isEqualTo(NOTHING);
+        sender.commit();
+        assertThat(sender.send()).containsExactly(List.of(2L));
+    }
+
+    @Test
+    void next_renewal_overtakesTheQueue() {
+        jam();
+        sender.put();
+        PendingCall renewal = new PendingCall(3, new byte[0], 1, sender.put().caller);
+        renewal.renewsLeases = true;
+        sender.queue.add(renewal);
+        sender.commit();
+        assertThat(sender.next().get(0).proposals()).hasSize(3).startsWith(renewal);
+    }
+
+    @Test
     void next_cancelledInTheQueue_isNotSent() {
         jam();
         sender.put().result.cancel(false);
@@ -168,7 +189,7 @@ class SendQueueTest {
     void next_leaderThatDoesNotAnswer_isSentNoMoreThanAWindow() {
         sender.leads(ELSEWHERE, 2);
         PendingCall first = jam();
-        PendingCall second = sender.put();
+        PendingCall second = sender.put(2_000, 0, false);
         sender.pass(1_001);
         assertThat(sender.send()).isEqualTo(NOTHING);
         assertRefused(second, KvError.TOO_MANY_REQUESTS);
@@ -252,7 +273,7 @@ class SendQueueTest {
         sender.putAccepted();
         sender.pass(20);
         sender.send();
-        PendingCall behind = sender.put();
+        PendingCall behind = sender.put(2_000, 0, false);
         sender.pass(1_001);
         sender.send();
         assertRefused(behind, KvError.TOO_MANY_REQUESTS);

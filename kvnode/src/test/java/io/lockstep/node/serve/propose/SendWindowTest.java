@@ -129,8 +129,8 @@ class SendWindowTest {
     void opensFrom_slowLog_holdsWhatComesBackInARound(int roundTripMillis) {
         log.roundTripMillis = roundTripMillis;
         log.bytesPerSecond = 1_250_000;
-        log.run(300, ENTRY, 30_000);
-        Outcome overload = log.run(300, ENTRY, 20_000);
+        log.run(600, ENTRY, 30_000);
+        Outcome overload = log.run(600, ENTRY, 20_000);
         assertThat(overload.refused()).isPositive();
         assertThat(overload.longestRoundMillis()).isLessThan(4 * roundTripMillis + 300);
         assertThat(overload.puts() * ENTRY).as("the link stays busy").isGreaterThan(18 * log.bytesPerSecond);

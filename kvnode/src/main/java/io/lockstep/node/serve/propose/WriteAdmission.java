@@ -1,0 +1,134 @@
+package io.lockstep.node.serve.propose;
+
+import io.lockstep.api.RequestOp;
+import io.lockstep.api.TxnRequest;
+import io.lockstep.node.base.admission.AdmissionControl;
+import io.lockstep.node.base.admission.Budget;
+import io.lockstep.node.base.admission.Budget.Permit;
+import io.lockstep.node.base.admission.BudgetLimits;
+import io.lockstep.node.base.admission.ClientId;
+import io.lockstep.proto.log.Command;
+import io.lockstep.proto.log.CommandOrBuilder;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.LongAdder;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Decides when a command may enter the {@link SendQueue}. That queue knows no clients, so it is kept short, and the rest of
+ * a herd waits here. There are three budgets, so that an overload of writes ends no lease and blocks no lock:
+ *
+ * <ul>
+ *   <li>Clients' writes share the {@link AdaptivePendingLimit}. A large write counts as several.
+ *   <li>Log-ins and small writes that free something fall back on a reserve.
+ *   <li>The node's own commands, which include the batches of keep-alives, never wait. Their senders limit and repeat them,
+ *       and a standby's must stay in order.
+ * </ul>
+ *
+ * <p>Any thread may call.
+ */
+final class WriteAdmission {
+    static final int RESERVED = 256;
+
+    /** A write counts once for each part of this size. */
+    private static final int UNIT_BYTES = 4 << 10;
+
+    private static final Duration MAX_WAIT = Duration.ofSeconds(4);
+    private static final ClientId KEEP_ALIVES = new ClientId("", "this member's keep-alives");
+
+    private final ProposerLimits.Admission limits;
+    private final Budget writes;
+    private final Budget reserve;
+    private final Budget own;
+    private final LongAdder delayed = new LongAdder();
+
+    /** Written by the node's clock, read by callers. */
+    private volatile Load load;
+
+    /**
+     * What the write path can take at the moment.
+     *
+     * @param limit how many of the clients' writes may be admitted
+     * @param lost how many more, in place of those whose connection to the leader broke
+     * @param delayNanos see {@link SendWindow#delayNanos}
+     * @param applyLags whether the apply thread is too far behind the log
+     */
+    record Load(int limit, long lost, long delayNanos, boolean applyLags) {}
+
+    WriteAdmission(ProposerLimits.Admission limits, int firstLimit, AdmissionControl control) {
+        this.limits = limits;
+        this.load = new Load(firstLimit, 0, 0, false);
+        writes = control.newBudget(
+                "writes", new BudgetLimits(firstLimit, limits.maxCalls(), limits.maxBytes(), MAX_WAIT));
+        reserve = control.newBudget(
+                "reserved_writes", new BudgetLimits(RESERVED, limits.maxCalls(), limits.maxBytes() / 8, MAX_WAIT));
+        own = control.newBudget("member_writes", BudgetLimits.withoutQueue(limits.maxBytes()));
+    }
+
+    void update(Load now) {
+        load = now;
+        writes.resize(now.applyLags ? 0 : Math.min(limits.maxCalls(), now.limit + now.lost));
+    }
+
+    /** Returns null if the command can't start at once; {@link #await} must then follow. */
+    @Nullable
+    Permit tryAdmit(Command.Builder command, ClientId client, int bytes) {
+        if (!client.equals(ClientId.NODE)) {
+            return writes.tryAcquire(client, weight(bytes));
+        }
+        long weight = Math.max(bytes, limits.maxBytes() / limits.maxCalls());
+        if (command.hasRenewLeases()) {
+            return own.tryAcquire(KEEP_ALIVES, weight);
+        }
+        return load.applyLags ? null : own.tryAcquire(client, weight);
+    }
+
+    /** See {@link Budget#acquire}. */
+    CompletableFuture<Permit> await(Command.Builder command, ClientId client, Proposal call) {
+        if (client.equals(ClientId.NODE)) {
+            return CompletableFuture.failedFuture(own.refuse(client));
+        }
+        delayed.increment();
+        // A write that starts too late for its commit would end with an unknown outcome, and not with a refusal.
+        long commitNanos = Math.min(
+                AdaptivePendingLimit.TARGET_NANOS + load.delayNanos, (call.deadlineNanos - call.arrivedNanos) / 2);
+        Budget budget = call.bytes <= UNIT_BYTES && mayUseReserve(command) ? reserve : writes;
+        return budget.acquire(client, weight(call.bytes), call.bytes, call.deadlineNanos - commitNanos);
+    }
+
+    /**
+     * The unit shrinks under a high limit, which bounds the memory of admitted writes. No write takes more than a quarter of
+     * the limit, so large and small ones never exclude each other.
+     */
+    long weight(int bytes) {
+        int limit = load.limit;
+        long unit = Math.min(UNIT_BYTES, limits.maxBytes() / 3 / limit + 1);
+        return Math.max(1, Math.min((bytes + unit - 1) / unit, limit / 4));
+    }
+
+    /** Clients unlock, resign and leave a queue by deleting a key. They must log in before they can renew a lease. */
+    private static boolean mayUseReserve(CommandOrBuilder command) {
+        if (command.hasBatch()) {
+            return command.getBatch().getWritesList().stream().allMatch(write -> mayUseReserve(write.getCommand()));
+        }
+        return command.hasLeaseRevoke()
+                || command.hasLogIn()
+                || (command.hasDeleteRange()
+                        && command.getDeleteRange().getRangeEnd().isEmpty())
+                || (command.hasTxn() && deletesOneKey(command.getTxn()));
+    }
+
+    private static boolean deletesOneKey(TxnRequest txn) {
+        if (txn.getSuccessCount() != 1 || txn.getFailureCount() > 0) {
+            return false;
+        }
+        RequestOp only = txn.getSuccess(0);
+        return only.hasRequestDeleteRange()
+                && only.getRequestDeleteRange().getRangeEnd().isEmpty();
+    }
+
+    /** How many of the clients' writes have met a full budget since the start. */
+    long delayed() {
+        return delayed.sum();
+    }
+}
