@@ -7,7 +7,7 @@ import io.lockstep.api.ResponseHeader;
 import io.lockstep.node.state.mvcc.RangeResult;
 
 /** A {@code RangeResponse} whose key-value pairs are still serialised, as the store returned them. */
-public record EncodedRangeResponse(ResponseHeader header, RangeResult result, int sizeBytes) {
+public record EncodedRangeResponse(ResponseHeader header, RangeResult result, int sizeBytes) implements SizedResponse {
     public static EncodedRangeResponse of(ResponseHeader header, RangeResult result) {
         return new EncodedRangeResponse(header, result, size(header, result));
     }

@@ -1,5 +1,8 @@
 package io.lockstep.node.rpc;
 
+import io.lockstep.node.base.admission.AdmissionControl;
+import io.lockstep.node.base.admission.BudgetLimits;
+import io.lockstep.node.base.admission.ClientId;
 import io.lockstep.node.base.loops.DaemonThreads;
 import io.lockstep.node.error.KvError;
 import io.lockstep.node.error.KvException;
@@ -11,15 +14,16 @@ import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import java.util.function.LongConsumer;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -33,6 +37,9 @@ public final class LargeResponseSpooler implements AutoCloseable {
     /** The disk's free space is checked each time this many bytes have been written. */
     private static final long LOOK_BYTES = 16 << 20;
 
+    /** The memory of an answer while it is sent from its file. */
+    public static final int SENDING_BYTES = 512 << 10;
+
     private static final long RECHECK_MILLIS = 100;
 
     /**
@@ -40,7 +47,7 @@ public final class LargeResponseSpooler implements AutoCloseable {
      *
      * @param heldBytes an answer above this size is written to disk
      * @param maxWaiting how many calls may wait for the writing thread; further ones are rejected
-     * @param maxWait the time limit of such a call, unless its client's is shorter
+     * @param maxWait how long such a call may wait for the thread, and then for disk space
      * @param unreadTimeout how long a client may take to read a short answer; see {@code UnreadResponseReaper}
      * @param maxDiskBytes the total size of all files; at this limit, writing waits until clients have read other
      *     answers
@@ -55,19 +62,24 @@ public final class LargeResponseSpooler implements AutoCloseable {
             long minFreeBytes) {
         /** The default disk limit is 4 GiB, because an answer may be 2 GiB long, and a sorted one is written twice. */
         public static Limits defaults(long minFreeBytes) {
-            return new Limits(4 << 20, 1000, Duration.ofSeconds(60), Duration.ofSeconds(60), 4L << 30, minFreeBytes);
+            return new Limits(4 << 20, 10_000, Duration.ofSeconds(60), Duration.ofSeconds(60), 4L << 30, minFreeBytes);
         }
     }
 
     private final Path directory;
     private final Limits limits;
     private final ThreadPoolExecutor thread;
+    private final FairExecutor turns;
+
+    /** Whose answer lacks disk space. Written by the writing thread, read by the one that drops unread answers. */
+    private volatile @Nullable ClientId waitingForSpace;
+
     private final AtomicLong made = new AtomicLong();
     /** The size of all files. Guarded by this: the writing thread adds, and the threads that send answers subtract. */
     private long onDisk;
 
     /** @param directory holds the files; anything left in it is deleted */
-    public LargeResponseSpooler(Path directory, Limits limits) throws IOException {
+    public LargeResponseSpooler(Path directory, Limits limits, AdmissionControl admission) throws IOException {
         this.directory = directory;
         this.limits = limits;
         if (Files.isDirectory(directory)) {
@@ -82,9 +94,12 @@ public final class LargeResponseSpooler implements AutoCloseable {
                 1,
                 10,
                 TimeUnit.SECONDS,
-                new ArrayBlockingQueue<>(limits.maxWaiting()),
+                new ArrayBlockingQueue<>(1),
                 task -> DaemonThreads.newThread(task, "lockstep-long-answer"));
         thread.allowCoreThreadTimeOut(true);
+        turns = new FairExecutor(
+                admission.newBudget("long_answers", new BudgetLimits(1, limits.maxWaiting(), limits.maxWait())),
+                thread);
     }
 
     public long heldBytes() {
@@ -95,15 +110,19 @@ public final class LargeResponseSpooler implements AutoCloseable {
         return limits.unreadTimeout();
     }
 
-    /** Queues the work for the writing thread, and extends the call's deadline to allow for the wait in the queue. */
+    /** Queues the work for the writing thread, and extends the call's deadline to allow for writing. */
     public <R> CompletableFuture<R> enqueue(RpcCall call, Supplier<CompletableFuture<R>> work) {
         call.extend(limits.maxWait());
-        try {
-            return CompletableFuture.supplyAsync(work, thread).thenCompose(Function.identity());
-        } catch (RejectedExecutionException e) {
-            return CompletableFuture.failedFuture(
-                    new KvException.Failed(KvError.ANSWERS_WAIT, limits.maxWaiting() + " wait, which is the limit"));
-        }
+        // The inner future keeps the work's own failures apart from a refusal by the queue.
+        return turns.submit(call, () -> CompletableFuture.completedFuture(work.get()))
+                .exceptionally(failure -> CompletableFuture.failedFuture(
+                        KvException.causeOf(failure) instanceof KvException
+                                ? new KvException.Failed(
+                                        KvError.ANSWERS_WAIT,
+                                        "at most " + limits.maxWaiting() + " may wait, for "
+                                                + limits.maxWait().toSeconds() + " s")
+                                : failure))
+                .thenCompose(Function.identity());
     }
 
     /** Creates a file and lets {@code write} fill it. Must run within {@link #enqueue}. */
@@ -179,11 +198,14 @@ public final class LargeResponseSpooler implements AutoCloseable {
                                 "all such answers may take " + limits.maxDiskBytes() + " bytes of it");
                     }
                     requireWanted();
+                    waitingForSpace = call.clientId();
                     try {
                         LargeResponseSpooler.this.wait(RECHECK_MILLIS);
                     } catch (InterruptedException e) {
                         Thread.currentThread().interrupt();
                         throw new KvException.Failed(KvError.STOPPED);
+                    } finally {
+                        waitingForSpace = null;
                     }
                 }
             }
@@ -197,6 +219,10 @@ public final class LargeResponseSpooler implements AutoCloseable {
         }
     }
 
+    Optional<ClientId> waitingForSpace() {
+        return Optional.ofNullable(waitingForSpace);
+    }
+
     /** Returns the size of all answers that are on disk. */
     public synchronized long bytes() {
         return onDisk;
@@ -204,7 +230,7 @@ public final class LargeResponseSpooler implements AutoCloseable {
 
     /** Returns how many calls wait for the writing thread. */
     public int waiting() {
-        return thread.getQueue().size();
+        return turns.waiting();
     }
 
     /** Stops the writing thread and waits for it, because it reads from the state, which is closed next. */

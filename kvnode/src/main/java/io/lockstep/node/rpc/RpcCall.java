@@ -2,6 +2,7 @@ package io.lockstep.node.rpc;
 
 import com.google.protobuf.Message;
 import io.lockstep.api.ReadPath;
+import io.lockstep.node.base.admission.Budget;
 import io.lockstep.node.base.admission.ClientId;
 import io.lockstep.node.error.KvError;
 import io.lockstep.node.rpc.auth.Credentials;
@@ -67,6 +68,9 @@ public final class RpcCall {
      * call.
      */
     private @Nullable SpilledResponse spilledResponse;
+
+    /** Set by the transport, before the service sees the call. */
+    private ResponseMemory.@Nullable Reservation reservation;
 
     private RpcCall(long clientNanos, long limitNanos) {
         this.latestNanos = beginNanos + clientNanos;
@@ -185,6 +189,7 @@ public final class RpcCall {
         work.userLookup = userLookup;
         work.rule = rule;
         work.request = request;
+        work.reservation = reservation;
         return work;
     }
 
@@ -247,6 +252,29 @@ public final class RpcCall {
      */
     public void enableChunkedResponse() {
         takesPieces = true;
+    }
+
+    public void setReservation(ResponseMemory.@Nullable Reservation ofAnswer) {
+        reservation = ofAnswer;
+    }
+
+    /** Returns the memory for the call's answer, or null if its transport does not count that. */
+    public ResponseMemory.@Nullable Reservation reservation() {
+        return reservation;
+    }
+
+    /**
+     * Waits for a permit until the call is cancelled. Only the client's deadline and the budget limit the wait, so it
+     * does not count towards this node's time limit.
+     */
+    public CompletableFuture<Budget.Permit> awaitPermit(Budget budget, long weight) {
+        Duration left = Duration.ofNanos(deadlineNanos - System.nanoTime());
+        CompletableFuture<Budget.Permit> granted = budget.acquire(clientId(), weight, latestNanos);
+        if (granted.isDone()) {
+            return granted;
+        }
+        propagateCancellationTo(granted);
+        return granted.whenComplete((permit, failure) -> extend(left));
     }
 
     public boolean supportsChunkedResponse() {

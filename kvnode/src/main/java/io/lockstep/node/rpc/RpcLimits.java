@@ -1,5 +1,6 @@
 package io.lockstep.node.rpc;
 
+import io.lockstep.node.base.admission.BudgetLimits;
 import java.time.Duration;
 
 /** The limits of the client port. A call that exceeds one is rejected, unless its description says otherwise. */
@@ -30,17 +31,21 @@ public record RpcLimits(Requests requests, Reads reads, Calls calls, Streams str
      * Limits of the read pool, which runs the reads that may take long.
      *
      * @param threads the size of the pool
-     * @param maxWaiting how many reads may wait for a thread; further ones are rejected as "too many requests"
-     * @param maxQueueWait how long a read may wait for a thread, but at most half of its call's time
+     * @param maxWaiting how many reads may wait for a thread, and how many for the memory of their answers
+     * @param maxQueueWait how long a read may wait for each of them
      */
-    public record Reads(int threads, int maxWaiting, Duration maxQueueWait) {}
+    public record Reads(int threads, int maxWaiting, Duration maxQueueWait) {
+        public BudgetLimits budgetOf(long capacity) {
+            return new BudgetLimits(capacity, maxWaiting, maxQueueWait);
+        }
+    }
 
     /**
      * Limits on concurrent calls.
      *
      * @param maxPerConnection the limit for one connection; the client queues further calls, at no cost to this node
      * @param maxOpen the limit for all connections; further calls are rejected as "too many requests"
-     * @param maxAnswerBytes the total size of answers that clients have not read yet; above it, reads are rejected
+     * @param maxAnswerBytes the total size of answers that clients have not read yet; above it, reads wait
      */
     public record Calls(int maxPerConnection, int maxOpen, long maxAnswerBytes) {}
 
@@ -60,7 +65,7 @@ public record RpcLimits(Requests requests, Reads reads, Calls calls, Streams str
     public static RpcLimits of(int maxRequestBytes, int maxTxnOps, int maxCallsPerConnection) {
         return new RpcLimits(
                 new Requests(maxRequestBytes, maxTxnOps, Duration.ofSeconds(7)),
-                new Reads(Math.max(2, Runtime.getRuntime().availableProcessors()), 4096, Duration.ofSeconds(1)),
+                new Reads(Math.max(2, Runtime.getRuntime().availableProcessors()), 32_768, Duration.ofSeconds(30)),
                 new Calls(
                         maxCallsPerConnection,
                         32_768,

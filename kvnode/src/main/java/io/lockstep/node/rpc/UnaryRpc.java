@@ -30,9 +30,7 @@ public record UnaryRpc<Q extends Message, R>(
 
     /** Returns the serialised size of an answer. */
     public int sizeBytes(R answer) {
-        return answer instanceof EncodedRangeResponse range
-                ? range.sizeBytes()
-                : ((Message) answer).getSerializedSize();
+        return SizedResponse.sizeOf(answer);
     }
 
     /** Runs the handler, and turns any exception into a failed future. */

@@ -193,10 +193,10 @@ public final class FakeNode
                 new PrometheusRegistry());
     }
 
-    private static LargeResponseSpooler noLongAnswers() {
+    private LargeResponseSpooler noLongAnswers() {
         try {
             return new LargeResponseSpooler(
-                    Path.of("target", "no-long-answers"), LargeResponseSpooler.Limits.defaults(0));
+                    Path.of("target", "no-long-answers"), LargeResponseSpooler.Limits.defaults(0), admission);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

@@ -24,7 +24,6 @@ import io.lockstep.api.StatusResponse;
 import io.lockstep.api.TxnRequest;
 import io.lockstep.api.TxnResponse;
 import io.lockstep.node.error.KvError;
-import io.lockstep.node.rpc.intake.OpenCallLimiter;
 import io.lockstep.node.rpc.port.ClientServicesFactory;
 import io.lockstep.proto.log.Command;
 import java.time.Duration;
@@ -126,30 +125,17 @@ class RpcMethodTableTest {
     }
 
     private RpcMethodTable table(RpcLimits limits, Executor pool) {
-        return ClientServicesFactory.table(node.services(), limits, new OpenCallLimiter(limits), pool, node.health());
+        return ClientServicesFactory.table(node.services(), limits, pool, node.health());
     }
 
     @Test
     void scan_queuedForTooLong_isRefusedAndNotRead() {
         List<Runnable> queue = new ArrayList<>();
-        RpcLimits impatient = TestLimits.DEFAULTS.with(new RpcLimits.Reads(1, 1, Duration.ZERO));
-        CompletableFuture<?> scan = call(table(impatient, queue::add), "etcdserverpb.KV/Range", LOCAL_SCAN, call());
-        queue.forEach(Runnable::run);
-
-        assertThat(errorOf(scan)).isEqualTo(KvError.TOO_MANY_REQUESTS.text());
-    }
-
-    @Test
-    void read_whileAnswersOfOthersFillTheMemory_isRefused() {
-        RpcLimits limits = TestLimits.DEFAULTS;
-        OpenCallLimiter openCalls = new OpenCallLimiter(limits);
-        RpcMethodTable full =
-                ClientServicesFactory.table(node.services(), limits, openCalls, Runnable::run, node.health());
-        openCalls.hold(limits.calls().maxAnswerBytes());
-        assertThat(errorOf(call(full, "etcdserverpb.KV/Range", GET, call())))
+        RpcMethodTable busy = table(TestLimits.DEFAULTS.with(new RpcLimits.Reads(1, 1, Duration.ZERO)), queue::add);
+        assertThat(call(busy, "etcdserverpb.KV/Range", LOCAL_SCAN, call())).isNotDone();
+        assertThat(errorOf(call(busy, "etcdserverpb.KV/Range", LOCAL_SCAN, call())))
                 .isEqualTo(KvError.TOO_MANY_REQUESTS.text());
-        openCalls.release(limits.calls().maxAnswerBytes());
-        assertThat(call(full, "etcdserverpb.KV/Range", GET, call())).isCompleted();
+        assertThat(queue).hasSize(1);
     }
 
     @Test

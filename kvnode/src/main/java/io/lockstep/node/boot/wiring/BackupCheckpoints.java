@@ -31,19 +31,16 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The backups that clients are reading. Each is a checkpoint next to the state, with hard links to the state's files.
- * Their space can't be freed until the backup ends, so only a few backups may be open at a time. Checkpoints left by a
+ * Their space can't be freed until the backup ends, so the client port opens only a few at a time. Checkpoints left by a
  * crash are removed at the next start.
  */
 final class BackupCheckpoints implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(BackupCheckpoints.class);
-    private static final int MAX_OPEN = 2;
 
     private final Path directory;
     private final NodeIdentity identity;
     /** Makes a checkpoint of the state in the given directory. */
     private final Function<Path, ReplicatedState.CheckpointInfo> freeze;
-    /** The number of open backups. Updated by the threads that serve the clients' streams. */
-    private final AtomicInteger open = new AtomicInteger();
     /** Numbers the checkpoint directories. Incremented by the threads that make backups. */
     private final AtomicInteger made = new AtomicInteger();
     /**
@@ -69,15 +66,7 @@ final class BackupCheckpoints implements AutoCloseable {
      * @param confirmed whether this member is known to have every acknowledged write
      */
     CompletableFuture<BackupChunkSource> open(boolean confirmed) {
-        if (open.incrementAndGet() > MAX_OPEN) {
-            open.decrementAndGet();
-            return CompletableFuture.failedFuture(new KvException.Failed(KvError.TOO_MANY_REQUESTS));
-        }
-        return CompletableFuture.supplyAsync(() -> make(confirmed), threads).whenComplete((backup, failure) -> {
-            if (failure != null) {
-                open.decrementAndGet();
-            }
-        });
+        return CompletableFuture.supplyAsync(() -> make(confirmed), threads);
     }
 
     private BackupChunkSource make(boolean confirmed) {
@@ -146,7 +135,6 @@ final class BackupCheckpoints implements AutoCloseable {
             if (!ready.contains(this)) {
                 return;
             }
-            open.decrementAndGet();
             try (Closeable unused = () -> DurableFiles.delete(checkpoint)) {
                 source.close();
             } finally {

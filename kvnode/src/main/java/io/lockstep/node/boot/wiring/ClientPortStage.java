@@ -31,7 +31,8 @@ final class ClientPortStage {
         registerMetrics(setup, storage, replication);
         LargeResponseSpooler spooler = parts.opened(new LargeResponseSpooler(
                 DataDirEntry.ANSWERS.in(storage.directory),
-                LargeResponseSpooler.Limits.defaults(2 * background.upkeep.space.minFreeBytes())));
+                LargeResponseSpooler.Limits.defaults(2 * background.upkeep.space.minFreeBytes()),
+                setup.admission()));
         port = parts.opened(ClientPort.start(
                 ComponentConfigs.clientPort(config),
                 replication.clientLoops,

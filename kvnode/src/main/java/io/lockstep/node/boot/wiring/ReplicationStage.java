@@ -1,6 +1,7 @@
 package io.lockstep.node.boot.wiring;
 
 import io.lockstep.node.base.admission.AdmissionControl;
+import io.lockstep.node.base.admission.ClientId;
 import io.lockstep.node.base.clock.MaintenanceClock;
 import io.lockstep.node.base.loops.EventLoops;
 import io.lockstep.node.boot.metrics.RaftGroupMetrics;
@@ -87,8 +88,12 @@ final class ReplicationStage {
         CommitIndexQuery committed = new CommitIndexQuery(link, limits);
         ReadPositionQuery question = decorators.<ReadPositionQuery>wrap(committed, FaultInjectionDecorator::question);
         SourceRevisionQuery source = new SourceRevisionQuery(site, storage.state::revision, limits.sourceTimeout());
-        gate = parts.opened(
-                new ReadGate(new ReadGate.Questions(question, source), answers::forCurrentThread, limits, bound));
+        gate = parts.opened(new ReadGate(
+                new ReadGate.Questions(question, source),
+                answers::forCurrentThread,
+                limits,
+                bound,
+                () -> setup.admission().report("read_barrier", ClientId.NODE)));
         BootstrapMarkerFile bootstrap =
                 BootstrapMarkerFile.of(storage.directory, storage.identity, storage.state.revision());
         LocalSiteContext.Setup siteSetup = new LocalSiteContext.Setup(

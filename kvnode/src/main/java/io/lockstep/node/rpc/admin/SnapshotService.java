@@ -7,14 +7,19 @@ import com.google.protobuf.ByteString;
 import io.lockstep.api.MaintenanceGrpc;
 import io.lockstep.api.SnapshotRequest;
 import io.lockstep.api.SnapshotResponse;
+import io.lockstep.node.base.admission.AdmissionControl;
+import io.lockstep.node.base.admission.Budget;
+import io.lockstep.node.base.admission.BudgetLimits;
 import io.lockstep.node.base.version.EtcdApiVersion;
 import io.lockstep.node.rpc.BackupChunkSource;
+import io.lockstep.node.rpc.RpcCall;
 import io.lockstep.node.rpc.RpcDefinition;
 import io.lockstep.node.rpc.StreamCall;
 import io.lockstep.node.rpc.StreamListener;
 import io.lockstep.node.rpc.StreamRpc;
 import io.lockstep.node.rpc.kv.BackpressuredStreamSender;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -31,11 +36,17 @@ public final class SnapshotService {
     private static final Logger LOG = LoggerFactory.getLogger(SnapshotService.class);
     private static final int PIECES_A_TURN = 32;
 
+    /** A backup keeps old files of the state on disk, so only two run at a time. */
+    private static final BudgetLimits LIMITS = new BudgetLimits(2, 64, Duration.ofSeconds(60));
+
     private final Supplier<CompletableFuture<BackupChunkSource>> backups;
     private final Executor readPool;
+    private final Budget running;
 
     /** @param backups opens a new backup for each stream */
-    public SnapshotService(Supplier<CompletableFuture<BackupChunkSource>> backups, Executor readPool) {
+    public SnapshotService(
+            Supplier<CompletableFuture<BackupChunkSource>> backups, Executor readPool, AdmissionControl admission) {
+        this.running = admission.newBudget("backups", LIMITS);
         this.backups = backups;
         this.readPool = readPool;
     }
@@ -47,14 +58,16 @@ public final class SnapshotService {
 
     private final class Sending implements StreamListener<SnapshotRequest> {
         private final BackpressuredStreamSender<SnapshotResponse> answers;
+        private final RpcCall stream;
 
         Sending(StreamCall<SnapshotResponse> call) {
+            this.stream = call.opened();
             this.answers = new BackpressuredStreamSender<>(call, readPool, PIECES_A_TURN);
         }
 
         @Override
         public CompletableFuture<?> onRequest(SnapshotRequest request) {
-            answers.sendFrom(backups.get().thenApply(Pieces::new));
+            answers.sendFrom(stream.awaitPermit(running, 1).thenCompose(SnapshotService.this::open));
             return StreamRpc.DONE;
         }
 
@@ -66,10 +79,20 @@ public final class SnapshotService {
         @Override
         public void onEnd() {
             answers.onEnd();
+            stream.cancel();
         }
     }
 
-    private record Pieces(BackupChunkSource backup) implements BackpressuredStreamSender.Source<SnapshotResponse> {
+    private CompletableFuture<Pieces> open(Budget.Permit permit) {
+        return backups.get().thenApply(backup -> new Pieces(backup, permit)).whenComplete((pieces, failure) -> {
+            if (failure != null) {
+                permit.release();
+            }
+        });
+    }
+
+    private record Pieces(BackupChunkSource backup, Budget.Permit permit)
+            implements BackpressuredStreamSender.Source<SnapshotResponse> {
         @Override
         public @Nullable SnapshotResponse next() throws IOException {
             ByteString piece = backup.next();
@@ -88,6 +111,8 @@ public final class SnapshotService {
                 backup.close();
             } catch (IOException e) {
                 LOG.warn("the files of a backup can't be removed", e);
+            } finally {
+                permit.release();
             }
         }
     }

@@ -14,14 +14,16 @@ import io.lockstep.proto.write.BatchRequest;
 import io.lockstep.proto.write.BatchResponse;
 import java.util.function.Consumer;
 
-/** Rebuilds the response to a batch that an earlier attempt has executed. Runs once, on the read pool. */
+/** Rebuilds the response to a batch that an earlier attempt has executed. Runs on the read pool. */
 final class DuplicateBatchResponder implements ReadExecutor.Body<BatchResponse> {
+    private static final long MAX_BYTES = 64L << 20;
+
     private final BatchRequest request;
     private final WriterRecord known;
     private final Consumer<RangeRequest> permission;
 
     /** The bytes that the remaining reads of this batch may return. */
-    private long leftBytes = 64L << 20;
+    private long leftBytes;
 
     /** @param permission throws unless the caller may read the range now */
     DuplicateBatchResponder(BatchRequest request, WriterRecord known, Consumer<RangeRequest> permission) {
@@ -32,6 +34,7 @@ final class DuplicateBatchResponder implements ReadExecutor.Body<BatchResponse> 
 
     @Override
     public BatchResponse read(ReadView view, ResponseHeader header) {
+        leftBytes = MAX_BYTES;
         BatchResponse.Builder response = BatchResponse.newBuilder().setRepeated(true);
         for (int at = 0; at < Math.min(known.getOutcomesCount(), request.getWritesCount()); at++) {
             response.addResults(DuplicateResultRebuilder.of(

@@ -4,6 +4,8 @@ import com.google.protobuf.ByteString;
 import io.lockstep.node.error.KvError;
 import io.lockstep.node.rpc.ConsistencyHeaders;
 import io.lockstep.node.rpc.ErrorMapping;
+import io.lockstep.node.rpc.LargeResponseSpooler;
+import io.lockstep.node.rpc.ResponseMemory;
 import io.lockstep.node.rpc.RpcCall;
 import io.lockstep.node.rpc.http.json.ChunkedJsonSender;
 import io.lockstep.node.rpc.http.json.GrpcTimeout;
@@ -12,7 +14,6 @@ import io.lockstep.node.rpc.http.page.GatewayErrors;
 import io.lockstep.node.rpc.http.page.HttpEndpoint;
 import io.lockstep.node.rpc.http.page.HttpEndpointResponse;
 import io.lockstep.node.rpc.http.page.RequestTarget;
-import io.lockstep.node.rpc.intake.OpenCallLimiter;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelHandlerContext;
@@ -32,6 +33,7 @@ import io.netty.handler.codec.http.HttpUtil;
 import io.netty.handler.codec.http.HttpVersion;
 import io.netty.handler.codec.http.TooLongHttpHeaderException;
 import io.netty.handler.codec.http.TooLongHttpLineException;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -47,10 +49,16 @@ final class HttpRequestHandler extends SimpleChannelInboundHandler<FullHttpReque
     /** A request up to this size is served even when memory is short, because such requests can't add up to much. */
     private static final int SMALL_BYTES = 64 * 1024;
 
+    /**
+     * Answers count this many times, so that reads wait before {@link HttpMemoryLimiter} has to close connections: its
+     * limit is half as large, and JSON takes about twice the size that a read reserves.
+     */
+    private static final int JSON_WEIGHT = 4;
+
     private final HttpEndpoint site;
     private final HttpTimeoutHandler timer;
     private final RequestDecoder requests;
-    private final OpenCallLimiter openCalls;
+    private final ResponseMemory answers;
     private final long limitNanos;
 
     private @Nullable RpcCall current;
@@ -61,12 +69,12 @@ final class HttpRequestHandler extends SimpleChannelInboundHandler<FullHttpReque
             HttpEndpoint site,
             HttpTimeoutHandler timer,
             RequestDecoder requests,
-            OpenCallLimiter openCalls,
+            ResponseMemory answers,
             long limitNanos) {
         this.site = site;
         this.timer = timer;
         this.requests = requests;
-        this.openCalls = openCalls;
+        this.answers = answers;
         this.limitNanos = limitNanos;
     }
 
@@ -100,6 +108,8 @@ final class HttpRequestHandler extends SimpleChannelInboundHandler<FullHttpReque
     private void answer(ChannelHandlerContext ctx, BufferedHttpRequest request) {
         RpcCall call = RpcCall.begin(GrpcTimeout.nanos(request.headers()), limitNanos);
         call.setClient(ctx.channel().remoteAddress());
+        HttpReceiver client = new HttpReceiver(ctx);
+        call.setReservation(answers.open(client, JSON_WEIGHT));
         current = call;
         int bytes = request.body().size();
         timer.share().isServed(true);
@@ -120,21 +130,30 @@ final class HttpRequestHandler extends SimpleChannelInboundHandler<FullHttpReque
             timer.share().isServed(false);
             current = null;
             if (done != null) {
-                write(ctx, done, method);
+                write(client, call, done, method);
             } else {
                 LOG.error("{} {} failed unexpectedly", method, path, failure);
                 write(
-                        ctx,
+                        client,
+                        call,
                         HttpEndpointResponse.text(HttpResponseStatus.INTERNAL_SERVER_ERROR, "Internal Server Error\n"),
                         method);
             }
         }));
     }
 
-    private void write(ChannelHandlerContext ctx, HttpEndpointResponse answer, HttpMethod method) {
+    private void write(HttpReceiver client, RpcCall call, HttpEndpointResponse answer, HttpMethod method) {
+        ResponseMemory.Reservation memory = Objects.requireNonNull(call.reservation());
+        ChannelHandlerContext ctx = client.context();
         ChunkedJsonSender pieces = answer.pieces();
         if (pieces != null) {
-            pieces.start(ctx, headOfPieces(answer), requests::next);
+            memory.sending(call, LargeResponseSpooler.SENDING_BYTES, pieces.sizeBytes());
+            pieces.start(ctx, client::send, headOfPieces(answer), whole -> {
+                memory.close();
+                if (whole) {
+                    requests.next();
+                }
+            });
             return;
         }
         FullHttpResponse response = response(answer);
@@ -142,10 +161,10 @@ final class HttpRequestHandler extends SimpleChannelInboundHandler<FullHttpReque
             response = response.replace(Unpooled.EMPTY_BUFFER);
         }
         int bytes = response.content().readableBytes();
-        openCalls.hold(bytes);
+        memory.sending(call, bytes, bytes);
         timer.share().hold(bytes);
-        ctx.writeAndFlush(response).addListener(sent -> {
-            openCalls.release(bytes);
+        client.send(response).addListener(sent -> {
+            memory.close();
             timer.share().release(bytes);
         });
         if (ctx.channel().isActive()) {

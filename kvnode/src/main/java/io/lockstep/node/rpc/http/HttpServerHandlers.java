@@ -2,6 +2,7 @@ package io.lockstep.node.rpc.http;
 
 import io.lockstep.node.rpc.CallbackMetrics;
 import io.lockstep.node.rpc.NodeServices;
+import io.lockstep.node.rpc.ResponseMemory;
 import io.lockstep.node.rpc.RpcMethodTable;
 import io.lockstep.node.rpc.http.page.GatewayRoutes;
 import io.lockstep.node.rpc.http.page.HttpEndpoint;
@@ -9,7 +10,6 @@ import io.lockstep.node.rpc.http.page.HttpEndpointResponse;
 import io.lockstep.node.rpc.http.page.HttpRouter;
 import io.lockstep.node.rpc.http.page.StreamingJsonGateway;
 import io.lockstep.node.rpc.intake.AdmissionComponents;
-import io.lockstep.node.rpc.intake.OpenCallLimiter;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.ChannelPipeline;
@@ -37,7 +37,7 @@ public final class HttpServerHandlers implements AutoCloseable {
     private final Semaphore http2Streams = new Semaphore(MAX_HTTP2_STREAMS);
     private final HttpAccessConfig access;
     private final HttpRouter site;
-    private final OpenCallLimiter openCalls;
+    private final ResponseMemory answers;
     private final Map<String, StreamingJsonGateway<?, ?>> streams;
     private final Executor pool;
     private final HttpLimits limits;
@@ -60,7 +60,7 @@ public final class HttpServerHandlers implements AutoCloseable {
         this.streams = gateway.streams();
         this.pool = pool;
         this.site = new HttpRouter(services, gateway, pool);
-        this.openCalls = intake.openCalls();
+        this.answers = intake.memory();
         this.limits = limits;
         this.memory = new HttpMemoryLimiter(limits.maxHeldBytes(), new CallbackMetrics(services.metrics()));
         this.ended = Counter.builder()
@@ -99,7 +99,7 @@ public final class HttpServerHandlers implements AutoCloseable {
     private void serve(ChannelPipeline pipeline, ExposedHttpPaths pages, boolean tls) {
         HttpTimeoutHandler timer = new HttpTimeoutHandler(limits, memory, ended);
         RequestDecoder requests = new RequestDecoder(limits, timer);
-        HttpRequestHandler connection = new HttpRequestHandler(only(pages), timer, requests, openCalls, callLimitNanos);
+        HttpRequestHandler connection = new HttpRequestHandler(only(pages), timer, requests, answers, callLimitNanos);
         pipeline.addLast(timer);
         pipeline.addLast(requests);
         // An address that serves only metrics and health checks skips the Host check. Probes use the pod's IP address,

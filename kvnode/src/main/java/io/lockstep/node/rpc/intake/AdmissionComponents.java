@@ -1,5 +1,6 @@
 package io.lockstep.node.rpc.intake;
 
+import io.lockstep.node.rpc.ResponseMemory;
 import io.lockstep.node.rpc.RpcLimits;
 import io.lockstep.node.rpc.RpcMetrics;
 
@@ -9,6 +10,7 @@ public record AdmissionComponents(
         RpcMetrics metrics,
         OpenCallLimiter openCalls,
         OpenStreamTracker openStreams,
+        ResponseMemory memory,
         RpcLimits limits) {
     /** The time limit of a call. */
     public long limitNanos() {

@@ -5,6 +5,7 @@ import io.lockstep.node.base.version.EtcdApiVersion;
 import io.lockstep.node.rpc.CallbackMetrics;
 import io.lockstep.node.rpc.NodeServices;
 import io.lockstep.node.rpc.NodeStatus;
+import io.lockstep.node.rpc.ResponseMemory;
 import io.prometheus.metrics.core.metrics.GaugeWithCallback;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import java.util.List;
@@ -13,7 +14,8 @@ import java.util.List;
 public final class NodeStatusMetrics {
     private NodeStatusMetrics() {}
 
-    public static void register(NodeServices services, OpenCallLimiter openCalls, OpenStreamTracker openStreams) {
+    public static void register(
+            NodeServices services, OpenCallLimiter openCalls, OpenStreamTracker openStreams, ResponseMemory memory) {
         PrometheusRegistry registry = services.metrics();
         CallbackMetrics metrics = new CallbackMetrics(registry);
         NodeStatus status = services.status();
@@ -66,7 +68,7 @@ public final class NodeStatusMetrics {
         metrics.gauge(
                 "lockstep_held_answer_bytes",
                 "Size of the answers in memory that clients have not read yet.",
-                openCalls::answerBytes);
+                memory::heldBytes);
         metrics.gauge(
                 "lockstep_long_answer_bytes",
                 "Size of the long answers on disk that clients have not read yet.",
@@ -78,7 +80,7 @@ public final class NodeStatusMetrics {
         metrics.counter(
                 "lockstep_unread_answers_given_up_total",
                 "Answers that were dropped because their clients did not read them in time.",
-                openCalls.unread()::dropped);
+                memory::dropped);
         label(
                 registry,
                 "etcd_server_version",

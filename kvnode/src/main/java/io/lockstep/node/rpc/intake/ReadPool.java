@@ -2,13 +2,13 @@ package io.lockstep.node.rpc.intake;
 
 import io.lockstep.node.base.loops.DaemonThreads;
 import io.lockstep.node.rpc.RpcLimits;
-import java.util.concurrent.ArrayBlockingQueue;
+import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Threads for scans and other work that would block an event loop. When its queue is full, it throws a
- * RejectedExecutionException.
+ * Threads for scans and other work that would block an event loop. Scans take turns before they get here. The queue
+ * has space for a task of each call and stream, and beyond that throws a RejectedExecutionException.
  */
 public final class ReadPool extends ThreadPoolExecutor {
     public ReadPool(RpcLimits limits) {
@@ -17,7 +17,8 @@ public final class ReadPool extends ThreadPoolExecutor {
                 limits.reads().threads(),
                 10,
                 TimeUnit.SECONDS,
-                new ArrayBlockingQueue<>(limits.reads().maxWaiting()),
+                new LinkedBlockingQueue<>(
+                        limits.calls().maxOpen() + limits.streams().maxOpen()),
                 new DaemonThreads("lockstep-read-"),
                 new AbortPolicy());
         allowCoreThreadTimeOut(true);

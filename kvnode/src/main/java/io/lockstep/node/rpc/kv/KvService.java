@@ -81,7 +81,12 @@ public final class KvService {
         return reads.read(call, ReadConsistency.of(request, call.consistency()), cost, new RangeRead(request));
     }
 
-    private record RangeRead(RangeRequest request) implements ReadExecutor.Body<EncodedRangeResponse> {
+    private record RangeRead(RangeRequest request) implements ReadExecutor.SharedBody<EncodedRangeResponse> {
+        @Override
+        public EncodedRangeResponse withHeader(EncodedRangeResponse answer, ResponseHeader header) {
+            return header.equals(answer.header()) ? answer : EncodedRangeResponse.of(header, answer.result());
+        }
+
         @Override
         public EncodedRangeResponse read(ReadView view, ResponseHeader header) {
             return EncodedRangeResponse.of(header, view.range(request));
@@ -105,7 +110,12 @@ public final class KvService {
         }
     }
 
-    private record TxnRead(TxnRequest request) implements ReadExecutor.Body<TxnResponse> {
+    private record TxnRead(TxnRequest request) implements ReadExecutor.SharedBody<TxnResponse> {
+        @Override
+        public TxnResponse withHeader(TxnResponse answer, ResponseHeader header) {
+            return answer.toBuilder().setHeader(header).build();
+        }
+
         @Override
         public TxnResponse read(ReadView view, ResponseHeader header) {
             return view.readTxn(request).toBuilder().setHeader(header).build();

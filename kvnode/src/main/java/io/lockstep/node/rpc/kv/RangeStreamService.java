@@ -7,9 +7,9 @@ import io.lockstep.api.KVGrpc;
 import io.lockstep.api.RangeRequest;
 import io.lockstep.api.RangeStreamResponse;
 import io.lockstep.api.ResponseHeader;
-import io.lockstep.node.error.KvError;
-import io.lockstep.node.error.KvException;
+import io.lockstep.node.rpc.FairExecutor;
 import io.lockstep.node.rpc.NodeServices;
+import io.lockstep.node.rpc.ResponseMemory;
 import io.lockstep.node.rpc.RpcCall;
 import io.lockstep.node.rpc.RpcDefinition;
 import io.lockstep.node.rpc.StreamCall;
@@ -17,23 +17,19 @@ import io.lockstep.node.rpc.StreamListener;
 import io.lockstep.node.rpc.StreamRpc;
 import io.lockstep.node.rpc.access.Authorization;
 import io.lockstep.node.rpc.intake.CallAdmissionChecks;
-import io.lockstep.node.rpc.intake.OpenCallLimiter;
 import io.lockstep.node.serve.read.StalenessProvider;
 import io.lockstep.node.state.auth.Permissions;
 import io.lockstep.node.state.mvcc.ReadView;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executor;
-import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Serves a range as a stream of chunks. The stream starts like any other read ({@link ReadExecutor}), with the same choice of
  * consistency. Each chunk is read once the client has received the one before.
  *
- * <p>So a stream holds about one chunk in memory. All streams together may use half of the memory for unread answers,
- * which leaves the rest to other reads. New streams are rejected once a quarter is in use, so that running streams can
- * finish.
+ * <p>So a stream holds about one chunk in memory. It waits for that memory and for the read pool as other reads do.
  */
 public final class RangeStreamService {
     private static final int CHUNKS_A_TURN = 4;
@@ -44,11 +40,8 @@ public final class RangeStreamService {
     private final Authorization authorization;
     private final Resources resources;
 
-    /** The total size of the newest chunks of all streams. Updated by the read pool and by event loops. */
-    private final AtomicLong unreadBytes = new AtomicLong();
-
-    /** @param maxAnswerBytes the limit that {@code openCalls} sets for unread answers */
-    public record Resources(Executor readPool, OpenCallLimiter openCalls, long maxAnswerBytes) {}
+    /** @param maxValueBytes by how much a chunk's last key may exceed the usual size of a chunk */
+    public record Resources(FairExecutor scans, int maxValueBytes) {}
 
     public RangeStreamService(RequestValidator checks, ReadExecutor reads, NodeServices services, Resources resources) {
         this.checks = checks;
@@ -66,20 +59,39 @@ public final class RangeStreamService {
         private final StreamCall<RangeStreamResponse> call;
         private final BackpressuredStreamSender<RangeStreamResponse> answers;
 
+        private final ResponseMemory.Reservation memory;
+
         /** The read that starts the stream. Event loop only. */
         private @Nullable RpcCall start;
 
-        /**
-         * The size of the newest chunk. Guarded by this, as is {@code ended}: the read pool and the event loop update
-         * them.
-         */
-        private long heldBytes;
-
-        private boolean ended;
-
         Sending(StreamCall<RangeStreamResponse> call) {
             this.call = call;
-            this.answers = new BackpressuredStreamSender<>(call, resources.readPool(), CHUNKS_A_TURN);
+            this.memory = Objects.requireNonNull(call.opened().reservation());
+            this.answers = new BackpressuredStreamSender<>(call, this::schedule, CHUNKS_A_TURN);
+        }
+
+        /** Runs a turn of sending once there is a thread, and memory for the largest chunk. */
+        private void schedule(Runnable turn) {
+            RpcCall stream = call.opened();
+            // A client that is not ready still holds its last chunk.
+            boolean ready = call.isReady();
+            CompletableFuture<?> reserved = ready
+                    ? memory.await(stream, RangeChunkReader.CHUNK_BYTES + (long) resources.maxValueBytes())
+                    : StreamRpc.DONE;
+            var unused = reserved.thenCompose(there -> resources.scans().submit(stream, () -> {
+                        if (ready) {
+                            memory.sendingChunk(stream, 0); // The turn counts the chunks that it really reads.
+                        }
+                        turn.run();
+                        return StreamRpc.DONE;
+                    }))
+                    .whenComplete((done, refusal) -> {
+                        if (refusal != null) {
+                            call.fail(refusal);
+                            memory.close();
+                            turn.run(); // Only releases the view.
+                        }
+                    });
         }
 
         @Override
@@ -119,26 +131,13 @@ public final class RangeStreamService {
                 start.cancel();
             }
             answers.onEnd();
-            synchronized (this) {
-                hold(0);
-                ended = true;
-            }
-        }
-
-        /** Counts the memory of this chunk, and stops counting that of the previous chunk. */
-        private synchronized void hold(long bytes) {
-            if (!ended) {
-                unreadBytes.addAndGet(bytes - heldBytes);
-                resources.openCalls().release(heldBytes);
-                resources.openCalls().hold(bytes);
-                heldBytes = bytes;
-            }
+            call.opened().cancel();
+            memory.close();
         }
 
         private final class Chunks implements BackpressuredStreamSender.Source<RangeStreamResponse> {
             private final RangeChunkReader chunks;
             private Permissions judged;
-            private boolean begun;
 
             Chunks(RangeChunkReader chunks, Permissions judged) {
                 this.chunks = chunks;
@@ -150,16 +149,12 @@ public final class RangeStreamService {
                 if (!chunks.hasNext()) {
                     return null;
                 }
-                if (unreadBytes.get() >= resources.maxAnswerBytes() / (begun ? 2 : 4)) {
-                    throw new KvException.Failed(KvError.TOO_MANY_REQUESTS);
-                }
-                begun = true;
                 try (ReadView newest = services.views().acquire()) {
                     judgeAgain(newest);
                     RangeStreamResponse chunk = RangeStreamResponse.newBuilder()
                             .setRangeResponse(chunks.next(newest))
                             .build();
-                    hold(chunk.getSerializedSize());
+                    memory.sendingChunk(call.opened(), chunk.getSerializedSize());
                     return chunk;
                 }
             }

@@ -1,9 +1,14 @@
 package io.lockstep.node.rpc.kv;
 
 import io.lockstep.api.RangeRequest;
+import io.lockstep.api.ReadPath;
 import io.lockstep.api.TxnRequest;
+import io.lockstep.node.error.KvError;
+import io.lockstep.node.error.KvException;
 import io.lockstep.node.rpc.ConsistencyHeaders;
 import io.lockstep.node.serve.read.StalenessProvider;
+import io.lockstep.proto.site.SiteRecord;
+import io.lockstep.proto.site.Timeline;
 import java.util.OptionalLong;
 
 /**
@@ -54,6 +59,40 @@ record ReadConsistency(boolean local, OptionalLong maxStalenessMillis, long minR
 
     boolean isLinearizable() {
         return !local && maxStalenessMillis.isEmpty() && minRevision == 0;
+    }
+
+    /**
+     * Rejects a minimum revision that was lost in a promotion. The promoted site has skipped past all revisions of its
+     * former source, but lacks the last changes. A session that saw one of them must not silently go back in time.
+     * The last skipped revision is the site's own, since it starts there.
+     */
+    void requireKnownTo(SiteRecord site) {
+        if (minRevision > site.getSharedRevision() && minRevision < site.getFirstRevision() - 1) {
+            throw new KvException.Rejected(
+                    KvError.OTHER_CLUSTER,
+                    "it has seen revision " + minRevision + " of a site that was lost, of which revision "
+                            + site.getSharedRevision() + " was the last to arrive here");
+        }
+        // A restored or forced cluster has skipped revisions too.
+        Timeline newest = site.getTimelinesCount() == 0
+                ? Timeline.getDefaultInstance()
+                : site.getTimelines(site.getTimelinesCount() - 1);
+        if (minRevision > newest.getParentRevision() && minRevision < newest.getFirstRevision() - 1) {
+            throw new KvException.Rejected(
+                    KvError.OTHER_CLUSTER,
+                    "it has seen revision " + minRevision + ", but this cluster was recovered from revision "
+                            + newest.getParentRevision());
+        }
+    }
+
+    ReadPath path() {
+        if (maxStalenessMillis.isPresent()) {
+            return ReadPath.READ_PATH_BOUNDED;
+        }
+        if (minRevision > 0) {
+            return ReadPath.READ_PATH_MIN_REVISION;
+        }
+        return local ? ReadPath.READ_PATH_STALE : ReadPath.READ_PATH_LINEARIZABLE;
     }
 
     /** Whether a state of this age satisfies the staleness bound. */

@@ -120,6 +120,7 @@ final class ElectionObservations {
             }
         }
 
+        @SuppressWarnings("CollectionUndefinedEquality") // Observers are compared by identity.
         void remove(CompletableFuture<Change> observer) {
             synchronized (ElectionObservations.this) {
                 observers.remove(observer);

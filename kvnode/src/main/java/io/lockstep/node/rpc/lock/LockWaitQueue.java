@@ -16,11 +16,13 @@ import io.lockstep.node.error.KvError;
 import io.lockstep.node.error.KvException;
 import io.lockstep.node.rpc.AccessRule;
 import io.lockstep.node.rpc.RpcCall;
+import io.lockstep.node.rpc.SizedResponse;
 import io.lockstep.node.rpc.kv.AckLevelWriter;
 import io.lockstep.node.rpc.kv.LeaseService;
 import io.lockstep.node.rpc.kv.ReadExecutor;
 import io.lockstep.node.rpc.kv.RequestValidator;
 import io.lockstep.node.serve.watch.WatchHub;
+import io.lockstep.node.state.mvcc.ReadView;
 import io.lockstep.proto.log.Command;
 import java.time.Duration;
 import java.util.Map;
@@ -205,13 +207,34 @@ public final class LockWaitQueue {
                 .addSuccess(RequestOp.newBuilder()
                         .setRequestDeleteRange(DeleteRangeRequest.newBuilder().setKey(place.key())));
         RpcCall caller = step(call);
-        caller.setRequest(call.rule(), null); // A campaign's request may be large, and is not needed.
+        // The retries must not keep the original call and its request in memory.
+        caller.setRequest(call.rule(), null);
+        caller.setReservation(null);
         return cleanups.run(place.key().size(), () -> txn(delete, step(caller)))
                 .thenCompose(unused -> CompletableFuture.failedFuture(why));
     }
 
     /** The result of reading one key: the header, and the key if it exists. */
-    record KeyLookup(ResponseHeader header, Optional<KeyValue> found) {}
+    record KeyLookup(ResponseHeader header, Optional<KeyValue> found) implements SizedResponse {
+        @Override
+        public int sizeBytes() {
+            return found.map(KeyValue::getSerializedSize).orElse(0);
+        }
+    }
+
+    private record KeyRead(RangeRequest request) implements ReadExecutor.SharedBody<KeyLookup> {
+        @Override
+        public KeyLookup read(ReadView view, ResponseHeader header) {
+            return new KeyLookup(
+                    header,
+                    view.range(request).toResponse().getKvsList().stream().findFirst());
+        }
+
+        @Override
+        public KeyLookup withHeader(KeyLookup answer, ResponseHeader header) {
+            return new KeyLookup(header, answer.found());
+        }
+    }
 
     CompletableFuture<KeyLookup> readKey(RangeRequest.Builder range, RpcCall call) {
         RangeRequest request = range.build();
@@ -220,11 +243,15 @@ public final class LockWaitQueue {
         CompletableFuture<KeyLookup> look = reads.linearizable(
                 read,
                 request.getRangeEnd().isEmpty() ? ReadExecutor.Cost.POINT : ReadExecutor.Cost.SCAN,
-                (view, header) -> new KeyLookup(
-                        header,
-                        view.range(request).toResponse().getKvsList().stream().findFirst()));
-        call.propagateCancellationTo(look);
-        return look;
+                new KeyRead(request));
+        return cancelWith(call, read, look);
+    }
+
+    /** Makes a cancellation of the call end this step, so that the step leaves its queue. */
+    private static <R> CompletableFuture<R> cancelWith(RpcCall call, RpcCall step, CompletableFuture<R> work) {
+        var unused = work.whenComplete((done, failure) -> step.cancel());
+        call.propagateCancellationTo(work);
+        return work;
     }
 
     /**
@@ -277,8 +304,7 @@ public final class LockWaitQueue {
                 ReadExecutor.Cost.SCAN,
                 (view, header) ->
                         order.predecessor(place.created(), view).map(key -> deletionOf(key, view.revision())));
-        call.propagateCancellationTo(older);
-        return older.thenCompose(deletion -> {
+        return cancelWith(call, read, older).thenCompose(deletion -> {
             if (deletion.isEmpty()) {
                 return CompletableFuture.completedFuture(null);
             }

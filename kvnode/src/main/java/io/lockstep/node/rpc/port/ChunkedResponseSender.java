@@ -3,6 +3,7 @@ package io.lockstep.node.rpc.port;
 import io.grpc.Status;
 import io.lockstep.node.error.KvError;
 import io.lockstep.node.rpc.ErrorMapping;
+import io.lockstep.node.rpc.LargeResponseSpooler;
 import io.lockstep.node.state.mvcc.SpilledResponse;
 import io.netty.buffer.ByteBuf;
 import io.netty.util.concurrent.Future;
@@ -14,11 +15,8 @@ import java.util.function.Consumer;
  * read from disk when one has been sent. Runs on the connection's event loop.
  */
 final class ChunkedResponseSender {
-    private static final int PIECE_BYTES = 256 << 10;
     private static final int MAX_PIECES = 2;
-
-    /** The most memory that one answer holds. */
-    static final int MAX_BYTES = MAX_PIECES * PIECE_BYTES;
+    private static final int PIECE_BYTES = LargeResponseSpooler.SENDING_BYTES / MAX_PIECES;
 
     private final GrpcConnection connection;
     private final int stream;

@@ -9,6 +9,7 @@ import io.lockstep.node.base.loops.DaemonThreads;
 import io.lockstep.node.base.loops.EventLoops;
 import io.lockstep.node.base.tls.PortTlsContexts;
 import io.lockstep.node.rpc.NodeServices;
+import io.lockstep.node.rpc.ResponseMemory;
 import io.lockstep.node.rpc.RpcMethodTable;
 import io.lockstep.node.rpc.RpcMetrics;
 import io.lockstep.node.rpc.admin.HealthService;
@@ -19,7 +20,6 @@ import io.lockstep.node.rpc.intake.NodeStatusMetrics;
 import io.lockstep.node.rpc.intake.OpenCallLimiter;
 import io.lockstep.node.rpc.intake.OpenStreamTracker;
 import io.lockstep.node.rpc.intake.ReadPool;
-import io.lockstep.node.rpc.intake.UnreadResponseReaper;
 import io.lockstep.node.rpc.port.ClientPortConfig.Address;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.handler.ssl.ApplicationProtocolNames;
@@ -69,25 +69,25 @@ public final class ClientPort implements AutoCloseable {
     private final List<InetSocketAddress> addresses = new ArrayList<>();
     private final InProcessPort inProcess;
     private final OpenStreamTracker openStreams;
-    private final UnreadResponseReaper unread;
+    private final ResponseMemory memory;
 
     private ClientPort(
             ClientPortConfig config, EventLoops loops, NodeServices node, UnaryOperator<RpcMethodTable> exchanged) {
         this.config = config;
         this.loops = loops;
         readPool = new ReadPool(config.limits());
-        unread = new UnreadResponseReaper(node.spooler().unreadTimeout());
-        OpenCallLimiter openCalls = new OpenCallLimiter(config.limits(), unread);
+        memory = new ResponseMemory(node, config.limits());
+        OpenCallLimiter openCalls = new OpenCallLimiter(config.limits());
         health = new HealthService(node.status(), node.memberId());
-        RpcMethodTable table =
-                exchanged.apply(ClientServicesFactory.table(node, config.limits(), openCalls, readPool, health));
+        RpcMethodTable table = exchanged.apply(ClientServicesFactory.table(node, config.limits(), readPool, health));
         openStreams = new OpenStreamTracker(node.status(), node.memberId(), config.limits());
-        NodeStatusMetrics.register(node, openCalls, openStreams);
+        NodeStatusMetrics.register(node, openCalls, openStreams, memory);
         AdmissionComponents intake = new AdmissionComponents(
                 new CallAdmissionChecks(node.status(), node.clusterId()),
                 new RpcMetrics(node.metrics()),
                 openCalls,
                 openStreams,
+                memory,
                 config.limits());
         services = new GrpcServiceBinder(table, intake);
         http = new HttpServerHandlers(node, table, intake, config.http(), config.access(), readPool);
@@ -160,7 +160,7 @@ public final class ClientPort implements AutoCloseable {
     void onTick(long nowNanos) {
         openStreams.onTick(nowNanos);
         services.onTick(nowNanos);
-        unread.onTick(nowNanos);
+        memory.onTick(nowNanos);
         http.onTick();
         health.onTick();
     }

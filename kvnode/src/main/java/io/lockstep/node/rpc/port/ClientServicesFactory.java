@@ -1,5 +1,6 @@
 package io.lockstep.node.rpc.port;
 
+import io.lockstep.node.rpc.FairExecutor;
 import io.lockstep.node.rpc.NodeServices;
 import io.lockstep.node.rpc.RpcDefinition;
 import io.lockstep.node.rpc.RpcLimits;
@@ -12,13 +13,11 @@ import io.lockstep.node.rpc.admin.MaintenanceService;
 import io.lockstep.node.rpc.admin.SitesService;
 import io.lockstep.node.rpc.admin.SnapshotService;
 import io.lockstep.node.rpc.batch.NumberedWriteService;
-import io.lockstep.node.rpc.intake.OpenCallLimiter;
 import io.lockstep.node.rpc.kv.AckLevelWriter;
 import io.lockstep.node.rpc.kv.KvService;
 import io.lockstep.node.rpc.kv.LeaseService;
 import io.lockstep.node.rpc.kv.RangeStreamService;
 import io.lockstep.node.rpc.kv.ReadExecutor;
-import io.lockstep.node.rpc.kv.ReadMetrics;
 import io.lockstep.node.rpc.kv.RequestValidator;
 import io.lockstep.node.rpc.kv.ResponseHeaderFactory;
 import io.lockstep.node.rpc.kv.SlowCallLogger;
@@ -41,19 +40,16 @@ public final class ClientServicesFactory {
      *
      * @param health the health service; the caller must also call its tick method regularly
      */
-    public static RpcMethodTable table(
-            NodeServices node, RpcLimits limits, OpenCallLimiter openCalls, Executor readPool, HealthService health) {
+    public static RpcMethodTable table(NodeServices node, RpcLimits limits, Executor readPool, HealthService health) {
         ResponseHeaderFactory headers = new ResponseHeaderFactory(node);
         Authorization authorization = new Authorization(node);
         RequestValidator checks = new RequestValidator(limits);
-        ReadExecutor reads = new ReadExecutor(
-                node,
-                headers,
-                authorization,
-                new ReadMetrics(node),
-                openCalls,
-                readPool,
-                limits.reads().maxQueueWait());
+        FairExecutor scans = new FairExecutor(
+                node.admission()
+                        .newBudget(
+                                "scans", limits.reads().budgetOf(limits.reads().threads())),
+                readPool);
+        ReadExecutor reads = new ReadExecutor(node, headers, authorization, scans);
         AckLevelWriter writes = new AckLevelWriter(node, headers, authorization);
         WriteCommandFactory commands = new WriteCommandFactory(checks, node, authorization);
         NumberedWriteService batches = new NumberedWriteService(node, reads, writes, commands);
@@ -64,8 +60,8 @@ public final class ClientServicesFactory {
                 reads,
                 leases,
                 new LockWaitQueue.Bounds(node.watches(), limits.requests().timeout()));
-        var resources = new RangeStreamService.Resources(
-                readPool, openCalls, limits.calls().maxAnswerBytes());
+        var resources =
+                new RangeStreamService.Resources(scans, limits.requests().maxBytes());
         List<RpcDefinition> rpcs = Stream.of(
                         new KvService(commands, reads, writes, node).rpcs(),
                         batches.rpcs(),
@@ -75,7 +71,7 @@ public final class ClientServicesFactory {
                         new LockService(queues).rpcs(),
                         new ElectionService(queues, node.watches(), headers, authorization).rpcs(),
                         new MaintenanceService(node, reads, writes).rpcs(),
-                        new SnapshotService(node.care()::openBackup, readPool).rpcs(),
+                        new SnapshotService(node.care()::openBackup, readPool, node.admission()).rpcs(),
                         new ClusterService(node, headers, reads, writes).rpcs(),
                         new AuthService(node, reads, writes).rpcs(),
                         new SitesService(node, reads, writes).rpcs(),

@@ -72,6 +72,12 @@ final class GrpcConnection {
         return startingStream;
     }
 
+    /** Returns a number that grows while large writes reach the socket. Any thread may call. */
+    long progress() {
+        WriteCoalescingHandler writes = channel.pipeline().get(WriteCoalescingHandler.class);
+        return writes == null ? 0 : writes.largeBytes() - channel.bytesBeforeWritable();
+    }
+
     void pinged() {
         pinged = true;
     }

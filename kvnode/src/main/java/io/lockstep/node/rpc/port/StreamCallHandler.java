@@ -6,8 +6,10 @@ import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.Status;
+import io.lockstep.api.KVGrpc;
 import io.lockstep.node.error.KvError;
 import io.lockstep.node.rpc.ErrorMapping;
+import io.lockstep.node.rpc.ResponseMemory;
 import io.lockstep.node.rpc.RpcCall;
 import io.lockstep.node.rpc.RpcMetrics;
 import io.lockstep.node.rpc.StreamCall;
@@ -26,6 +28,7 @@ final class StreamCallHandler<Q extends Message, R extends Message> implements S
     private final CallAdmissionChecks admission;
     private final RpcMetrics.ForMethod metrics;
     private final OpenStreamTracker openStreams;
+    private final ResponseMemory memory;
     private final long limitNanos;
 
     StreamCallHandler(StreamRpc<Q, R> rpc, AdmissionComponents intake) {
@@ -33,6 +36,7 @@ final class StreamCallHandler<Q extends Message, R extends Message> implements S
         this.admission = intake.admission();
         this.metrics = intake.metrics().of(rpc.method());
         this.openStreams = intake.openStreams();
+        this.memory = intake.memory();
         this.limitNanos = intake.limitNanos();
     }
 
@@ -43,6 +47,9 @@ final class StreamCallHandler<Q extends Message, R extends Message> implements S
         RpcCall opened = RpcCall.beginStream();
         GrpcConnection connection = GrpcConnection.of(call);
         opened.setClient(connection == null ? null : connection.client());
+        if (KVGrpc.SERVICE_NAME.equals(rpc.method().getServiceName())) {
+            opened.setReservation(memory.open(GrpcReceiver.of(GrpcReply.of(call)), 1));
+        }
         opened.setCredentials(Credentials.of(call.getAttributes().get(Grpc.TRANSPORT_ATTR_SSL_SESSION)));
         try {
             admission.open(rpc.method().getFullMethodName(), metadata, opened);

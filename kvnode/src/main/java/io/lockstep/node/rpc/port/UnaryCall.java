@@ -5,24 +5,21 @@ import io.grpc.Metadata;
 import io.grpc.Status;
 import io.lockstep.node.error.KvError;
 import io.lockstep.node.rpc.ErrorMapping;
+import io.lockstep.node.rpc.LargeResponseSpooler;
+import io.lockstep.node.rpc.ResponseMemory;
 import io.lockstep.node.rpc.RpcCall;
 import io.lockstep.node.rpc.RpcMetrics;
 import io.lockstep.node.rpc.UnaryRpc;
 import io.lockstep.node.rpc.intake.CallAdmissionChecks;
 import io.lockstep.node.rpc.intake.OpenCallLimiter;
-import io.lockstep.node.rpc.intake.UnreadResponseReaper;
 import io.lockstep.node.state.mvcc.SpilledResponse;
-import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Passes a request to its method and sends the answer. Accounts for the answer's memory until the client has read it.
  * The call's event loop starts and ends the call; the answer may arrive on any thread.
  */
-final class UnaryCall<Q extends Message, R> implements UnreadResponseReaper.Unread {
-    /** The value of {@link #heldBytes} once the call is over. */
-    private static final long GONE = -1;
-
+final class UnaryCall<Q extends Message, R> {
     /** From this size on, the answering thread serialises the answer, so that the event loop stays free. */
     private static final int LARGE_BYTES = 64 << 10;
 
@@ -33,8 +30,7 @@ final class UnaryCall<Q extends Message, R> implements UnreadResponseReaper.Unre
     private final RpcCall call;
     private final UnaryReply<R> reply;
 
-    /** The size of the answer, until the connection has sent it. Set by the answering thread, cleared by the loop. */
-    private final AtomicLong heldBytes = new AtomicLong();
+    private final ResponseMemory.Reservation memory;
 
     /** Event loop only, as is {@link #pieces}. */
     private boolean over;
@@ -48,6 +44,8 @@ final class UnaryCall<Q extends Message, R> implements UnreadResponseReaper.Unre
         this.openCalls = method.intake().openCalls();
         this.call = call;
         this.reply = reply;
+        this.memory = method.intake().memory().open(GrpcReceiver.of(reply), 1);
+        call.setReservation(memory);
     }
 
     long deadlineNanos() {
@@ -77,34 +75,9 @@ final class UnaryCall<Q extends Message, R> implements UnreadResponseReaper.Unre
         }
         over = true;
         openCalls.end();
-        if (heldBytes.get() >= UnreadResponseReaper.MIN_BYTES) {
-            openCalls.unread().done(this);
-        }
-        openCalls.release(heldBytes.getAndSet(GONE));
+        memory.close();
         if (pieces != null && pieces.cancel()) {
             countCancelled();
-        }
-    }
-
-    /**
-     * Accounts for the answer's memory. The call may end concurrently, in which case the memory is released at once.
-     */
-    private void hold(long bytes) {
-        openCalls.hold(bytes);
-        if (bytes >= UnreadResponseReaper.MIN_BYTES && reply.connection() != null) {
-            openCalls.unread().await(this, bytes);
-        }
-        if (!heldBytes.compareAndSet(0, bytes)) {
-            openCalls.release(bytes);
-            openCalls.unread().done(this);
-        }
-    }
-
-    @Override
-    public void abort() {
-        GrpcConnection connection = reply.connection();
-        if (connection != null) {
-            connection.loop().execute(() -> connection.reset(reply.stream()));
         }
     }
 
@@ -120,6 +93,7 @@ final class UnaryCall<Q extends Message, R> implements UnreadResponseReaper.Unre
             return;
         }
         if (response == null) {
+            memory.close();
             close(status(failure == null ? new IllegalStateException("no answer") : failure));
             return;
         }
@@ -135,7 +109,7 @@ final class UnaryCall<Q extends Message, R> implements UnreadResponseReaper.Unre
 
     private void answer(R response, int bytes) {
         try {
-            hold(bytes);
+            memory.sending(call, bytes, bytes);
             metrics.sent(bytes);
             reply.send(response, bytes);
             close(Status.OK);
@@ -150,8 +124,7 @@ final class UnaryCall<Q extends Message, R> implements UnreadResponseReaper.Unre
             countCancelled();
             return;
         }
-        hold(ChunkedResponseSender.MAX_BYTES);
-        openCalls.unread().await(this, answer.sizeBytes());
+        memory.sending(call, LargeResponseSpooler.SENDING_BYTES, answer.sizeBytes());
         metrics.sent(answer.sizeBytes());
         reply.sendHeaders();
         pieces = new ChunkedResponseSender(connection, reply.stream(), answer, this::close);

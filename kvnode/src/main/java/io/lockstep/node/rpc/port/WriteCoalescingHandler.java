@@ -7,6 +7,7 @@ import io.netty.channel.ChannelPromise;
 import io.netty.util.concurrent.Future;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -27,10 +28,19 @@ final class WriteCoalescingHandler extends ChannelOutboundHandlerAdapter {
     private @Nullable ByteBuf gathered;
     private List<ChannelPromise> promises = new ArrayList<>();
 
+    /** Written only by the event loop, and read by the thread that looks for stalled clients. */
+    private final AtomicLong largeBytes = new AtomicLong();
+
+    /** Returns the size of all writes that were too large to copy, so without pings and other control frames. */
+    long largeBytes() {
+        return largeBytes.get();
+    }
+
     @Override
     public void write(ChannelHandlerContext ctx, Object message, ChannelPromise promise) {
         if (!(message instanceof ByteBuf bytes) || bytes.readableBytes() > MAX_COPIED_BYTES) {
             passOn(ctx);
+            largeBytes.lazySet(largeBytes.get() + (message instanceof ByteBuf large ? large.readableBytes() : 0));
             var unused = ctx.write(message, promise);
             return;
         }

@@ -5,6 +5,7 @@ import io.lockstep.node.error.SiteRefusal;
 import io.lockstep.node.rpc.RpcCall;
 import io.lockstep.node.rpc.SharedPrefixWaiters;
 import io.lockstep.node.rpc.SharedPrefixWaiters.Kind;
+import io.lockstep.node.rpc.SizedResponse;
 import io.lockstep.node.rpc.kv.ReadExecutor;
 import io.lockstep.node.rpc.kv.SharedPrefixMatcher;
 import io.lockstep.node.state.share.SharedPrefixLookup;
@@ -44,7 +45,13 @@ final class ShareLongPollHandler {
      *
      * @param mayHaveUpdates tests by the records of a newer view whether another read may find something
      */
-    private record ViewResult<R>(R response, boolean hasUpdates, Predicate<List<Share>> mayHaveUpdates) {}
+    private record ViewResult<R>(R response, boolean hasUpdates, Predicate<List<Share>> mayHaveUpdates)
+            implements SizedResponse {
+        @Override
+        public int sizeBytes() {
+            return SizedResponse.sizeOf(response);
+        }
+    }
 
     private final SharedPrefixWaiters waits;
     private final ReadExecutor reads;

@@ -23,6 +23,7 @@ public final class ReadGate implements ReadBarrier, AutoCloseable {
     private final Questions questions;
     private final Supplier<Executor> callerExecutor;
     private final StalenessBound bound;
+    private final Runnable whenFull;
 
     /** Any thread may use the rounds while it holds their lock. */
     private final SiteAwareReadRounds rounds;
@@ -54,6 +55,17 @@ public final class ReadGate implements ReadBarrier, AutoCloseable {
      * @param bound refreshed by every round that succeeds
      */
     public ReadGate(Questions questions, Supplier<Executor> callerExecutor, ReadLimits limits, StalenessBound bound) {
+        this(questions, callerExecutor, limits, bound, () -> {});
+    }
+
+    /** @param whenFull runs for each read that is refused because too many wait */
+    public ReadGate(
+            Questions questions,
+            Supplier<Executor> callerExecutor,
+            ReadLimits limits,
+            StalenessBound bound,
+            Runnable whenFull) {
+        this.whenFull = whenFull;
         this.questions = questions;
         this.callerExecutor = callerExecutor;
         this.bound = bound;
@@ -171,6 +183,11 @@ public final class ReadGate implements ReadBarrier, AutoCloseable {
                 bound.prove(ofKeys.begun);
             }
             giveAnswers(round.reads, round instanceof ReadRound.Asking ? this::onAnswersGiven : () -> {});
+        }
+        for (WaitingRead read : refused) {
+            if (read.foundQueueFull()) {
+                whenFull.run();
+            }
         }
         giveAnswers(refused, () -> {});
         return begun;

@@ -19,14 +19,15 @@ import java.time.Duration;
  *   <li>{@code pause} delays the next round after a failure, or while the last round's reads are still being answered.
  * </ul>
  *
- * @param maxWaiting how many reads may wait; further ones are refused with {@code TOO_MANY_REQUESTS}
+ * @param maxWaiting how many reads may wait; further ones are refused with {@code TOO_MANY_REQUESTS}. It exceeds
+ *     the limits on calls and streams together, which have shares, so a read needs no permit of its own
  * @param maxUnapplied how many rounds may wait for this node to apply their index; at this limit no new round starts
  */
 public record ReadLimits(
         int maxWaiting, int maxUnapplied, Duration electionTimeout, Duration roundTimeout, Duration pause) {
     public static ReadLimits of(Duration electionTimeout) {
         Duration roundTimeout = electionTimeout.multipliedBy(3).dividedBy(2);
-        return new ReadLimits(65_536, 1_000, electionTimeout, roundTimeout, Duration.ofMillis(10));
+        return new ReadLimits(131_072, 1_000, electionTimeout, roundTimeout, Duration.ofMillis(10));
     }
 
     /**

@@ -1,5 +1,6 @@
 package io.lockstep.node.serve.read;
 
+import io.lockstep.node.error.KvError;
 import io.lockstep.node.error.KvException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -39,6 +40,10 @@ final class WaitingRead {
     /** Whether the deadline has passed, or the caller has stopped waiting. */
     boolean isOverdue(long nowNanos) {
         return nowNanos - deadlineNanos >= 0 || answer.isDone();
+    }
+
+    boolean foundQueueFull() {
+        return failure != null && failure.error() == KvError.TOO_MANY_REQUESTS;
     }
 
     boolean hasEnded() {

@@ -19,7 +19,7 @@ final class BackupCheckpointsTest {
     Path data;
 
     @Test
-    void open_failsAfterTheCheckpoint_leavesNothingAndFreesItsPlace() throws IOException {
+    void open_failsAfterTheCheckpoint_leavesNothing() throws IOException {
         BackupCheckpoints backups = new BackupCheckpoints(data, IDENTITY, checkpoint -> {
             assertThat(checkpoint.resolve("files").toFile().mkdirs()).isTrue();
             throw new IllegalStateException("the keys can't be counted");

@@ -17,7 +17,6 @@ import io.lockstep.node.rpc.auth.AuthenticationMethods;
 import io.lockstep.node.rpc.auth.JwtKeys;
 import io.lockstep.node.rpc.auth.JwtTokens;
 import io.lockstep.node.rpc.auth.PasswordHasher;
-import io.lockstep.node.rpc.intake.OpenCallLimiter;
 import io.lockstep.node.rpc.port.ClientServicesFactory;
 import io.lockstep.node.state.auth.KnownUsers;
 import io.lockstep.node.state.auth.Principal;
@@ -61,12 +60,8 @@ class AuthenticateHandlerTest {
     }
 
     private String logIn(String password) {
-        RpcMethodTable table = ClientServicesFactory.table(
-                node.services(),
-                TestLimits.DEFAULTS,
-                new OpenCallLimiter(TestLimits.DEFAULTS),
-                Runnable::run,
-                node.health());
+        RpcMethodTable table =
+                ClientServicesFactory.table(node.services(), TestLimits.DEFAULTS, Runnable::run, node.health());
         @SuppressWarnings("unchecked") // Of the method that is asked for.
         UnaryRpc<AuthenticateRequest, AuthenticateResponse> rpc = (UnaryRpc<AuthenticateRequest, AuthenticateResponse>)
                 table.find(AuthGrpc.getAuthenticateMethod().getFullMethodName());

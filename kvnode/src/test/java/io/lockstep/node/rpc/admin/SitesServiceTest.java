@@ -11,7 +11,6 @@ import io.lockstep.node.rpc.RpcCall;
 import io.lockstep.node.rpc.RpcMethodTable;
 import io.lockstep.node.rpc.TestLimits;
 import io.lockstep.node.rpc.UnaryRpc;
-import io.lockstep.node.rpc.intake.OpenCallLimiter;
 import io.lockstep.node.rpc.port.ClientServicesFactory;
 import io.lockstep.proto.log.Lead;
 import io.lockstep.proto.log.SetSite;
@@ -35,12 +34,8 @@ class SitesServiceTest {
     @AutoClose
     private final FakeNode node = new FakeNode();
 
-    private final RpcMethodTable table = ClientServicesFactory.table(
-            node.services(),
-            TestLimits.DEFAULTS,
-            new OpenCallLimiter(TestLimits.DEFAULTS),
-            Runnable::run,
-            node.health());
+    private final RpcMethodTable table =
+            ClientServicesFactory.table(node.services(), TestLimits.DEFAULTS, Runnable::run, node.health());
 
     @SuppressWarnings("unchecked") // The table holds each method with its own types.
     private <Q extends Message, R> R call(MethodDescriptor<Q, R> method, Q request) {

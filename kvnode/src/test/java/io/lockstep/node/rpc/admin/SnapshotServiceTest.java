@@ -8,6 +8,9 @@ import io.grpc.Status;
 import io.lockstep.api.MaintenanceGrpc;
 import io.lockstep.api.SnapshotRequest;
 import io.lockstep.api.SnapshotResponse;
+import io.lockstep.node.base.admission.AdmissionControl;
+import io.lockstep.node.error.KvError;
+import io.lockstep.node.error.KvException;
 import io.lockstep.node.rpc.BackupChunkSource;
 import io.lockstep.node.rpc.RpcCall;
 import io.lockstep.node.rpc.RpcMetrics;
@@ -15,11 +18,14 @@ import io.lockstep.node.rpc.StreamCall;
 import io.lockstep.node.rpc.StreamListener;
 import io.lockstep.node.rpc.StreamRpc;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
@@ -27,12 +33,39 @@ class SnapshotServiceTest {
     /** Enough for the client to be ready again at each moment of a turn. */
     private static final int PIECES = 100_000;
 
+    private final AdmissionControl admission = new AdmissionControl(KvException::tooManyRequests);
+
+    @Test
+    void thirdBackup_waitsUntilAnotherHasEndedOrFailed() {
+        List<CompletableFuture<BackupChunkSource>> opening = new CopyOnWriteArrayList<>();
+        SnapshotService service = new SnapshotService(
+                () -> {
+                    opening.add(new CompletableFuture<>());
+                    return opening.get(opening.size() - 1);
+                },
+                Runnable::run,
+                admission);
+        var ends = Stream.generate(() -> new OnePieceAtATime().read(service))
+                .limit(4)
+                .toList();
+        Pieces empty = new Pieces();
+        empty.left = 0;
+        assertThat(opening).hasSize(2);
+        opening.get(0).completeExceptionally(new KvException.Failed(KvError.DAMAGED));
+        assertThat(opening).hasSize(3);
+        opening.get(1).complete(empty);
+        assertThat(opening).hasSize(4);
+        opening.forEach(backup -> backup.complete(empty));
+        assertThat(ends).map(end -> end.join().isOk()).containsExactly(false, true, true, true);
+    }
+
     @Test
     void backup_readByAClientThatTakesOnePieceAtATime_continuesToItsEnd() throws Exception {
         ExecutorService readPool = Executors.newSingleThreadExecutor();
         try {
             Pieces backup = new Pieces();
-            SnapshotService service = new SnapshotService(() -> CompletableFuture.completedFuture(backup), readPool);
+            SnapshotService service =
+                    new SnapshotService(() -> CompletableFuture.completedFuture(backup), readPool, admission);
             CompletableFuture<Status> end = new OnePieceAtATime().read(service);
             while (!end.isDone()) { // a busy machine is slow; only a lost signal stops it
                 int left = backup.left;

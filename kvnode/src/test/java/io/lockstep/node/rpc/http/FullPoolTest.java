@@ -1,6 +1,7 @@
 package io.lockstep.node.rpc.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
 import io.lockstep.api.KVGrpc;
@@ -12,6 +13,8 @@ import io.lockstep.node.rpc.RpcLimits;
 import io.lockstep.node.rpc.TestLimits;
 import io.lockstep.node.rpc.port.TestPort;
 import io.lockstep.node.state.apply.CommandResult;
+import java.net.Socket;
+import java.net.SocketTimeoutException;
 import java.net.http.HttpResponse;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -48,13 +51,16 @@ class FullPoolTest {
     }
 
     @Test
-    void newCall_isRefusedAsTooMany() throws Exception {
+    void newCall_waitsAndIsServed() throws Exception {
         fillPool();
-
-        HttpResponse<String> range = port.post("/v3/kv/range", "{\"key\":\"YQ==\"}");
-        assertThat(range.body()).contains("\"code\":2,\"message\":\"etcdserver: too many requests\"");
-        assertThat(range.statusCode()).isEqualTo(500);
-        assertThat(port.get("/metrics").statusCode()).isEqualTo(503);
+        try (Socket socket = port.connect()) {
+            TestPort.write(socket, "POST /v3/kv/range HTTP/1.0\r\ncontent-length: 14\r\n\r\n{\"key\":\"YQ==\"}");
+            socket.setSoTimeout(200);
+            assertThatThrownBy(socket.getInputStream()::read).isInstanceOf(SocketTimeoutException.class);
+            port.node.viewsOpen.countDown();
+            socket.setSoTimeout(60_000);
+            assertThat(TestPort.readAll(socket)).startsWith("HTTP/1.1 200 OK");
+        }
     }
 
     @Test
@@ -74,6 +80,7 @@ class FullPoolTest {
         ((CompletableFuture<CommandResult>) port.node.unanswered.get(0))
                 .complete(new CommandResult(1, 2, 3, PutResponse.getDefaultInstance(), null, () -> {}));
 
+        port.node.viewsOpen.countDown();
         assertThat(put).succeedsWithin(Duration.ofSeconds(60));
         assertThat(put.join().statusCode()).isEqualTo(200);
     }

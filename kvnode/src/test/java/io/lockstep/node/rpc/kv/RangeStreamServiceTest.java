@@ -14,6 +14,7 @@ import io.lockstep.api.RangeStreamResponse;
 import io.lockstep.node.error.KvError;
 import io.lockstep.node.error.KvException;
 import io.lockstep.node.rpc.FakeNode;
+import io.lockstep.node.rpc.ResponseMemory;
 import io.lockstep.node.rpc.RpcCall;
 import io.lockstep.node.rpc.RpcLimits;
 import io.lockstep.node.rpc.RpcMethodTable;
@@ -23,7 +24,6 @@ import io.lockstep.node.rpc.StreamListener;
 import io.lockstep.node.rpc.StreamRpc;
 import io.lockstep.node.rpc.TestLimits;
 import io.lockstep.node.rpc.intake.CallAdmissionChecks;
-import io.lockstep.node.rpc.intake.OpenCallLimiter;
 import io.lockstep.node.rpc.port.ClientServicesFactory;
 import io.lockstep.node.state.apply.ChangingState;
 import io.lockstep.node.state.mvcc.ReadView;
@@ -33,6 +33,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
@@ -47,7 +48,7 @@ class RangeStreamServiceTest {
             .setRangeEnd(ByteString.copyFromUtf8("l"))
             .build();
 
-    /** New streams are refused from three unread chunks on. */
+    /** A turn needs memory for seven chunks, so a client waits once it has five unread ones. */
     private static final RpcLimits LIMITS = new RpcLimits(
             TestLimits.DEFAULTS.requests(),
             TestLimits.DEFAULTS.reads(),
@@ -60,7 +61,7 @@ class RangeStreamServiceTest {
     @AutoClose
     private final FakeNode node = new FakeNode();
 
-    private final OpenCallLimiter openCalls = new OpenCallLimiter(LIMITS);
+    private final ResponseMemory memory = new ResponseMemory(node.services(), LIMITS);
     private final List<Client> clients = new ArrayList<>();
     private ChangingState state;
     private RpcMethodTable table;
@@ -72,7 +73,7 @@ class RangeStreamServiceTest {
             state.put("k" + key, "v".repeat(RangeChunkReader.CHUNK_BYTES));
         }
         node.views = state::view;
-        table = ClientServicesFactory.table(node.services(), LIMITS, openCalls, Runnable::run, node.health());
+        table = ClientServicesFactory.table(node.services(), LIMITS, Runnable::run, node.health());
     }
 
     @AfterEach
@@ -97,6 +98,7 @@ class RangeStreamServiceTest {
                 metadata.put(Metadata.Key.of(headers[i], Metadata.ASCII_STRING_MARSHALLER), headers[i + 1]);
             }
             RpcCall opened = RpcCall.beginStream();
+            opened.setReservation(memory.open(null, 1));
             new CallAdmissionChecks(node, FakeNode.CLUSTER_ID).open(name, metadata, opened);
             RpcMetrics.ForMethod metrics = new RpcMetrics(new PrometheusRegistry()).of(rpc.method());
             this.allowed = allowed;
@@ -150,7 +152,7 @@ class RangeStreamServiceTest {
         assertThat(client.chunks).hasSize(1);
         client.allow(6);
         assertThat(client.chunks).hasSize(7);
-        assertThat(openCalls.answerBytes())
+        assertThat(memory.heldBytes())
                 .isBetween(1L * RangeChunkReader.CHUNK_BYTES, RangeChunkReader.CHUNK_BYTES + 100L);
 
         client.allow(CHUNKS);
@@ -172,21 +174,27 @@ class RangeStreamServiceTest {
         client.leave();
 
         assertThat(read.tryAcquire()).isFalse();
-        assertThat(openCalls.answerBytes()).isZero();
+        assertThat(memory.heldBytes()).isZero();
     }
 
     @Test
-    void manyClientsThatDoNotRead_keepOutNewStreams_butNeitherOldOnesNorOtherReads() {
-        Client first = new Client(ALL.toBuilder(), 1);
-        new Client(ALL.toBuilder(), 1);
-        new Client(ALL.toBuilder(), 1);
+    void stream_withoutMemory_waitsForItOrLeaves() {
+        List<Client> stalled =
+                Stream.generate(() -> new Client(ALL.toBuilder(), 1)).limit(5).toList();
+        Client leaving = new Client(ALL.toBuilder(), CHUNKS + 1);
+        Client waiting = new Client(ALL.toBuilder(), CHUNKS + 1);
+        assertThat(waiting.chunks).isEmpty();
+        leaving.leave();
+        stalled.get(0).leave();
+        assertThat(waiting.end).isEqualTo("OK");
+        assertThat(leaving.chunks).isEmpty();
 
-        assertThat(outcome(ALL.toBuilder())).isEqualTo("UNKNOWN: etcdserver: too many requests");
-        assertThat(openCalls.hasMemory()).isTrue();
-        first.allow(CHUNKS);
-        assertThat(first.end).isEqualTo("OK");
-        first.leave();
-        assertThat(outcome(ALL.toBuilder())).isEqualTo("READ_PATH_LINEARIZABLE");
+        ReadView read = state.view();
+        read.close();
+        state.put("other", "a newer view");
+        clients.forEach(Client::leave);
+        assertThat(read.tryAcquire()).isFalse();
+        assertThat(memory.heldBytes()).isZero();
     }
 
     @Test

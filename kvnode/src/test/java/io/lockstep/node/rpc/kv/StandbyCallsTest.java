@@ -23,7 +23,6 @@ import io.lockstep.node.rpc.RpcCall;
 import io.lockstep.node.rpc.RpcMethodTable;
 import io.lockstep.node.rpc.TestLimits;
 import io.lockstep.node.rpc.UnaryRpc;
-import io.lockstep.node.rpc.intake.OpenCallLimiter;
 import io.lockstep.node.rpc.port.ClientServicesFactory;
 import io.lockstep.proto.site.Site;
 import io.lockstep.proto.site.SiteRecord;
@@ -59,12 +58,8 @@ class StandbyCallsTest {
     @AutoClose
     private final FakeNode node = new FakeNode();
 
-    private final RpcMethodTable table = ClientServicesFactory.table(
-            node.services(),
-            TestLimits.DEFAULTS,
-            new OpenCallLimiter(TestLimits.DEFAULTS),
-            Runnable::run,
-            node.health());
+    private final RpcMethodTable table =
+            ClientServicesFactory.table(node.services(), TestLimits.DEFAULTS, Runnable::run, node.health());
 
     private void standAs(Role role) {
         node.site = SiteRecord.newBuilder()

@@ -17,7 +17,6 @@ import io.lockstep.node.rpc.StreamCall;
 import io.lockstep.node.rpc.StreamListener;
 import io.lockstep.node.rpc.StreamRpc;
 import io.lockstep.node.rpc.TestLimits;
-import io.lockstep.node.rpc.intake.OpenCallLimiter;
 import io.lockstep.node.rpc.port.ClientServicesFactory;
 import io.lockstep.node.state.apply.ChangingState;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
@@ -45,12 +44,7 @@ class ElectionCrowdTest {
     void open(@TempDir Path directory) {
         state = new ChangingState(directory);
         node.views = state::view;
-        table = ClientServicesFactory.table(
-                node.services(),
-                TestLimits.DEFAULTS,
-                new OpenCallLimiter(TestLimits.DEFAULTS),
-                Runnable::run,
-                node.health());
+        table = ClientServicesFactory.table(node.services(), TestLimits.DEFAULTS, Runnable::run, node.health());
     }
 
     @AfterEach

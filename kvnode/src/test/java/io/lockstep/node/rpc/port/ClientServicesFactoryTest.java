@@ -11,7 +11,6 @@ import io.lockstep.node.rpc.RpcDefinition;
 import io.lockstep.node.rpc.RpcMethodTable;
 import io.lockstep.node.rpc.TestLimits;
 import io.lockstep.node.rpc.UnaryRpc;
-import io.lockstep.node.rpc.intake.OpenCallLimiter;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -22,12 +21,8 @@ class ClientServicesFactoryTest {
     @AutoClose
     private final FakeNode node = new FakeNode();
 
-    private final RpcMethodTable table = ClientServicesFactory.table(
-            node.services(),
-            TestLimits.DEFAULTS,
-            new OpenCallLimiter(TestLimits.DEFAULTS),
-            Runnable::run,
-            node.health());
+    private final RpcMethodTable table =
+            ClientServicesFactory.table(node.services(), TestLimits.DEFAULTS, Runnable::run, node.health());
 
     @Test
     void methodWithoutRow_failsAndSaysWhatToAdd() {

@@ -2,6 +2,7 @@ package io.lockstep.node.rpc.port;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import com.google.common.util.concurrent.ListenableFuture;
 import com.google.protobuf.ByteString;
@@ -77,11 +78,12 @@ class LongAnswersTest {
 
     /** Room for one such answer at a time. */
     private void start(int maxWaiting, Duration timeout) throws IOException {
+        FakeNode node = new FakeNode();
         spooler = new LargeResponseSpooler(
                 temp.resolve("answers"),
                 new LargeResponseSpooler.Limits(
-                        HELD_BYTES, maxWaiting, Duration.ofSeconds(20), timeout, ANSWER_BYTES * 3L / 2, 0));
-        FakeNode node = new FakeNode();
+                        HELD_BYTES, maxWaiting, Duration.ofSeconds(20), timeout, ANSWER_BYTES * 3L / 2, 0),
+                node.admission);
         node.views = keys::view;
         node.spooler = spooler;
         port = new TestPort(node, TestPort.LIMITS, HttpLimits.of(TestPort.LIMITS), Optional.empty());
@@ -257,6 +259,15 @@ class LongAnswersTest {
     }
 
     @Test
+    void stalledClient_thatFillsTheDisk_makesSpaceForAnother() throws Exception {
+        start(10, Duration.ofHours(1));
+        try (Socket unused = slowHttp("HTTP/1.1", "HTTP/1.1 200 OK")) {
+            requireWhole(kv().range(ALL).get().getKvsList());
+            assertThat(port.metric("lockstep_unread_answers_given_up_total")).isEqualTo(1);
+        }
+    }
+
+    @Test
     void client_thatLeavesInTheMiddle_leavesNothingBehind() throws Exception {
         start(10, Duration.ofSeconds(60));
         ClientCall<RangeRequest, RangeResponse> call = slowRead(new CompletableFuture<>());
@@ -280,7 +291,7 @@ class LongAnswersTest {
 
         assertThatThrownBy(() -> kv().range(ALL).get())
                 .hasMessageContaining("too many long answers wait for their turn")
-                .hasMessageContaining("1 wait, which is the limit");
+                .hasMessageContaining("at most 1 may wait");
 
         calls.forEach(call -> call.cancel("enough", null));
         await().until(() -> spooler.bytes() == 0);

@@ -159,37 +159,13 @@ class OverloadTest {
     }
 
     @Test
-    void answer_notTakenByItsClient_holdsUpOtherReadsUntilTheClientIsGone() throws Exception {
-        start(100, 100, 1 << 20);
-        kv().put(PUT.toBuilder()
-                .setValue(ByteString.copyFrom(new byte[4 << 20]))
-                .build());
-        ClientCall<RangeRequest, RangeResponse> slow = slowRead();
-        ManagedChannel other =
-                NettyChannelBuilder.forAddress(port.address()).usePlaintext().build();
-        KVGrpc.KVBlockingStub others = KVGrpc.newBlockingStub(other).withDeadlineAfter(Duration.ofSeconds(10));
-        RangeRequest absent =
-                GET.toBuilder().setKey(ByteString.copyFromUtf8("absent")).build();
-        await().untilAsserted(() ->
-                assertThatThrownBy(() -> others.range(absent)).hasMessageContaining(KvError.TOO_MANY_REQUESTS.text()));
-        assertThat(others.put(PUT.toBuilder()
-                                .setKey(ByteString.copyFromUtf8("w"))
-                                .build())
-                        .hasHeader())
-                .as("writes go on")
-                .isTrue();
-
-        slow.cancel("enough", null);
-        await().ignoreExceptions().until(() -> others.range(absent).hasHeader());
-        other.shutdownNow();
-    }
-
-    @Test
     void answer_notTakenByItsClientInTime_isGivenUpAndOthersReadAgain(@TempDir Path temp) throws Exception {
         FakeNode node = new FakeNode();
         Duration timeout = Duration.ofMillis(500);
         node.spooler = new LargeResponseSpooler(
-                temp, new LargeResponseSpooler.Limits(4 << 20, 10, Duration.ofSeconds(10), timeout, 1 << 20, 0));
+                temp,
+                new LargeResponseSpooler.Limits(4 << 20, 10, Duration.ofSeconds(10), timeout, 1 << 20, 0),
+                node.admission);
         RpcLimits limits = limits(100, 100, 1 << 20, Duration.ofSeconds(7));
         port = new TestPort(node, limits, HttpLimits.of(limits), Optional.empty());
         kv().put(PUT.toBuilder()

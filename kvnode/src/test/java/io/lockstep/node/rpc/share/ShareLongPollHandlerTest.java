@@ -14,7 +14,6 @@ import io.lockstep.node.rpc.RpcMethodTable;
 import io.lockstep.node.rpc.SharedPrefixWaiters;
 import io.lockstep.node.rpc.TestLimits;
 import io.lockstep.node.rpc.UnaryRpc;
-import io.lockstep.node.rpc.intake.OpenCallLimiter;
 import io.lockstep.node.rpc.port.ClientServicesFactory;
 import io.lockstep.node.state.apply.ChangingState;
 import io.lockstep.node.state.mvcc.ReadView;
@@ -59,12 +58,7 @@ class ShareLongPollHandlerTest {
     void share() {
         state = new ChangingState(directory);
         node.views = state::view;
-        table = ClientServicesFactory.table(
-                node.services(),
-                TestLimits.DEFAULTS,
-                new OpenCallLimiter(TestLimits.DEFAULTS),
-                Runnable::run,
-                node.health());
+        table = ClientServicesFactory.table(node.services(), TestLimits.DEFAULTS, Runnable::run, node.health());
         change(ChangeShareRequest.newBuilder()
                 .setJoin(Join.newBuilder()
                         .setSite("a")

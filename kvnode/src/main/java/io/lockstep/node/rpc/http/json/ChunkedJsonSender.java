@@ -1,7 +1,7 @@
 package io.lockstep.node.rpc.http.json;
 
-import io.lockstep.node.rpc.intake.UnreadResponseReaper;
 import io.netty.buffer.ByteBufUtil;
+import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.handler.codec.http.DefaultHttpContent;
 import io.netty.handler.codec.http.HttpResponse;
@@ -13,6 +13,8 @@ import java.nio.charset.StandardCharsets;
 import java.util.Objects;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.function.Consumer;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -20,34 +22,41 @@ import org.slf4j.LoggerFactory;
 /**
  * Writes a long answer to an HTTP/1 connection. The read pool prints each piece once the previous one has been sent.
  */
-public final class ChunkedJsonSender implements UnreadResponseReaper.Unread {
+public final class ChunkedJsonSender {
     private static final Logger LOG = LoggerFactory.getLogger(ChunkedJsonSender.class);
 
     private final ChunkedJsonPrinter json;
     private final Executor pool;
-    private final UnreadResponseReaper unread;
 
     /** The client's connection. Set once, before anything is sent. */
     private @Nullable ChannelHandlerContext connection;
 
-    private Runnable whole = () -> {};
+    private Function<Object, ChannelFuture> send = part -> ctx().writeAndFlush(part);
+    private Consumer<Boolean> ended = whole -> {};
 
-    public ChunkedJsonSender(ChunkedJsonPrinter json, Executor pool, UnreadResponseReaper unread) {
+    public ChunkedJsonSender(ChunkedJsonPrinter json, Executor pool) {
         this.json = json;
         this.pool = pool;
-        this.unread = unread;
+    }
+
+    public long sizeBytes() {
+        return json.sizeBytes();
     }
 
     /**
      * Starts sending. Must run on the event loop.
      *
-     * @param then runs on the event loop after the last piece is written; not at all if the connection closes first
+     * @param then runs on the event loop at the end, and learns whether the whole answer was written
      */
-    public void start(ChannelHandlerContext ctx, HttpResponse head, Runnable then) {
+    public void start(
+            ChannelHandlerContext ctx,
+            Function<Object, ChannelFuture> writer,
+            HttpResponse head,
+            Consumer<Boolean> then) {
         connection = ctx;
-        whole = then;
-        unread.await(this, json.sizeBytes());
-        ctx.writeAndFlush(head).addListener(this::taken);
+        ended = then;
+        send = writer;
+        send.apply(head).addListener(this::taken);
     }
 
     private ChannelHandlerContext ctx() {
@@ -56,7 +65,7 @@ public final class ChunkedJsonSender implements UnreadResponseReaper.Unread {
 
     private void taken(Future<?> piece) {
         if (!piece.isSuccess()) {
-            end();
+            end(false);
             return;
         }
         try {
@@ -74,7 +83,7 @@ public final class ChunkedJsonSender implements UnreadResponseReaper.Unread {
         } catch (IOException | RuntimeException e) {
             LOG.error("a long answer can't be read back", e);
             ctx().executor().execute(() -> {
-                end();
+                end(false);
                 ctx().close();
             });
         }
@@ -82,23 +91,17 @@ public final class ChunkedJsonSender implements UnreadResponseReaper.Unread {
 
     private void write(@Nullable String piece) {
         if (piece == null) {
-            end();
             ctx().writeAndFlush(LastHttpContent.EMPTY_LAST_CONTENT);
-            whole.run();
+            end(true);
         } else {
-            ctx().writeAndFlush(new DefaultHttpContent(
+            send.apply(new DefaultHttpContent(
                             ByteBufUtil.encodeString(ctx().alloc(), CharBuffer.wrap(piece), StandardCharsets.UTF_8)))
                     .addListener(this::taken);
         }
     }
 
-    private void end() {
-        unread.done(this);
+    private void end(boolean whole) {
         json.close();
-    }
-
-    @Override
-    public void abort() {
-        ctx().close();
+        ended.accept(whole);
     }
 }

@@ -122,10 +122,7 @@ final class UnaryJsonGateway<Q extends Message, R> {
             metrics.ended(Status.OK);
             ChunkedJsonPrinter json = new ChunkedJsonPrinter(spilledResponse, responsePrototype, strict);
             return new HttpEndpointResponse(
-                    HttpResponseStatus.OK,
-                    headers,
-                    ByteString.EMPTY,
-                    new ChunkedJsonSender(json, pool, openCalls.unread()));
+                    HttpResponseStatus.OK, headers, ByteString.EMPTY, new ChunkedJsonSender(json, pool));
         }
         String json;
         try {
