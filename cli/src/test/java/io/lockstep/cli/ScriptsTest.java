@@ -212,6 +212,14 @@ final class ScriptsTest {
     }
 
     @Test
+    void moveLeader_withAName_findsTheMember() {
+        String[] member = kv().run("member", "list").out().split(", ", -1);
+
+        assertThat(kv().run("move-leader", member[2]).out()).endsWith(" to " + member[0] + "\n");
+        assertThat(kv().run("move-leader", "nobody").err()).contains("\"nobody\" is neither the name nor");
+    }
+
+    @Test
     void passwords_fromAWindowsFileWork_andAWrongOneIsNamed() {
         AuthSettings cheapHashes =
                 new AuthSettings(AuthSettings.DEFAULT.tokens(), AuthSettings.DEFAULT.tokenIdle(), 4, false);

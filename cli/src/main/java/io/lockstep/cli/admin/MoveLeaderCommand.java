@@ -1,5 +1,6 @@
 package io.lockstep.cli.admin;
 
+import io.lockstep.api.Member;
 import io.lockstep.api.MoveLeaderResponse;
 import io.lockstep.api.StatusResponse;
 import io.lockstep.cli.command.ClientCommand;
@@ -9,7 +10,9 @@ import io.lockstep.cli.command.InterruptibleWait;
 import io.lockstep.cli.output.Format;
 import io.lockstep.cli.output.OutputBuffer;
 import io.lockstep.cli.usage.CommandFailed;
+import io.lockstep.cli.usage.RawArgumentBytes;
 import io.lockstep.client.ClientException;
+import io.lockstep.client.Consistency;
 import io.lockstep.client.Endpoint;
 import io.lockstep.client.KvClient;
 import io.lockstep.client.UnknownOutcome;
@@ -27,10 +30,11 @@ import picocli.CommandLine.Parameters;
             "One of --endpoints must be the leader.",
             "",
             "Examples:",
+            "  kv move-leader node2",
             "  kv move-leader 8e9e05c52164694d        the id that \"kv member list\" shows"
         })
 final class MoveLeaderCommand extends ClientCommand {
-    @Parameters(index = "0", paramLabel = "MEMBER", description = "The member's id, in hexadecimal.")
+    @Parameters(index = "0", paramLabel = "MEMBER", description = "The member's name, or its id in hexadecimal.")
     String member = "";
 
     MoveLeaderCommand(Console console) {
@@ -44,13 +48,33 @@ final class MoveLeaderCommand extends ClientCommand {
 
     @Override
     public void check() {
-        MemberCommand.id(member);
         output.printer().moved(console().text(), 0, 0, MoveLeaderResponse.getDefaultInstance());
     }
 
-    private MoveLeaderResponse move(KvClient client, Endpoint leader) {
+    /** A short name such as "b" is valid hexadecimal too, so names come first. */
+    private long targetId(KvClient client) {
+        List<Member> members = InterruptibleWait.await(client.cluster().members(Consistency.stale()))
+                .getMembersList();
+        for (String name : List.of(RawArgumentBytes.text(member), "node" + member)) {
+            long[] ids = members.stream()
+                    .filter(each -> each.getName().equals(name))
+                    .mapToLong(Member::getID)
+                    .toArray();
+            if (ids.length == 1) {
+                return ids[0];
+            }
+        }
         try {
-            return InterruptibleWait.await(client.maintenance().moveLeader(leader, MemberCommand.id(member)));
+            return Long.parseUnsignedLong(member, 16);
+        } catch (NumberFormatException e) {
+            throw CommandFailed.usage(RawArgumentBytes.quoted(member)
+                    + " is neither the name nor the hexadecimal id of one member: \"kv member list\" shows them");
+        }
+    }
+
+    private static MoveLeaderResponse move(KvClient client, Endpoint leader, long target) {
+        try {
+            return InterruptibleWait.await(client.maintenance().moveLeader(leader, target));
         } catch (UnknownOutcome unknown) {
             throw new CommandFailed(
                     unknown.reason()
@@ -72,7 +96,8 @@ final class MoveLeaderCommand extends ClientCommand {
             }
             long self = status.getHeader().getMemberId();
             if (status.getLeader() == self) {
-                output.printer().moved(out, self, MemberCommand.id(member), move(client, endpoint));
+                long target = targetId(client);
+                output.printer().moved(out, self, target, move(client, endpoint, target));
                 return CommandFailed.DONE;
             }
         }
