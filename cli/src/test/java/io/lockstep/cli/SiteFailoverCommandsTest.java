@@ -485,6 +485,22 @@ final class SiteFailoverCommandsTest {
         put(a, "again");
     }
 
+    @Test
+    void siteLease_whileNobodyCanRenew_stopsTheTimersOfLeases() throws IOException {
+        Machine a = site("10.0.0", "site-lease: 3s");
+        put(a, "k");
+        Machine b = standby("10.1.0", a);
+        String lease = a.kv("lease", "grant", "900").out().split(" ", -1)[1];
+        b.powerOff();
+        awaitText(a, "may have been replaced", "put", "late", "v", "--command-timeout", "1s");
+
+        await().atMost(ManualExampleMachines.TIMEOUT).until(() -> {
+            String before = a.done("lease", "timetolive", lease);
+            Thread.sleep(1_500);
+            return before.contains("remaining(8") && before.equals(a.done("lease", "timetolive", lease));
+        });
+    }
+
     /** The first site can't be told to stop here, so only the lease keeps it from accepting writes. */
     @Test
     void siteLease_standbyIsPromoted_neverLetsBothAcceptWrites() throws IOException {
