@@ -22,7 +22,8 @@ public final class SlowPartMetrics {
                 registry,
                 "lockstep_member_slow",
                 "0 unless this part of this member is much worse than the others'. Then its figure: seconds for a sync"
-                        + " (disk), a round trip (link, route) or the log's lag, or the share of late round trips (loss).",
+                        + " (disk), a round trip (link, route), 64 KiB (bandwidth) or the log's lag, or the"
+                        + " share of late round trips (loss).",
                 kind -> own.apply(kind).map(SlowPart::figure).orElse(0L));
         gauge(
                 registry,

@@ -29,6 +29,7 @@ public final class LatencyMonitor {
     private static final String PIN_KIND = "pin-leader";
     private static final long ROUND_NANOS = TimeUnit.SECONDS.toNanos(1);
     private static final Duration TIMEOUT = Duration.ofSeconds(5);
+    private static final ByteString PADDING = ByteString.copyFrom(new byte[BandwidthProbes.BYTES]);
 
     /** What the watchdog knows of this member. */
     public record LocalState(
@@ -43,6 +44,7 @@ public final class LatencyMonitor {
                     .setDurableIndex(log.durableIndex())
                     .setCanLead(report.getCanLead() && log.durableIndex() >= index);
             log.history().syncMicros(index).ifPresent(answer::setSyncMicros);
+            log.history().hangingMicros(System.nanoTime()).ifPresent(answer::setSyncMicros);
             return answer.build();
         }
     }
@@ -139,7 +141,8 @@ public final class LatencyMonitor {
 
     /** Samples the entry that was the newest one round ago, so that the others have had time to sync it. */
     private void beginRound(LocalState local, long nowNanos) {
-        long index = roundIndex == sampledIndex ? 0 : roundIndex;
+        boolean hangs = local.log().history().hangingMicros(nowNanos).isPresent();
+        long index = roundIndex == sampledIndex && !hangs ? 0 : roundIndex;
         sampledIndex = roundIndex;
         roundIndex = local.log().durableIndex();
         roundLogBytes = local.log().history().bytes();
@@ -153,7 +156,11 @@ public final class LatencyMonitor {
                         .build());
         published = own;
         ownReport = own.about(index);
-        ByteString request = LatencyRequest.newBuilder().setIndex(index).build().toByteString();
+        ByteString request = LatencyRequest.newBuilder()
+                .setIndex(index)
+                .setPadding(samples.isProbeDue() ? PADDING : ByteString.EMPTY)
+                .build()
+                .toByteString();
         answers = local.otherVoters().stream().map(voter -> ask(voter, request)).toList();
     }
 

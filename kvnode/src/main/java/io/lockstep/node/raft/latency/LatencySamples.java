@@ -29,11 +29,12 @@ final class LatencySamples {
 
     private final long self;
     private final LogLag lag;
+    private final BandwidthProbes probes = new BandwidthProbes();
     private final Deque<LatencyRound> syncRounds = new ArrayDeque<>();
     private final Map<Long, LinkSamples> links = new HashMap<>();
     private final Map<Long, LinkLatency> unloadedLinks = new HashMap<>();
     private Map<Long, LatencyReport> newest = Map.of();
-    private int quietRounds = WINDOW;
+    private int quietRounds = LinkSamples.MAX_SAMPLES;
 
     LatencySamples(long self) {
         this.self = self;
@@ -50,19 +51,38 @@ final class LatencySamples {
         }
         syncRounds.removeIf(old -> round.nowNanos() - old.nowNanos() > MAX_AGE_NANOS);
         lag.add(round);
+        if (!probes.isDue()) {
+            addRoundTrips(round);
+        }
+        probes.add(round, ownLinks());
+        quietRounds = round.logBytes() < BUSY_BYTES ? Math.min(LinkSamples.MAX_SAMPLES, quietRounds + 1) : 0;
+        unloadedLinks.keySet().retainAll(links.keySet());
+        ownLinks().forEach((id, link) -> unloadedLinks.merge(id, link, this::unloaded));
+    }
+
+    /** Whether the next round must be padded. */
+    boolean isProbeDue() {
+        return probes.isDue();
+    }
+
+    private void addRoundTrips(LatencyRound round) {
         links.entrySet()
                 .removeIf(link -> !round.roundTripMicros().containsKey(link.getKey())
                         && link.getValue().miss());
         round.roundTripMicros()
                 .forEach((id, micros) ->
                         links.computeIfAbsent(id, any -> new LinkSamples()).add(micros));
-        quietRounds = round.logBytes() < BUSY_BYTES ? Math.min(WINDOW, quietRounds + 1) : 0;
-        unloadedLinks.keySet().retainAll(links.keySet());
-        ownLinks().forEach((id, link) -> unloadedLinks.merge(id, link, this::unloaded));
     }
 
     private LinkLatency unloaded(LinkLatency before, LinkLatency now) {
-        return quietRounds == WINDOW || now.getRoundTripMicros() < before.getRoundTripMicros() ? now : before;
+        LinkLatency.Builder link = now.toBuilder();
+        if (quietRounds < WINDOW) {
+            link.setRoundTripMicros(Math.min(before.getRoundTripMicros(), now.getRoundTripMicros()));
+        }
+        if (quietRounds < LinkSamples.MAX_SAMPLES) {
+            link.setLatePercent(Math.min(before.getLatePercent(), now.getLatePercent()));
+        }
+        return link.build();
     }
 
     /** Returns what this member has measured about itself, for its next report. */
@@ -72,7 +92,9 @@ final class LatencySamples {
 
     private Map<Long, LinkLatency> ownLinks() {
         Map<Long, LinkLatency> known = new HashMap<>();
-        links.forEach((id, samples) -> samples.latency().ifPresent(link -> known.put(id, link)));
+        links.forEach((id, samples) -> samples.latency()
+                .ifPresent(link -> known.put(
+                        id, link.toBuilder().addAllProbeMicros(probes.to(id)).build())));
         return known;
     }
 

@@ -9,7 +9,7 @@ import java.util.stream.IntStream;
 
 /** The newest round trips to one member. */
 final class LinkSamples {
-    private static final int MAX_SAMPLES = 30;
+    static final int MAX_SAMPLES = 60;
 
     /** TCP notices a lost packet with the next heartbeat, or after its own timeout of 200 ms or more. */
     private static final long LATE_MICROS = 80_000;

@@ -4,7 +4,7 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.concurrent.TimeUnit;
 
-/** Measures for how long this member has lacked an entry that most others have. A thin link shows only in this figure. */
+/** Measures for how long this member has lacked an entry that most others have. */
 final class LogLag {
     /** Beyond this many rounds, the lag is measured more coarsely. */
     private static final int MAX_POSITIONS = 600;

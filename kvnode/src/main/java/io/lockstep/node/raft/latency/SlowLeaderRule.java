@@ -7,7 +7,6 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -95,27 +94,16 @@ final class SlowLeaderRule {
     private Optional<Handover> fastest(long self, int voters) {
         Map<Long, LatencyReport> members = samples.typical();
         LatencyReport own = samples.ownBest();
-        long ownMicros = commitMicros(own, members, voters).orElse(0);
+        CommitEstimate commit = new CommitEstimate(members, own, voters);
+        long ownMicros = commit.ofLeader(self).orElse(0);
         List<Handover> faster = new ArrayList<>();
         members.forEach((id, member) -> {
             boolean isComparable = member.hasSyncMicros() || own.getSyncMicros() == 0;
-            long micros = commitMicros(member, members, voters).orElse(ownMicros);
+            long micros = commit.ofSuccessor(id).orElse(ownMicros);
             if (id != self && member.getCanLead() && isComparable && SlowPart.isMuchSlower(ownMicros, micros)) {
                 faster.add(new Handover(id, member.getName(), micros, ownMicros));
             }
         });
         return faster.stream().min(Comparator.comparingLong(Handover::commitMicros));
-    }
-
-    /** A leader syncs while the quickest majority of its followers does. Empty if it reaches no majority. */
-    private static OptionalLong commitMicros(LatencyReport leader, Map<Long, LatencyReport> members, int voters) {
-        return leader.getLinksMap().entrySet().stream()
-                .filter(link -> members.containsKey(link.getKey()))
-                .mapToLong(link -> link.getValue().getRoundTripMicros()
-                        + LatencySamples.reportOf(link.getKey(), members).getSyncMicros())
-                .sorted()
-                .skip(Math.max(0, voters / 2 - 1))
-                .map(acknowledged -> Math.max(acknowledged, leader.getSyncMicros()))
-                .findFirst();
     }
 }

@@ -20,7 +20,7 @@ import java.util.stream.Stream;
 public record SlowPart(long memberId, String member, Kind kind, long figure, long othersFigure) {
     private static final int RATIO = 3;
     private static final long FLOOR_MICROS = 50_000;
-    private static final long FLOOR_LATE_PERCENT = 15;
+    private static final long FLOOR_LATE_PERCENT = 10;
     private static final long FLOOR_LAG_MICROS = 5_000_000;
 
     public enum Kind {
@@ -30,6 +30,7 @@ public record SlowPart(long memberId, String member, Kind kind, long figure, lon
         /** A link that is much slower than the way through a third member. Both of its ends are named. */
         ROUTE,
         LOSS,
+        BANDWIDTH,
         LAG;
 
         private OptionalLong figure(LatencyReport member) {
@@ -38,6 +39,9 @@ public record SlowPart(long memberId, String member, Kind kind, long figure, lon
                 case DISK -> member.hasSyncMicros() ? OptionalLong.of(member.getSyncMicros()) : OptionalLong.empty();
                 case LINK -> links.mapToLong(LinkLatency::getRoundTripMicros).min();
                 case LOSS -> links.mapToLong(LinkLatency::getLatePercent).min();
+                case BANDWIDTH ->
+                    links.flatMapToLong(link -> BandwidthProbes.quickest(link).stream())
+                            .min();
                 case LAG -> OptionalLong.of(member.getLagMicros());
                 case ROUTE -> OptionalLong.empty();
             };
@@ -45,7 +49,7 @@ public record SlowPart(long memberId, String member, Kind kind, long figure, lon
 
         private boolean isMuchWorse(long figure, long best) {
             return switch (this) {
-                case DISK, LINK, ROUTE -> isMuchSlower(figure, best);
+                case DISK, LINK, ROUTE, BANDWIDTH -> isMuchSlower(figure, best);
                 case LOSS -> figure >= Math.max(FLOOR_LATE_PERCENT, RATIO * best);
                 case LAG -> figure >= Math.max(FLOOR_LAG_MICROS, RATIO * best);
             };
@@ -97,6 +101,7 @@ public record SlowPart(long memberId, String member, Kind kind, long figure, lon
             case ROUTE ->
                 "a round trip to one voter takes " + millis(figure) + "; through a third it would take "
                         + millis(othersFigure);
+            case BANDWIDTH -> "sending " + (BandwidthProbes.BYTES >> 10) + " KiB to any voter takes " + times;
             case LAG -> "its log is " + figure / 1_000_000 + " s behind the others'";
             case LOSS ->
                 figure + " % of its round trips are late, because of lost packets or pauses; the others have "

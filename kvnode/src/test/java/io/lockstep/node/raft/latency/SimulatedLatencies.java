@@ -19,6 +19,7 @@ import java.util.stream.Stream;
 final class SimulatedLatencies {
     IntToLongFunction syncMillis = member -> 2;
     ToLongBiFunction<Integer, Integer> roundTripMillis = (from, to) -> 1;
+    ToLongBiFunction<Integer, Integer> paddingMillis = (from, to) -> 0;
     ToLongBiFunction<Integer, Integer> durableIndex = (member, atSecond) -> 100 + atSecond;
     long logBytes = 1_000;
     boolean transfersFail;
@@ -68,7 +69,7 @@ final class SimulatedLatencies {
 
     private void endRound(int member, Map<Long, LatencyReport> reports) {
         Map<Long, Long> roundTrips = up().filter(to -> to != member)
-                .collect(Collectors.toMap(Long::valueOf, to -> 1_000 * roundTripMillis.applyAsLong(member, to)));
+                .collect(Collectors.toMap(Long::valueOf, to -> 1_000 * answerMillis(member, to)));
         samples.get(member).add(new LatencyRound(nanos(), reports, roundTrips, logBytes));
         rules.get(member)
                 .judge(new RaftLeadership(leader, term, member == leader), rules.size(), nanos())
@@ -79,6 +80,11 @@ final class SimulatedLatencies {
                         term++;
                     }
                 });
+    }
+
+    private long answerMillis(int from, int to) {
+        return roundTripMillis.applyAsLong(from, to)
+                + (samples.get(from).isProbeDue() ? paddingMillis.applyAsLong(from, to) : 0);
     }
 
     private LatencyReport report(int member) {

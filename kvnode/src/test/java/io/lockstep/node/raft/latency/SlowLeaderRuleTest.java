@@ -72,6 +72,43 @@ class SlowLeaderRuleTest {
     }
 
     @Test
+    void leader_behindAThinLink_isNamedAndHandsOver() {
+        cluster.logBytes = 200_000;
+        cluster.paddingMillis = (from, to) -> from == 0 || to == 0 ? 262 : 3;
+        assertThat(cluster.run(600).handoverSeconds).containsExactly(24);
+        assertThat(cluster.slowMembers())
+                .containsExactly("node0: sending 64 KiB to any voter takes 260 ms; the others take 1 ms");
+        cluster.logBytes = 0;
+        assertThat(cluster.run(65).slowMembers()).isEmpty();
+    }
+
+    @Test
+    void leader_whoseEntriesFillLinksThatAreAllThin_stays() {
+        cluster.logBytes = 240_000;
+        cluster.run(60).paddingMillis = (from, to) -> from == cluster.leader ? 3_000 : 262;
+        assertThat(cluster.run(600).handoverSeconds).isEmpty();
+    }
+
+    @Test
+    void leader_behindALossyLink_handsOverUnlessAllLosePackets() {
+        Random random = new Random(1);
+        for (int percent : List.of(30, 15, 8, 4)) {
+        cluster.roundTripMillis = (from, to) -> random.nextInt(100) < percent ? 250 : 1;
+        assertThat(cluster.run(600).handoverSeconds).isEmpty();
+}
+        cluster.roundTripMillis = (from, to) -> (from == 0 || to == 0) && random.nextInt(100) < 16 ? 250 : 1;
+        assertThat(cluster.run(120).handoverSeconds).hasSize(1);
+    }
+
+    @Test
+    void leader_lateUnderItsOwnLoad_stays() {
+        Random random = new Random(1);
+        cluster.logBytes = 4 << 20;
+        cluster.roundTripMillis = (from, to) -> (from == 0 || to == 0) && random.nextInt(100) < 28 ? 250 : 1;
+        assertThat(cluster.run(600).handoverSeconds).isEmpty();
+    }
+
+    @Test
     void leader_thatEveryMajorityNeeds_stays() {
         cluster.down.add(2);
         cluster.slowDisk(0, 300);

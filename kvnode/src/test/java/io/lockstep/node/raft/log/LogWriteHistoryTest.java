@@ -18,6 +18,15 @@ class LogWriteHistoryTest {
     }
 
     @Test
+    void write_thatHangs_countsWithItsTimeSoFar() {
+        history.begin(0);
+        assertThat(history.hangingMicros(1_000)).isEmpty();
+        assertThat(history.hangingMicros(7_000_000_000L)).hasValue(7_000_000);
+        write(1, 8_000_000);
+        assertThat(history.hangingMicros(9_000_000_000L)).isEmpty();
+    }
+
+    @Test
     void entry_ofAnEarlierBatchOrRewritten_hasTheTimeOfItsNewestWrite() {
         write(1, 10);
         write(5, 20);

@@ -1,0 +1,62 @@
+package io.lockstep.node.raft.latency;
+
+import io.lockstep.proto.peer.LatencyReport;
+import io.lockstep.proto.peer.LinkLatency;
+import java.util.Map;
+import java.util.OptionalLong;
+import java.util.function.ToLongBiFunction;
+
+/**
+ * Estimates how long a commit takes under a leader. A link counts with its round trip, its retransmissions and its
+ * bandwidth. Where there are several figures, the present leader counts with the best, and its successor with the worst.
+ *
+ * @param members the reports by member id
+ * @param own the present leader's best figures
+ */
+record CommitEstimate(Map<Long, LatencyReport> members, LatencyReport own, int voters) {
+    /** TCP repeats a lost packet after about 250 ms, and a follower's write takes two round trips to the leader. */
+    private static final long RETRANSMISSION_MICROS = 500_000;
+
+    /** Empty if the leader reaches no majority. Losses count only if the other end sees at least half as many. */
+    OptionalLong ofLeader(long self) {
+        return commitMicros(
+                own,
+                (to, link) -> lossMicros(Math.min(link.getLatePercent(), 2 * latePercent(to, self)))
+                        + BandwidthProbes.quickest(link).orElse(0));
+    }
+
+    /** Empty if that member reaches no majority. A link that it has not probed counts as no better than the leader's. */
+    OptionalLong ofSuccessor(long id) {
+        long unprobedMicros = own.getLinksMap().values().stream()
+                .flatMapToLong(link -> BandwidthProbes.quickest(link).stream())
+                .max()
+                .orElse(0);
+        return commitMicros(
+                LatencySamples.reportOf(id, members),
+                (to, link) -> lossMicros(Math.max(link.getLatePercent(), latePercent(to, id)))
+                        + BandwidthProbes.slowest(link).orElse(unprobedMicros));
+    }
+
+    /** A leader syncs while the quickest majority of its followers does. */
+    private OptionalLong commitMicros(LatencyReport leader, ToLongBiFunction<Long, LinkLatency> extraMicros) {
+        return leader.getLinksMap().entrySet().stream()
+                .filter(link -> members.containsKey(link.getKey()))
+                .mapToLong(link -> link.getValue().getRoundTripMicros()
+                        + extraMicros.applyAsLong(link.getKey(), link.getValue())
+                        + LatencySamples.reportOf(link.getKey(), members).getSyncMicros())
+                .sorted()
+                .skip(Math.max(0, voters / 2 - 1))
+                .map(acknowledged -> Math.max(acknowledged, leader.getSyncMicros()))
+                .findFirst();
+    }
+
+    private int latePercent(long from, long to) {
+        return LatencySamples.reportOf(from, members)
+                .getLinksOrDefault(to, LinkLatency.getDefaultInstance())
+                .getLatePercent();
+    }
+
+    private static long lossMicros(int latePercent) {
+        return latePercent * RETRANSMISSION_MICROS / 100;
+    }
+}
