@@ -9,9 +9,14 @@ import io.lockstep.node.serve.propose.ReplicatedLog.Leadership;
 import io.lockstep.node.serve.read.ReadGate;
 import io.lockstep.node.site.role.SiteLeadershipGuard;
 import io.lockstep.node.state.apply.ReplicatedState;
+import io.lockstep.node.state.auth.RenewalAuthorizer;
 import io.lockstep.node.state.mvcc.ReadView;
+import io.lockstep.proto.forward.KeepAlive;
+import io.lockstep.proto.forward.RenewRequest;
 import io.lockstep.proto.site.SiteRecord;
 import java.time.Duration;
+import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
 /** Connects the renewal and the ages of leases with the Raft group and the replicated state. */
@@ -46,10 +51,22 @@ record LeaseClusterAdapter(RaftGroup group, ReplicatedState state, ReadGate gate
     }
 
     @Override
-    public long authRevision() {
+    public RenewRequest renewRequest(List<KeepAlive> keepAlives) {
         try (ReadView view = state.acquireView()) {
-            return view.permissions().enabled() ? view.permissions().revision() : 0;
+            return authorizer(view).request(keepAlives);
         }
+    }
+
+    @Override
+    public Set<KeepAlive> denied(RenewRequest request) {
+        try (ReadView view = state.acquireView()) {
+            return authorizer(view).denied(request);
+        }
+    }
+
+    private static RenewalAuthorizer authorizer(ReadView view) {
+        return new RenewalAuthorizer(
+                view.permissions(), (lease, from) -> view.leases(table -> table.nextKey(lease, from)));
     }
 
     @Override

@@ -5,8 +5,10 @@ import io.lockstep.node.base.admission.Budget;
 import io.lockstep.node.base.admission.BudgetLimits;
 import io.lockstep.node.base.admission.ClientId;
 import io.lockstep.node.base.clock.Deadlines;
+import io.lockstep.node.error.KvError;
 import io.lockstep.node.error.KvException;
 import io.lockstep.node.serve.expiry.KeepAliveBatches.PendingBatch;
+import io.lockstep.proto.forward.KeepAlive;
 import io.lockstep.proto.log.RenewedLeases;
 import java.time.Duration;
 import java.util.List;
@@ -34,7 +36,7 @@ public final class KeepAliveBatcher {
     @FunctionalInterface
     public interface Renewer {
         /** Completes by the deadline, with the applied result or a {@link KvException}. */
-        CompletableFuture<RenewedLeases> renew(List<Long> leases, long deadlineNanos);
+        CompletableFuture<RenewedLeases> renew(List<KeepAlive> keepAlives, long deadlineNanos);
     }
 
     public KeepAliveBatcher(Renewer renewer, LongSupplier nanoTime, AdmissionControl admission) {
@@ -50,15 +52,17 @@ public final class KeepAliveBatcher {
      * @return its TTL in seconds, 0 if there is no such lease; fails with a {@link KvException}
      */
     public CompletableFuture<Long> renew(long lease, ClientId client) {
+        KeepAlive keepAlive =
+                KeepAlive.newBuilder().setLease(lease).setUser(client.user()).build();
         return budget.acquire(client, 1, Deadlines.after(KeepAliveBatches.TIMEOUT_NANOS))
-                .thenCompose(permit -> addToBatch(lease).whenComplete((ttl, failure) -> permit.release()));
+                .thenCompose(permit -> addToBatch(keepAlive).whenComplete((ttl, failure) -> permit.release()));
     }
 
-    private CompletableFuture<Long> addToBatch(long lease) {
+    private CompletableFuture<Long> addToBatch(KeepAlive keepAlive) {
         long nowNanos = nanoTime.getAsLong();
         CompletableFuture<Long> answer;
         synchronized (batches) {
-            answer = batches.add(lease, nowNanos);
+            answer = batches.add(keepAlive, nowNanos);
         }
         onTick(nowNanos);
         return answer;
@@ -93,7 +97,12 @@ public final class KeepAliveBatcher {
         List<Long> ttls = result.getTtlsList();
         int next = 0;
         for (CompletableFuture<Long> caller : batch.callers().values()) {
-            caller.complete(next < ttls.size() ? ttls.get(next) : 0L);
+            long ttl = next < ttls.size() ? ttls.get(next) : 0L;
+            if (ttl == RenewalForwarder.DENIED) {
+                caller.completeExceptionally(new KvException.Rejected(KvError.AUTH_OLD_REVISION));
+            } else {
+                caller.complete(ttl);
+            }
             next++;
         }
     }

@@ -2,6 +2,7 @@ package io.lockstep.node.serve.expiry;
 
 import io.lockstep.node.error.KvError;
 import io.lockstep.node.error.KvException;
+import io.lockstep.proto.forward.KeepAlive;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.LinkedHashMap;
@@ -32,8 +33,8 @@ final class KeepAliveBatches {
         pausedUntilNanos = nowNanos;
     }
 
-    /** The keep-alives of one command: lease ids in command order, each with the future that its callers wait on. */
-    record PendingBatch(Map<Long, CompletableFuture<Long>> callers, long sinceNanos) {
+    /** The keep-alives of one command in command order, each with the future that its callers wait on. */
+    record PendingBatch(Map<KeepAlive, CompletableFuture<Long>> callers, long sinceNanos) {
         boolean isFull() {
             return callers.size() >= MAX_PER_COMMAND;
         }
@@ -43,9 +44,9 @@ final class KeepAliveBatches {
         }
     }
 
-    CompletableFuture<Long> add(long lease, long nowNanos) {
+    CompletableFuture<Long> add(KeepAlive keepAlive, long nowNanos) {
         PendingBatch last = batches.peekLast();
-        CompletableFuture<Long> shared = last == null ? null : last.callers.get(lease);
+        CompletableFuture<Long> shared = last == null ? null : last.callers.get(keepAlive);
         if (shared != null) {
             return shared;
         }
@@ -54,7 +55,7 @@ final class KeepAliveBatches {
             batches.addLast(last);
         }
         CompletableFuture<Long> caller = new CompletableFuture<>();
-        last.callers.put(lease, caller);
+        last.callers.put(keepAlive, caller);
         return caller;
     }
 

@@ -2,8 +2,12 @@ package io.lockstep.node.serve.expiry;
 
 import com.google.protobuf.ByteString;
 import io.lockstep.node.serve.propose.ReplicatedLog.Leadership;
+import io.lockstep.proto.forward.KeepAlive;
+import io.lockstep.proto.forward.RenewRequest;
 import io.lockstep.proto.site.SiteRecord;
 import java.time.Duration;
+import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
 /** What leases need from the Raft group and the replicated state. Any thread may call, and no method blocks. */
@@ -19,8 +23,11 @@ public interface LeaseCluster {
     /** Calls another member. Fails with {@code STOPPED} if that member's release lacks this kind of call. */
     CompletableFuture<ByteString> call(long memberId, String kind, ByteString request, Duration timeout);
 
-    /** The revision of users and roles in this member's state; 0 while auth is off. */
-    long authRevision();
+    /** Returns the request for the leader, with what this member knows of the users. */
+    RenewRequest renewRequest(List<KeepAlive> keepAlives);
+
+    /** Returns the keep-alives that this member's permissions forbid, if they are newer than the request's. */
+    Set<KeepAlive> denied(RenewRequest request);
 
     /** The role and epoch of this site in this member's state. */
     SiteRecord site();

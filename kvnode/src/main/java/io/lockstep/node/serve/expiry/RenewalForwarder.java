@@ -5,12 +5,14 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import io.lockstep.node.error.KvError;
 import io.lockstep.node.error.KvException;
 import io.lockstep.node.serve.propose.ReplicatedLog.Leadership;
+import io.lockstep.proto.forward.KeepAlive;
 import io.lockstep.proto.forward.RenewRequest;
 import io.lockstep.proto.log.Command;
 import io.lockstep.proto.log.RenewLeases;
 import io.lockstep.proto.log.RenewedLeases;
 import java.io.UncheckedIOException;
 import java.time.Duration;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
@@ -26,7 +28,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Unlike a write, a renewal may be executed twice. So it is sent again whenever the leader changes or a connection
  * breaks. If the leader declines, the follower proposes the renewal like a write, and waits for its own apply thread. A
- * leader declines if it runs 0.5.0, if its site may not renew, or if the follower has checked outdated permissions.
+ * leader declines if it runs 0.5.0, or if its site may not renew. If the follower has checked outdated permissions, the
+ * leader checks them again.
  *
  * <p>Any thread may call.
  */
@@ -35,6 +38,9 @@ public final class RenewalForwarder {
 
     /** How many batches may wait for their results. Further ones are refused with {@code TOO_MANY_REQUESTS}. */
     static final int MAX_OPEN = 256;
+
+    /** In place of a TTL: the user has lost the permission for this lease. */
+    static final long DENIED = -1;
 
     private static final Set<KvError> TRANSIENT = Set.of(
             KvError.NO_LEADER,
@@ -56,7 +62,7 @@ public final class RenewalForwarder {
     }
 
     /** See {@link KeepAliveBatcher.Renewer}. */
-    public CompletableFuture<RenewedLeases> renew(List<Long> leases, long deadlineNanos) {
+    public CompletableFuture<RenewedLeases> renew(List<KeepAlive> leases, long deadlineNanos) {
         if (open.size() >= MAX_OPEN) {
             return CompletableFuture.failedFuture(new KvException.Failed(KvError.TOO_MANY_REQUESTS));
         }
@@ -85,19 +91,28 @@ public final class RenewalForwarder {
         }
         try {
             RenewRequest request = RenewRequest.parseFrom(payload);
-            if (Long.compareUnsigned(request.getAuthRevision(), cluster.authRevision()) < 0) {
-                return CompletableFuture.failedFuture(new KvException.Rejected(KvError.AUTH_OLD_REVISION));
-            }
-            return propose(request.getLeasesList(), nowNanos + KeepAliveBatches.TIMEOUT_NANOS)
-                    .thenApply(RenewedLeases::toByteString);
+            Set<KeepAlive> denied = cluster.denied(request);
+            List<KeepAlive> allowed = request.getKeepAlivesList().stream()
+                    .filter(each -> !denied.contains(each))
+                    .toList();
+            return propose(allowed, nowNanos + KeepAliveBatches.TIMEOUT_NANOS)
+                    .thenApply(renewed -> withDenials(request, denied, renewed).toByteString());
         } catch (InvalidProtocolBufferException e) {
             return CompletableFuture.failedFuture(e);
         }
     }
 
-    private CompletableFuture<RenewedLeases> propose(List<Long> leases, long deadlineNanos) {
+    private static RenewedLeases withDenials(RenewRequest request, Set<KeepAlive> denied, RenewedLeases renewed) {
+        Iterator<Long> ttls = renewed.getTtlsList().iterator();
+        RenewedLeases.Builder all = RenewedLeases.newBuilder();
+        request.getKeepAlivesList().forEach(each -> all.addTtls(denied.contains(each) ? DENIED : ttls.next()));
+        return all.build();
+    }
+
+    private CompletableFuture<RenewedLeases> propose(List<KeepAlive> leases, long deadlineNanos) {
+        List<Long> ids = leases.stream().map(KeepAlive::getLease).toList();
         Command.Builder command =
-                Command.newBuilder().setRenewLeases(RenewLeases.newBuilder().addAllLeases(leases));
+                Command.newBuilder().setRenewLeases(RenewLeases.newBuilder().addAllLeases(ids));
         return log.propose(command, deadlineNanos).thenApply(result -> {
             result.requireAccepted();
             return (RenewedLeases) Objects.requireNonNull(result.response());
@@ -114,7 +129,7 @@ public final class RenewalForwarder {
 
     /** One batch of leases. Any attempt may complete it, but only the latest may fail it. */
     private final class Renewal {
-        private final List<Long> leases;
+        private final List<KeepAlive> leases;
         private final long deadlineNanos;
         private final CompletableFuture<RenewedLeases> result = new CompletableFuture<>();
 
@@ -124,7 +139,7 @@ public final class RenewalForwarder {
          */
         private final AtomicReference<@Nullable Leadership> target = new AtomicReference<>();
 
-        Renewal(List<Long> leases, long deadlineNanos) {
+        Renewal(List<KeepAlive> leases, long deadlineNanos) {
             this.leases = leases;
             this.deadlineNanos = deadlineNanos;
         }
@@ -146,10 +161,7 @@ public final class RenewalForwarder {
         }
 
         private void forward(Leadership leader) {
-            RenewRequest request = RenewRequest.newBuilder()
-                    .addAllLeases(leases)
-                    .setAuthRevision(cluster.authRevision())
-                    .build();
+            RenewRequest request = cluster.renewRequest(leases);
             Duration timeout = Duration.ofNanos(KeepAliveBatches.TIMEOUT_NANOS);
             var unused = cluster.call(leader.leaderId(), KIND, request.toByteString(), timeout)
                     .thenApply(RenewalForwarder::parse)

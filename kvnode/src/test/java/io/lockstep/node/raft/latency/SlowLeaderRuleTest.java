@@ -93,9 +93,9 @@ class SlowLeaderRuleTest {
     void leader_behindALossyLink_handsOverUnlessAllLosePackets() {
         Random random = new Random(1);
         for (int percent : List.of(30, 15, 8, 4)) {
-        cluster.roundTripMillis = (from, to) -> random.nextInt(100) < percent ? 250 : 1;
-        assertThat(cluster.run(600).handoverSeconds).isEmpty();
-}
+            cluster.roundTripMillis = (from, to) -> random.nextInt(100) < percent ? 250 : 1;
+            assertThat(cluster.run(600).handoverSeconds).isEmpty();
+        }
         cluster.roundTripMillis = (from, to) -> (from == 0 || to == 0) && random.nextInt(100) < 16 ? 250 : 1;
         assertThat(cluster.run(120).handoverSeconds).hasSize(1);
     }

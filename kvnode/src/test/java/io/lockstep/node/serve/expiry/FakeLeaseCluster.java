@@ -2,8 +2,12 @@ package io.lockstep.node.serve.expiry;
 
 import com.google.protobuf.ByteString;
 import io.lockstep.node.serve.propose.ReplicatedLog.Leadership;
+import io.lockstep.proto.forward.KeepAlive;
+import io.lockstep.proto.forward.RenewRequest;
 import io.lockstep.proto.site.SiteRecord;
 import java.time.Duration;
+import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
 
@@ -13,7 +17,7 @@ final class FakeLeaseCluster implements LeaseCluster {
     long heardNanos;
     long appliedIndex;
     boolean hasUnappliedEntries;
-    long authRevision;
+    Set<KeepAlive> denied = Set.of();
     SiteRecord site = SiteRecord.getDefaultInstance();
     BiFunction<Long, ByteString, CompletableFuture<ByteString>> peers = (member, request) -> new CompletableFuture<>();
     int calls;
@@ -40,8 +44,13 @@ final class FakeLeaseCluster implements LeaseCluster {
     }
 
     @Override
-    public long authRevision() {
-        return authRevision;
+    public RenewRequest renewRequest(List<KeepAlive> keepAlives) {
+        return RenewRequest.newBuilder().addAllKeepAlives(keepAlives).build();
+    }
+
+    @Override
+    public Set<KeepAlive> denied(RenewRequest request) {
+        return denied;
     }
 
     @Override

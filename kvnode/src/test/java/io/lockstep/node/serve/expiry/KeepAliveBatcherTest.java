@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.lockstep.node.base.admission.TestAdmission;
 import io.lockstep.node.error.KvError;
 import io.lockstep.node.error.KvException;
+import io.lockstep.proto.forward.KeepAlive;
 import io.lockstep.proto.log.RenewedLeases;
 import java.util.ArrayList;
 import java.util.List;
@@ -19,7 +20,7 @@ class KeepAliveBatcherTest {
     private long nowNanos = 1;
     private final KeepAliveBatcher keepAlives = new KeepAliveBatcher(
             (leases, deadline) -> {
-                sent.add(leases);
+                sent.add(leases.stream().map(KeepAlive::getLease).toList());
                 CompletableFuture<RenewedLeases> result = new CompletableFuture<>();
                 open.add(result);
                 return result;
@@ -38,6 +39,13 @@ class KeepAliveBatcherTest {
 
     private static RenewedLeases renewed(Long... ttls) {
         return RenewedLeases.newBuilder().addAllTtls(List.of(ttls)).build();
+    }
+
+    @Test
+    void keepAlive_thatTheLeaderDenies_failsWithoutATtl() {
+        var denied = renew(1);
+        open.get(0).complete(renewed(RenewalForwarder.DENIED));
+        assertThat(denied).isCompletedExceptionally();
     }
 
     @Test

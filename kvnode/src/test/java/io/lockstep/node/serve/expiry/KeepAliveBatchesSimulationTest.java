@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.lockstep.node.error.KvError;
 import io.lockstep.node.error.KvException;
 import io.lockstep.node.serve.expiry.KeepAliveBatches.PendingBatch;
+import io.lockstep.proto.forward.KeepAlive;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -56,7 +57,14 @@ class KeepAliveBatchesSimulationTest {
 
     private void step(Random random) {
         switch (random.nextInt(8)) {
-            case 0, 1, 2, 3 -> waiting.putIfAbsent(packs.add(random.nextInt(50), nowNanos), nowNanos);
+            case 0, 1, 2, 3 ->
+                waiting.putIfAbsent(
+                        packs.add(
+                                KeepAlive.newBuilder()
+                                        .setLease(random.nextInt(50))
+                                        .build(),
+                                nowNanos),
+                        nowNanos);
             case 4 -> nowNanos += Duration.ofMillis(random.nextInt(20)).toNanos();
             default -> {
                 if (!inFlight.isEmpty()) {

@@ -7,9 +7,11 @@ import io.lockstep.node.error.KvError;
 import io.lockstep.node.error.KvException;
 import io.lockstep.node.serve.propose.ReplicatedLog.Leadership;
 import io.lockstep.node.state.apply.CommandResult;
+import io.lockstep.proto.forward.KeepAlive;
 import io.lockstep.proto.log.RenewedLeases;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -18,6 +20,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class RenewalForwarderTest {
     private static final long DEADLINE_NANOS = 1_000;
+    private static final KeepAlive KEEP_ALIVE =
+            KeepAlive.newBuilder().setLease(7).build();
 
     private final Member leader = new Member();
     private final Member follower = new Member();
@@ -31,7 +35,7 @@ class RenewalForwarderTest {
         });
 
         CompletableFuture<Long> renew() {
-            return forwarder.renew(List.of(7L), DEADLINE_NANOS).thenApply(renewed -> renewed.getTtls(0));
+            return forwarder.renew(List.of(KEEP_ALIVE), DEADLINE_NANOS).thenApply(renewed -> renewed.getTtls(0));
         }
 
         void apply(long ttl) {
@@ -71,18 +75,13 @@ class RenewalForwarderTest {
     }
 
     @Test
-    void follower_withOutdatedPermissions_waitsForItsOwnResult() {
-        leader.view.authRevision = 4;
-        follower.view.authRevision = 3;
-        var outdated = follower.renew();
-        assertThat(leader.proposed).isEmpty();
-        follower.apply(10);
-        assertThat(outdated).isCompletedWithValue(10L);
-
-        follower.view.authRevision = 4;
-        var current = follower.renew();
+    void follower_withOutdatedPermissions_getsTheLeadersVerdictForEachUser() {
+        KeepAlive revoked = KEEP_ALIVE.toBuilder().setUser("bob").build();
+        leader.view.denied = Set.of(revoked);
+        var both = follower.forwarder.renew(List.of(revoked, KEEP_ALIVE), DEADLINE_NANOS);
         leader.apply(10);
-        assertThat(current).isCompletedWithValue(10L);
+        assertThat(both.join().getTtlsList()).containsExactly(RenewalForwarder.DENIED, 10L);
+        assertThat(follower.proposed).isEmpty();
     }
 
     @Test
