@@ -35,7 +35,8 @@
     <nimbus.version>10.10</nimbus.version>
     <picocli.version>4.7.7</picocli.version>
     <yaml.version>3.2</yaml.version>
-    <prometheus.version>1.3.10</prometheus.version>
+    <prometheus.version>1.10.0</prometheus.version>
+    <asm.version>9.11.1</asm.version>
     <jspecify.version>1.0.1</jspecify.version>
     <errorprone.version>2.42.0</errorprone.version>
   </properties>
@@ -211,7 +212,7 @@
       <dependency>
         <groupId>at.favre.lib</groupId>
         <artifactId>bytes</artifactId>
-        <version>1.5.0</version>
+        <version>1.6.1</version>
       </dependency>
       <dependency>
         <groupId>com.google.android</groupId>
@@ -251,12 +252,12 @@
       <dependency>
         <groupId>org.codehaus.mojo</groupId>
         <artifactId>animal-sniffer-annotations</artifactId>
-        <version>1.27</version>
+        <version>1.29.1</version>
       </dependency>
       <dependency>
         <groupId>org.ow2.asm</groupId>
         <artifactId>asm</artifactId>
-        <version>6.0</version>
+        <version>${asm.version}</version>
       </dependency>
     </dependencies>
   </dependencyManagement>
