@@ -55,8 +55,13 @@ public record RpcLimits(Requests requests, Reads reads, Calls calls, Streams str
      * @param maxOpen the limit for all connections; further streams are rejected as "too many requests"
      * @param leaderlessTimeout a stream that requires a leader ends when this node has known none for this long
      * @param unreadTimeout a stream ends when answers are waiting and its client has read none for this long
+     * @param maxWatchBytes the memory of all watches with their keys; further watches are refused
      */
-    public record Streams(int maxOpen, Duration leaderlessTimeout, Duration unreadTimeout) {}
+    public record Streams(int maxOpen, Duration leaderlessTimeout, Duration unreadTimeout, long maxWatchBytes) {
+        public Streams(int maxOpen, Duration leaderlessTimeout, Duration unreadTimeout) {
+            this(maxOpen, leaderlessTimeout, unreadTimeout, Runtime.getRuntime().maxMemory() / 5);
+        }
+    }
 
     /** How much larger than its request a gRPC message may be; the same as in etcd. */
     private static final int MESSAGE_OVERHEAD_BYTES = 512 * 1024;
@@ -87,7 +92,8 @@ public record RpcLimits(Requests requests, Reads reads, Calls calls, Streams str
 
     /** Returns these limits with the timeout of streams without a leader set to three election timeouts, as in etcd. */
     public RpcLimits withElectionTimeout(Duration electionTimeout) {
-        return with(new Streams(streams.maxOpen(), electionTimeout.multipliedBy(3), streams.unreadTimeout()));
+        return with(new Streams(
+                streams.maxOpen(), electionTimeout.multipliedBy(3), streams.unreadTimeout(), streams.maxWatchBytes()));
     }
 
     /** The largest message that gRPC accepts; it answers a larger one with ResourceExhausted. */

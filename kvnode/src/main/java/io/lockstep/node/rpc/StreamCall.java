@@ -7,6 +7,8 @@ import io.lockstep.api.LeaseGrpc;
 import io.lockstep.api.WatchGrpc;
 import io.lockstep.api.election.ElectionGrpc;
 import io.lockstep.node.error.KvError;
+import io.lockstep.node.serve.watch.EncodedEvents;
+import io.lockstep.node.serve.watch.ResponseBacklog;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -130,6 +132,19 @@ public final class StreamCall<R extends Message> {
             metrics.sent(answer.getSerializedSize());
             outlet.send(answer);
         }
+    }
+
+    /** Sends an answer with events that other streams share. The stream must have a {@link #backlog}. */
+    public synchronized void send(R head, EncodedEvents events) {
+        if (!over) {
+            metrics.sent(head.getSerializedSize() + events.protobuf().length);
+            ((QueuedOutlet<R>) outlet).add(new QueuedOutlet.Response(head, events));
+        }
+    }
+
+    /** Returns the answers that wait for the client, or null if the transport takes only whole messages. */
+    public @Nullable ResponseBacklog backlog() {
+        return outlet instanceof QueuedOutlet<R> queue ? queue : null;
     }
 
     /** Ends the stream successfully. */

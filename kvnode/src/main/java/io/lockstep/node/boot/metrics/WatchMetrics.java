@@ -28,5 +28,13 @@ public final class WatchMetrics {
                 "lockstep_watch_fell_behind_total",
                 "How often a watcher fell behind because its client stopped reading.",
                 () -> hub.stats().slowCount());
+        metrics.gauge(
+                "lockstep_watch_unsent_bytes",
+                "Size of the encoded events that wait for clients, each counted once.",
+                () -> hub.stats().unsentBytes());
+        metrics.counter(
+                "lockstep_watch_streams_reset_total",
+                "Stalled streams that were reset, because other watchers needed their memory.",
+                () -> hub.stats().resetCount());
     }
 }

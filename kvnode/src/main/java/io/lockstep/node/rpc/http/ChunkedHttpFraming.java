@@ -1,7 +1,8 @@
 package io.lockstep.node.rpc.http;
 
-import io.netty.buffer.ByteBufHolder;
+import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
+import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.handler.codec.http.DefaultHttpContent;
 import io.netty.handler.codec.http.DefaultHttpResponse;
@@ -9,12 +10,11 @@ import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpHeaders;
 import io.netty.handler.codec.http.HttpRequest;
 import io.netty.handler.codec.http.HttpResponse;
+import io.netty.handler.codec.http.HttpResponseEncoder;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.handler.codec.http.HttpUtil;
 import io.netty.handler.codec.http.HttpVersion;
 import io.netty.handler.codec.http.LastHttpContent;
-import java.nio.CharBuffer;
-import java.nio.charset.StandardCharsets;
 
 /** Sends a stream as the chunked body of one HTTP response. */
 record ChunkedHttpFraming(HttpHeaders headers, boolean takesChunks) implements StreamFraming {
@@ -39,10 +39,25 @@ record ChunkedHttpFraming(HttpHeaders headers, boolean takesChunks) implements S
         ctx.writeAndFlush(head);
     }
 
+    /**
+     * A line is one chunk, as in etcd, since some clients parse each chunk as a message. Netty's encoder takes only
+     * whole chunks, so the pieces of a long line bypass it.
+     */
     @Override
-    public ByteBufHolder line(ChannelHandlerContext ctx, String json) {
-        return new DefaultHttpContent(
-                ByteBufUtil.encodeString(ctx.alloc(), CharBuffer.wrap(json + "\n"), StandardCharsets.UTF_8));
+    public ChannelFuture write(ChannelHandlerContext ctx, ByteBuf piece, int offset, int lineBytes) {
+        boolean last = offset + piece.readableBytes() == lineBytes;
+        ChannelHandlerContext encoder = ctx.pipeline().context(HttpResponseEncoder.class);
+        if (!takesChunks || encoder == null || (offset == 0 && last)) {
+            return ctx.writeAndFlush(new DefaultHttpContent(last ? piece.writeByte('\n') : piece));
+        }
+        if (offset == 0) {
+            var unused =
+                    encoder.write(ByteBufUtil.writeAscii(ctx.alloc(), Integer.toHexString(lineBytes + 1) + "\r\n"));
+        }
+        if (last) {
+            ByteBufUtil.writeAscii(piece, "\n\r\n");
+        }
+        return encoder.writeAndFlush(piece);
     }
 
     @Override

@@ -29,7 +29,7 @@ public record HttpLimits(
     /** Returns limits that allow a body with the largest message. Base64 makes it a third larger. */
     public static HttpLimits of(RpcLimits limits) {
         return new HttpLimits(
-                Duration.ofSeconds(10),
+                Duration.ofSeconds(30),
                 Duration.ofSeconds(30),
                 Duration.ofSeconds(120),
                 8 * 1024,

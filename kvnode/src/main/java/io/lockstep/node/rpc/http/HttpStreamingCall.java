@@ -59,8 +59,8 @@ final class HttpStreamingCall<Q extends Message, R extends Message> {
         this.handedOn = handedOn;
         this.unread = ctx.alloc().compositeBuffer();
         this.objects = new JsonObjectSplitter(maxObjectBytes);
-        this.answers = new JsonStreamResponseQueue<>(
-                ctx, wire, pool, timer.share(), gateway.maxWaitingBytes(), this::ready, answered);
+        this.answers =
+                new JsonStreamResponseQueue<>(ctx, wire, pool, timer, gateway.openStreams(), this::ready, answered);
         answers.setStrict(gateway.isStrictJson() && !ExtensionFieldFilter.areUsedBy(wire.headers()));
         this.open = gateway.open(answers, wire.headers(), ctx.channel().remoteAddress());
         long nanos = GrpcTimeout.nanos(wire.headers());
@@ -114,7 +114,7 @@ final class HttpStreamingCall<Q extends Message, R extends Message> {
             fail(e);
         }
         unread.discardReadComponents();
-        if (unread.isReadable()) {
+        if (unread.isReadable() && stream != null && !stream.call().isOver()) {
             // The client is waiting for this node, so the request timeout must not run.
             timer.answering();
         }
@@ -174,7 +174,7 @@ final class HttpStreamingCall<Q extends Message, R extends Message> {
     }
 
     /** Continues the stream once the connection is ready for answers again. */
-    void ready() {
+    private void ready() {
         StreamingJsonGateway.Open<Q> stream = open;
         if (stream == null || over) {
             return;

@@ -109,6 +109,20 @@ final class HttpTimeoutHandler extends ChannelInboundHandlerAdapter {
         start(ctx, limits.idleTimeout(), "");
     }
 
+    /** Closes the connection once it has sent nothing for the idle timeout. {@link #idle} cancels that. */
+    void draining(ChannelHandlerContext ctx) {
+        state = State.ANSWERING;
+        stop();
+        Runnable check = () -> {
+            if (share().hasMovedWithin(limits.idleTimeout())) {
+                draining(ctx);
+            } else {
+                end(ctx, "unread answer");
+            }
+        };
+        timeout = ctx.executor().schedule(check, limits.idleTimeout().toMillis(), TimeUnit.MILLISECONDS);
+    }
+
     private void start(ChannelHandlerContext ctx, Duration limit, String reason) {
         stop();
         timeout = ctx.executor().schedule(() -> end(ctx, reason), limit.toMillis(), TimeUnit.MILLISECONDS);

@@ -2,54 +2,56 @@ package io.lockstep.node.rpc.http;
 
 import com.google.protobuf.Message;
 import io.grpc.Status;
-import io.lockstep.node.rpc.StreamCall;
+import io.lockstep.node.rpc.QueuedOutlet;
+import io.lockstep.node.rpc.StreamBuffers;
 import io.lockstep.node.rpc.http.json.ExtensionFieldFilter;
 import io.lockstep.node.rpc.http.json.GatewayJson;
 import io.lockstep.node.rpc.http.page.GatewayErrors;
-import io.netty.buffer.ByteBufHolder;
-import io.netty.channel.Channel;
+import io.lockstep.node.rpc.intake.OpenStreamTracker;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.handler.codec.http.HttpResponseStatus;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
+import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
-import org.jspecify.annotations.Nullable;
 
 /**
- * Queues the answers of one stream over HTTP/1, and prints them as JSON in one read-pool task at a time. Printing is
- * too expensive for the event loops and the watch thread. The queue stays short as long as senders check
- * {@link #isReady}.
+ * Sends the answers of one stream over HTTP as lines of JSON. The read pool prints them, because that is too expensive
+ * for the event loops and the watch thread. Shared events are printed once for all streams.
  */
-final class JsonStreamResponseQueue<R extends Message> implements StreamCall.Outlet<R> {
+final class JsonStreamResponseQueue<R extends Message> extends QueuedOutlet<R> {
+    /** The space after a piece for the end of its line and chunk. */
+    private static final int FRAMING_BYTES = 3;
+
     private final ChannelHandlerContext ctx;
-    private final Channel channel;
     private final StreamFraming wire;
     private final Executor pool;
+    private final HttpTimeoutHandler timer;
+    private final StreamBuffers buffers;
     private final Runnable ready;
     private final Runnable answered;
-    private final HttpMemoryLimiter.Share memory;
 
-    /** The stream is not ready while this many bytes wait to be printed. */
-    private final int maxWaitingBytes;
-
-    /** The answers to print. Also the lock for itself and the next four fields. */
-    private final Queue<R> waiting = new ArrayDeque<>();
-
-    private long waitingBytes;
-
-    private boolean printing;
-    private boolean wasFull;
-    private @Nullable Status end;
+    /** The rest of the batch. */
+    private final Queue<Line> lines = new ArrayDeque<>();
 
     /** Whether {@link ExtensionFieldFilter} is applied. The event loop writes it, and the printing task reads it. */
     private volatile boolean strict;
 
-    /** Whether the response head has been written. Used only by the printing task. */
+    /** Whether the response head has been written. */
     private boolean begun;
 
     /**
-     * @param maxWaitingBytes the limit of the queue; the last answer may exceed it
+     * @param text wraps arrays, so it need not be released
+     * @param ownBytes its size without the shared events
+     */
+    private record Line(ByteBuf text, int ownBytes) {}
+
+    /**
      * @param ready runs on the event loop when the queue has space again
      * @param answered runs on the event loop once the last byte has been written to the connection
      */
@@ -57,16 +59,16 @@ final class JsonStreamResponseQueue<R extends Message> implements StreamCall.Out
             ChannelHandlerContext ctx,
             StreamFraming wire,
             Executor pool,
-            HttpMemoryLimiter.Share memory,
-            int maxWaitingBytes,
+            HttpTimeoutHandler timer,
+            OpenStreamTracker streams,
             Runnable ready,
             Runnable answered) {
+        super(ctx.executor(), streams.bytesForAnother());
         this.ctx = ctx;
-        this.channel = ctx.channel();
         this.wire = wire;
         this.pool = pool;
-        this.memory = memory;
-        this.maxWaitingBytes = maxWaitingBytes;
+        this.timer = timer;
+        this.buffers = streams.buffers();
         this.ready = ready;
         this.answered = answered;
     }
@@ -80,91 +82,108 @@ final class JsonStreamResponseQueue<R extends Message> implements StreamCall.Out
     }
 
     @Override
-    public boolean isReady() {
-        synchronized (waiting) {
-            boolean isFull = waitingBytes >= maxWaitingBytes;
-            wasFull |= isFull;
-            return !isFull && channel.isWritable();
+    public boolean isJson() {
+        return true;
+    }
+
+    @Override
+    protected void write(List<Response> batch) {
+        Runnable print = () -> {
+            List<Line> printed = batch.stream().map(this::print).toList();
+            later(() -> writeLines(printed));
+        };
+        try {
+            pool.execute(() -> runStep(print));
+        } catch (RejectedExecutionException full) {
+            // The pool is full, but the answers must still be printed.
+            print.run();
+        }
+    }
+
+    private Line print(Response response) {
+        String head = "{\"result\":"
+                + GatewayJson.print(strict ? ExtensionFieldFilter.without(response.head()) : response.head());
+        if (response.events() == null) {
+            byte[] whole = utf8(head + "}");
+            return new Line(Unpooled.wrappedBuffer(whole), whole.length);
+        }
+        // The events become the last field of the head, which always has a header.
+        byte[] start = utf8(head.substring(0, head.length() - 1) + ",\"events\":[");
+        byte[] events = response.events().json(GatewayJson::printEvents);
+        return new Line(Unpooled.wrappedBuffer(start, events, utf8("]}}")), start.length);
+    }
+
+    private static byte[] utf8(String text) {
+        return text.getBytes(StandardCharsets.UTF_8);
+    }
+
+    private void writeLines(List<Line> printed) {
+        lines.addAll(printed);
+        printed.forEach(line -> timer.share().hold(line.ownBytes));
+        begin(HttpResponseStatus.OK, true);
+        writePiece();
+    }
+
+    private void writePiece() {
+        ByteBuf text = lines.element().text;
+        int bytes = buffers.acquire(text.readableBytes());
+        writePiece(text, bytes).addListener(done -> written(bytes, done.isSuccess()));
+    }
+
+    private ChannelFuture writePiece(ByteBuf text, int bytes) {
+        int offset = text.readerIndex();
+        ByteBuf piece = ctx.alloc().ioBuffer(bytes + FRAMING_BYTES).writeBytes(text, bytes);
+        return wire.write(ctx, piece, offset, text.writerIndex());
+    }
+
+    private void written(int bytes, boolean success) {
+        buffers.release(bytes);
+        if (!success || lines.isEmpty()) {
+            discard();
+            return;
+        }
+        pieceWritten(bytes);
+        timer.share().release(lines.element().text.isReadable() ? 0 : lines.remove().ownBytes);
+        if (lines.isEmpty()) {
+            batchWritten();
+        } else {
+            later(this::writePiece);
         }
     }
 
     @Override
-    public void send(R answer) {
-        synchronized (waiting) {
-            waiting.add(answer);
-            waitingBytes += answer.getSerializedSize();
-            startPrinting();
-        }
+    public synchronized void close(Status status) {
+        later(() -> {
+            if (size() > 0 && ctx.channel().isActive()) {
+                timer.draining(ctx);
+            }
+        });
+        super.close(status);
     }
 
     @Override
-    public void close(Status status) {
-        synchronized (waiting) {
-            end = status;
-            startPrinting();
-        }
-    }
-
-    private void startPrinting() {
-        if (!printing) {
-            printing = true;
-            try {
-                pool.execute(this::print);
-            } catch (RejectedExecutionException full) {
-                // The pool is full, but the answers must still be printed.
-                ctx.executor().execute(this::print);
-            }
-        }
-    }
-
-    private void print() {
-        while (true) {
-            R next;
-            Status last;
-            boolean roomAgain = false;
-            synchronized (waiting) {
-                next = waiting.poll();
-                waitingBytes -= next == null ? 0 : next.getSerializedSize();
-                last = next == null ? end : null;
-                if (waiting.isEmpty() && wasFull) {
-                    wasFull = false;
-                    roomAgain = true;
-                }
-                if (next == null && last == null) {
-                    printing = false;
-                }
-            }
-            if (roomAgain) {
-                ctx.executor().execute(ready);
-            }
-            if (last != null) {
-                finish(last);
-                return;
-            }
-            if (next == null) {
-                return;
-            }
-            begin(HttpResponseStatus.OK, true);
-            write("{\"result\":" + GatewayJson.print(strict ? ExtensionFieldFilter.without(next) : next) + "}");
-        }
-    }
-
-    private void finish(Status last) {
+    protected void finish(Status last) {
         if (last.isOk()) {
             begin(HttpResponseStatus.OK, false);
         } else {
             begin(GatewayErrors.httpStatus(last.getCode()), true);
-            write(GatewayErrors.line(last));
+            byte[] error = utf8(GatewayErrors.line(last));
+            var unused = writePiece(Unpooled.wrappedBuffer(error), error.length);
         }
         ctx.writeAndFlush(wire.end());
-        ctx.executor().execute(answered);
+        answered.run();
     }
 
-    private void write(String json) {
-        ByteBufHolder line = wire.line(ctx, json);
-        int bytes = line.content().readableBytes();
-        memory.hold(bytes);
-        ctx.writeAndFlush(line).addListener(sent -> memory.release(bytes));
+    @Override
+    protected void abort() {
+        lines.forEach(line -> timer.share().release(line.ownBytes));
+        lines.clear();
+        ctx.close();
+    }
+
+    @Override
+    protected void onReady() {
+        ready.run();
     }
 
     private void begin(HttpResponseStatus status, boolean hasLines) {

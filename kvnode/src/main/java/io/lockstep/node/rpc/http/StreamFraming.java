@@ -1,6 +1,7 @@
 package io.lockstep.node.rpc.http;
 
-import io.netty.buffer.ByteBufHolder;
+import io.netty.buffer.ByteBuf;
+import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.handler.codec.http.HttpHeaders;
 import io.netty.handler.codec.http.HttpResponseStatus;
@@ -13,8 +14,12 @@ interface StreamFraming {
     /** Writes the head of the response. Called once, before the first line. */
     void begin(ChannelHandlerContext ctx, HttpResponseStatus status, boolean hasLines);
 
-    /** Returns the message that carries one line of JSON. */
-    ByteBufHolder line(ChannelHandlerContext ctx, String json);
+    /**
+     * Writes and flushes a piece of one line of JSON.
+     *
+     * @param offset where the piece starts in the line
+     */
+    ChannelFuture write(ChannelHandlerContext ctx, ByteBuf piece, int offset, int lineBytes);
 
     /** Returns the message that follows the last line. */
     Object end();

@@ -163,14 +163,6 @@ final class WebSocketStream extends SimpleChannelInboundHandler<WebSocketFrame> 
     }
 
     @Override
-    public void channelWritabilityChanged(ChannelHandlerContext ctx) {
-        if (exchange != null && ctx.channel().isWritable()) {
-            exchange.ready();
-        }
-        ctx.fireChannelWritabilityChanged();
-    }
-
-    @Override
     public void channelInactive(ChannelHandlerContext ctx) {
         end();
         ctx.fireChannelInactive();

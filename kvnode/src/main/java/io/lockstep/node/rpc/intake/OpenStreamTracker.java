@@ -1,17 +1,25 @@
 package io.lockstep.node.rpc.intake;
 
 import io.lockstep.api.AlarmType;
+import io.lockstep.node.base.admission.Budget;
+import io.lockstep.node.base.admission.BudgetLimits;
+import io.lockstep.node.base.admission.ClientId;
 import io.lockstep.node.error.KvError;
 import io.lockstep.node.error.KvException;
 import io.lockstep.node.error.SiteRefusal;
+import io.lockstep.node.rpc.NodeServices;
 import io.lockstep.node.rpc.NodeStatus;
+import io.lockstep.node.rpc.RpcCall;
 import io.lockstep.node.rpc.RpcLimits;
+import io.lockstep.node.rpc.StreamBuffers;
 import io.lockstep.node.rpc.StreamCall;
 import io.lockstep.proto.site.SiteRecord;
+import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Function;
 
 /**
  * Counts the open streams, and ends those that must not continue:
@@ -36,13 +44,19 @@ public final class OpenStreamTracker {
      */
     private static final long SILENCE_NANOS = TimeUnit.MINUTES.toNanos(1);
 
+    /** A check visits every stream, so it runs only this often within the timeout for unread answers. */
+    private static final int CHECKS_PER_TIMEOUT = 20;
+
     private final NodeStatus status;
     private final long memberId;
     private final int maxStreams;
     private final long leaderlessNanos;
     private final long unreadNanos;
-    private final AtomicInteger count = new AtomicInteger();
-    private final Set<StreamCall<?>> streams = ConcurrentHashMap.newKeySet();
+    private final Budget budget;
+    private final Function<RpcCall, Optional<String>> userLookup;
+    private final StreamBuffers buffers = new StreamBuffers();
+    private final Map<StreamCall<?>, Budget.Permit> permits = new ConcurrentHashMap<>();
+    private final Set<StreamCall<?>> streams = permits.keySet();
 
     /** When a leader was last known. Ticking thread only. */
     private long ledAtNanos = System.nanoTime();
@@ -50,27 +64,36 @@ public final class OpenStreamTracker {
     /** When a leader was last heard, which is all that keep-alives need. Ticking thread only. */
     private long heardAtNanos = ledAtNanos;
 
+    /** When all streams were last checked for their timeouts. Ticking thread only. */
+    private long checkedAtNanos = ledAtNanos;
+
     /** Whether another site had taken over at the last tick. Ticking thread only. */
     private boolean superseded;
 
     /** Written once by the thread that closes the node, read by the threads that open streams. */
     private volatile boolean closed;
 
-    public OpenStreamTracker(NodeStatus status, long memberId, RpcLimits limits) {
-        this.status = status;
-        this.memberId = memberId;
+    /** @param userLookup finds the user whose share a stream takes */
+    public OpenStreamTracker(NodeServices node, RpcLimits limits, Function<RpcCall, Optional<String>> userLookup) {
+        this.status = node.status();
+        this.memberId = node.memberId();
+        this.userLookup = userLookup;
         this.maxStreams = limits.streams().maxOpen();
+        this.budget = node.admission().newBudget("streams", BudgetLimits.withoutQueue(maxStreams));
         this.leaderlessNanos = limits.streams().leaderlessTimeout().toNanos();
         this.unreadNanos = limits.streams().unreadTimeout().toNanos();
     }
 
-    /** Counts a stream. Returns false, and does not count it, if there are too many. */
+    /** Counts a stream. Returns false, and does not count it, if its client may open no more. */
     public boolean begin(StreamCall<?> stream) {
-        if (count.incrementAndGet() > maxStreams) {
-            count.decrementAndGet();
+        stream.opened().setUserLookup(userLookup);
+        ClientId client = stream.opened().clientId();
+        Budget.Permit permit = budget.tryAcquire(client, 1);
+        if (permit == null) {
+            var unused = budget.refuse(client);
             return false;
         }
-        streams.add(stream);
+        permits.put(stream, permit);
         if (closed) {
             stream.fail(new KvException.Failed(KvError.STOPPED));
         } else if (stream.reportsKeys() && isCorrupt()) {
@@ -84,18 +107,23 @@ public final class OpenStreamTracker {
      * bytes each gets, since many clients may read nothing.
      */
     public int bytesForAnother() {
-        return Math.max(MIN_UNREAD_BYTES, Math.min(MAX_UNREAD_BYTES, UNREAD_BYTES_OF_ALL / (count.get() + 1)));
+        return Math.max(MIN_UNREAD_BYTES, Math.min(MAX_UNREAD_BYTES, UNREAD_BYTES_OF_ALL / (open() + 1)));
+    }
+
+    public StreamBuffers buffers() {
+        return buffers;
     }
 
     /** Must be called once for each stream that was counted. */
     public void end(StreamCall<?> stream) {
-        if (streams.remove(stream)) {
-            count.decrementAndGet();
+        Budget.Permit permit = permits.remove(stream);
+        if (permit != null) {
+            permit.release();
         }
     }
 
     public int open() {
-        return count.get();
+        return permits.size();
     }
 
     /** @param nowNanos on the clock of {@link System#nanoTime} */
@@ -111,18 +139,25 @@ public final class OpenStreamTracker {
                     .filter(stream -> !stream.renewsLeases() || nowNanos - heardAtNanos >= leaderlessNanos)
                     .forEach(stream -> stream.fail(new KvException.Failed(KvError.NO_LEADER)));
         }
-        streams.stream()
-                .filter(stream -> stream.isUnreadFor(nowNanos, unreadNanos))
-                .forEach(stream -> stream.fail(new KvException.Failed(KvError.CLIENT_TAKES_NOTHING)));
-        if (count.get() > maxStreams / 2) {
-            streams.stream()
-                    .filter(stream -> stream.isSilentFor(nowNanos, SILENCE_NANOS))
-                    .forEach(stream -> stream.fail(new KvException.Failed(KvError.TIMEOUT)));
+        if (nowNanos - checkedAtNanos >= unreadNanos / CHECKS_PER_TIMEOUT) {
+            checkedAtNanos = nowNanos;
+            endAbandoned(nowNanos);
         }
         if (isCorrupt()) {
             endKeyStreams(new KvException.Failed(KvError.CORRUPT));
         }
         onSite(status.site());
+    }
+
+    private void endAbandoned(long nowNanos) {
+        boolean crowded = open() > maxStreams / 2;
+        for (StreamCall<?> stream : streams) {
+            if (stream.isUnreadFor(nowNanos, unreadNanos)) {
+                stream.fail(new KvException.Failed(KvError.CLIENT_TAKES_NOTHING));
+            } else if (crowded && stream.isSilentFor(nowNanos, SILENCE_NANOS)) {
+                stream.fail(new KvException.Failed(KvError.TIMEOUT));
+            }
+        }
     }
 
     /**

@@ -8,31 +8,46 @@ import io.lockstep.api.WatchCreateRequest;
 import io.lockstep.api.WatchGrpc;
 import io.lockstep.api.WatchRequest;
 import io.lockstep.api.WatchResponse;
+import io.lockstep.node.base.admission.Budget;
+import io.lockstep.node.base.admission.BudgetLimits;
+import io.lockstep.node.base.admission.ClientId;
 import io.lockstep.node.error.KvException;
 import io.lockstep.node.rpc.ErrorMapping;
+import io.lockstep.node.rpc.NodeServices;
 import io.lockstep.node.rpc.RpcDefinition;
+import io.lockstep.node.rpc.RpcLimits;
 import io.lockstep.node.rpc.RpcMetrics;
 import io.lockstep.node.rpc.StreamCall;
 import io.lockstep.node.rpc.StreamListener;
 import io.lockstep.node.rpc.StreamRpc;
 import io.lockstep.node.rpc.access.Authorization;
+import io.lockstep.node.serve.watch.ResponseBacklog;
+import io.lockstep.node.serve.watch.SharedEvents;
 import io.lockstep.node.serve.watch.WatchHub;
 import io.lockstep.node.serve.watch.WatchResponseSink;
 import io.lockstep.node.serve.watch.WatchStream;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
 
 /** Serves etcd's Watch service. One stream carries many watches. */
 public final class WatchService {
     /** How many requests of one stream may wait for the watch thread. */
     private static final int MAX_OPEN_REQUESTS = 64;
 
+    /** The memory of a watch without its keys. */
+    private static final int WATCH_BYTES = 512;
+
     private final WatchHub hub;
+    private final Budget watchBytes;
     private final ResponseHeaderFactory headers;
     private final Authorization authorization;
 
-    public WatchService(WatchHub hub, ResponseHeaderFactory headers, Authorization authorization) {
-        this.hub = hub;
+    public WatchService(
+            NodeServices node, RpcLimits limits, ResponseHeaderFactory headers, Authorization authorization) {
+        this.hub = node.watches();
+        this.watchBytes = node.admission()
+                .newBudget("watches", BudgetLimits.withoutQueue(limits.streams().maxWatchBytes()));
         this.authorization = authorization;
         this.headers = headers;
     }
@@ -45,12 +60,14 @@ public final class WatchService {
     private final class Session implements StreamListener<WatchRequest>, WatchResponseSink {
         private final StreamCall<WatchResponse> call;
         private final WatchStream stream;
+        private final Object connection;
 
         /** Set by the event loop before it creates a watch, read by the watch thread. */
         private volatile boolean withTimeline;
 
         Session(StreamCall<WatchResponse> call) {
             this.call = call;
+            this.connection = call.opened().clientId().connection();
             this.stream = hub.open(this);
             call.whenOver(stream::close);
         }
@@ -71,15 +88,25 @@ public final class WatchService {
             try {
                 authorization.watch(call.opened(), request);
             } catch (KvException.Rejected refused) {
-                Status status = ErrorMapping.of(refused.error());
-                // The reason has the form in which etcd's clients print a gRPC error, including its code.
-                return stream.refuse("rpc error: code = " + RpcMetrics.codeName(status.getCode()) + " desc = "
-                        + status.getDescription());
+                return refuse(refused);
+            }
+            ClientId client = call.opened().clientId();
+            Budget.Permit memory = watchBytes.tryAcquire(client, (long) WATCH_BYTES + request.getSerializedSize());
+            if (memory == null) {
+                return refuse(watchBytes.refuse(client));
             }
             if (request.getWithTimeline()) {
                 withTimeline = true;
             }
-            return stream.create(request);
+            return stream.create(request, memory::release);
+        }
+
+        /** The reason has the form in which etcd's clients print a gRPC error, including its code. */
+        private CompletableFuture<?> refuse(RuntimeException reason) {
+            Status status =
+                    ErrorMapping.toStatus(reason, WatchGrpc.getWatchMethod().getFullMethodName());
+            return stream.refuse("rpc error: code = " + RpcMetrics.codeName(status.getCode()) + " desc = "
+                    + status.getDescription());
         }
 
         @Override
@@ -99,10 +126,33 @@ public final class WatchService {
 
         @Override
         public void send(WatchResponse.Builder answer, long revision) {
+            call.send(withHeader(answer, revision));
+        }
+
+        @Override
+        public void send(WatchResponse.Builder answer, long revision, SharedEvents events) {
+            if (backlog() == null) {
+                send(answer.addAllEvents(events.messages()), revision);
+            } else {
+                call.send(withHeader(answer, revision), events.encoded());
+            }
+        }
+
+        @Override
+        public @Nullable ResponseBacklog backlog() {
+            return call.backlog();
+        }
+
+        @Override
+        public Object connection() {
+            return connection;
+        }
+
+        private WatchResponse withHeader(WatchResponse.Builder answer, long revision) {
             if (withTimeline) {
                 headers.addTimeline(answer);
             }
-            call.send(answer.setHeader(headers.at(revision)).build());
+            return answer.setHeader(headers.at(revision)).build();
         }
 
         @Override

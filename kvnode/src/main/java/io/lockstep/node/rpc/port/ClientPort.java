@@ -12,6 +12,7 @@ import io.lockstep.node.rpc.NodeServices;
 import io.lockstep.node.rpc.ResponseMemory;
 import io.lockstep.node.rpc.RpcMethodTable;
 import io.lockstep.node.rpc.RpcMetrics;
+import io.lockstep.node.rpc.access.Authorization;
 import io.lockstep.node.rpc.admin.HealthService;
 import io.lockstep.node.rpc.http.HttpServerHandlers;
 import io.lockstep.node.rpc.intake.AdmissionComponents;
@@ -80,7 +81,7 @@ public final class ClientPort implements AutoCloseable {
         OpenCallLimiter openCalls = new OpenCallLimiter(config.limits());
         health = new HealthService(node.status(), node.memberId());
         RpcMethodTable table = exchanged.apply(ClientServicesFactory.table(node, config.limits(), readPool, health));
-        openStreams = new OpenStreamTracker(node.status(), node.memberId(), config.limits());
+        openStreams = new OpenStreamTracker(node, config.limits(), new Authorization(node)::user);
         NodeStatusMetrics.register(node, openCalls, openStreams, memory);
         AdmissionComponents intake = new AdmissionComponents(
                 new CallAdmissionChecks(node.status(), node.clusterId()),
@@ -127,9 +128,10 @@ public final class ClientPort implements AutoCloseable {
 
     private void bind() throws IOException {
         inProcess.start();
-        TlsHandshakeFailureLog log = new TlsHandshakeFailureLog(LOG::warn, System.nanoTime());
+        TlsHandshakeQueue handshakes = new TlsHandshakeQueue(
+                config.http().firstBytesTimeout(), new TlsHandshakeFailureLog(LOG::warn, System.nanoTime()));
         for (Address address : config.listen()) {
-            Server server = bind(address.socket(), address.tls() ? secured(address, log) : plain(address));
+            Server server = bind(address.socket(), address.tls() ? secured(address, handshakes) : plain(address));
             servers.add(server);
             if (address.grpc() && server.getListenSockets().get(0) instanceof InetSocketAddress bound) {
                 addresses.add(bound);
@@ -141,16 +143,15 @@ public final class ClientPort implements AutoCloseable {
         return GrpcProtocolNegotiation.credentials(false, grpc -> sniffer(address, grpc));
     }
 
-    private ServerCredentials secured(Address address, TlsHandshakeFailureLog log) throws IOException {
+    private ServerCredentials secured(Address address, TlsHandshakeQueue handshakes) throws IOException {
         // Prefer HTTP/2: a proxy that offers both protocols sends gRPC and plain requests over the one that is chosen.
         String[] protocols = address.grpc()
                 ? new String[] {ApplicationProtocolNames.HTTP_2, ApplicationProtocolNames.HTTP_1_1}
                 : new String[] {ApplicationProtocolNames.HTTP_1_1};
         ClientTls given = config.tls().orElseThrow();
         PortTlsContexts tls = new PortTlsContexts("client port", given.files(), given.rules(), protocols);
-        long timeoutMillis = config.http().firstBytesTimeout().toMillis();
         return GrpcProtocolNegotiation.credentials(
-                true, grpc -> new TlsConnectionInitializer(tls.server(), sniffer(address, grpc), timeoutMillis, log));
+                true, grpc -> new TlsConnectionInitializer(tls.server(), sniffer(address, grpc), handshakes));
     }
 
     private void onTick() {

@@ -66,7 +66,7 @@ public final class ClientServicesFactory {
                         new KvService(commands, reads, writes, node).rpcs(),
                         batches.rpcs(),
                         new RangeStreamService(checks, reads, node, resources).rpcs(),
-                        new WatchService(node.watches(), headers, authorization).rpcs(),
+                        new WatchService(node, limits, headers, authorization).rpcs(),
                         leases.rpcs(),
                         new LockService(queues).rpcs(),
                         new ElectionService(queues, node.watches(), headers, authorization).rpcs(),

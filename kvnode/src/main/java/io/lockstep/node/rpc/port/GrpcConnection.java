@@ -11,6 +11,7 @@ import io.netty.channel.WriteBufferWaterMark;
 import io.netty.handler.codec.http2.Http2ConnectionHandler;
 import io.netty.handler.codec.http2.Http2Error;
 import io.netty.handler.codec.http2.Http2Headers;
+import io.netty.handler.codec.http2.Http2RemoteFlowController;
 import io.netty.handler.codec.http2.Http2Stream;
 import java.net.SocketAddress;
 import java.util.concurrent.Executor;
@@ -97,6 +98,16 @@ final class GrpcConnection {
         return channel.eventLoop().inEventLoop();
     }
 
+    /** Returns how many bytes flow control allows the stream now; 0 if the socket is full. */
+    int writableBytes(Http2Stream stream) {
+        Http2RemoteFlowController flow = handler.encoder().flowController();
+        return channel.isWritable()
+                ? Math.min(
+                        flow.windowSize(stream),
+                        flow.windowSize(handler.connection().connectionStream()))
+                : 0;
+    }
+
     ByteBuf buffer(int bytes) {
         return channel.alloc().directBuffer(bytes, bytes);
     }
@@ -158,9 +169,13 @@ final class GrpcConnection {
 
     /** Resets the stream, which drops the unsent part of its answer. */
     void reset(int stream) {
+        reset(stream, Http2Error.CANCEL);
+    }
+
+    void reset(int stream, Http2Error reason) {
         ChannelHandlerContext context = channel.pipeline().context(handler);
         if (context != null && handler.connection().stream(stream) != null) {
-            var unused = handler.resetStream(context, stream, Http2Error.CANCEL.code(), channel.newPromise());
+            var unused = handler.resetStream(context, stream, reason.code(), channel.newPromise());
             channel.flush();
         }
     }

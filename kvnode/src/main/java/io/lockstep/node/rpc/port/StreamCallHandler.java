@@ -7,6 +7,7 @@ import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.Status;
 import io.lockstep.api.KVGrpc;
+import io.lockstep.api.WatchGrpc;
 import io.lockstep.node.error.KvError;
 import io.lockstep.node.rpc.ErrorMapping;
 import io.lockstep.node.rpc.ResponseMemory;
@@ -56,8 +57,9 @@ final class StreamCallHandler<Q extends Message, R extends Message> implements S
         } catch (RuntimeException e) {
             return refuse(call, ErrorMapping.toStatus(e, rpc.method().getFullMethodName()));
         }
-        StreamCall<R> stream = new StreamCall<>(
-                new Outlet<>(call, opened), rpc, metrics, opened, admission.needsLeader(metadata), limitNanos);
+        StreamCall.Outlet<R> outlet = outletOf(call, opened);
+        StreamCall<R> stream =
+                new StreamCall<>(outlet, rpc, metrics, opened, admission.needsLeader(metadata), limitNanos);
         if (!openStreams.begin(stream)) {
             return refuse(call, ErrorMapping.of(KvError.TOO_MANY_REQUESTS));
         }
@@ -71,51 +73,25 @@ final class StreamCallHandler<Q extends Message, R extends Message> implements S
         }
         // If the method takes one request, ask for two, so that a second one is noticed and rejected.
         call.request(rpc.takesOneRequest() ? 2 : rpc.maxOpenRequests());
-        return new Listener(call, stream, listener);
+        Listener events = new Listener(call, stream, listener);
+        if (outlet instanceof GrpcWatchOutlet<R> direct) {
+            direct.setListener(events);
+        }
+        return events;
+    }
+
+    private StreamCall.Outlet<R> outletOf(ServerCall<Q, R> call, RpcCall opened) {
+        GrpcOutlet<R> grpc = new GrpcOutlet<>(call, opened);
+        GrpcConnection connection = GrpcConnection.of(call);
+        return connection != null && WatchGrpc.SERVICE_NAME.equals(rpc.method().getServiceName())
+                ? new GrpcWatchOutlet<>(grpc, connection, openStreams)
+                : grpc;
     }
 
     private ServerCall.Listener<Q> refuse(ServerCall<Q, R> call, Status status) {
         metrics.ended(status);
         call.close(status, new Metadata());
         return new ServerCall.Listener<>() {};
-    }
-
-    /** Sends answers through gRPC. Only one thread sends or closes at a time, so the flag needs no synchronisation. */
-    private static final class Outlet<R> implements StreamCall.Outlet<R> {
-        private final ServerCall<?, R> call;
-        private final RpcCall opened;
-        private boolean begun;
-
-        Outlet(ServerCall<?, R> call, RpcCall opened) {
-            this.call = call;
-            this.opened = opened;
-        }
-
-        @Override
-        public boolean isReady() {
-            return call.isReady();
-        }
-
-        @Override
-        public void send(R answer) {
-            if (!begun) {
-                begun = true;
-                call.sendHeaders(new Metadata());
-            }
-            call.sendMessage(answer);
-        }
-
-        @Override
-        public void close(Status status) {
-            if (!begun && status.isOk()) {
-                call.sendHeaders(new Metadata());
-            }
-            try {
-                call.close(status, GrpcReply.metadata(opened.servedHeaders()));
-            } catch (IllegalStateException closed) {
-                // gRPC has closed the call itself because it could not send an answer, and has notified the client.
-            }
-        }
     }
 
     private final class Listener extends ServerCall.Listener<Q> {
@@ -160,7 +136,7 @@ final class StreamCallHandler<Q extends Message, R extends Message> implements S
 
         private void askForOneMore() {
             owed.incrementAndGet();
-            if (call.isReady()) {
+            if (stream.isReady()) {
                 payOwed();
             }
         }

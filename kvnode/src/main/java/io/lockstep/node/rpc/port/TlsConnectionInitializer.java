@@ -1,37 +1,92 @@
 package io.lockstep.node.rpc.port;
 
+import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelHandlerContext;
-import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.handler.codec.ByteToMessageDecoder;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslHandler;
+import java.util.List;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 
-/** Starts TLS on a connection with the current certificate, and adds the protocol sniffer after it. */
-final class TlsConnectionInitializer extends ChannelInboundHandlerAdapter {
+/**
+ * Holds a connection's first bytes until its turn in the {@link TlsHandshakeQueue}. Then it starts TLS, and adds the
+ * protocol sniffer after that. The time in the queue does not count against the client.
+ */
+final class TlsConnectionInitializer extends ByteToMessageDecoder {
+    /** A client that sends more than one TLS record before the first answer is not read until its turn. */
+    private static final int MAX_HELD_BYTES = 16 << 10;
+
     private final SslContext context;
     private final ChannelHandler sniffer;
-    private final long handshakeTimeoutMillis;
-    private final TlsHandshakeFailureLog log;
+    private final TlsHandshakeQueue handshakes;
+    private @Nullable Future<?> silence;
+    private @Nullable Runnable queued;
 
-    TlsConnectionInitializer(
-            SslContext context, ChannelHandler sniffer, long handshakeTimeoutMillis, TlsHandshakeFailureLog log) {
+    TlsConnectionInitializer(SslContext context, ChannelHandler sniffer, TlsHandshakeQueue handshakes) {
         this.context = context;
         this.sniffer = sniffer;
-        this.handshakeTimeoutMillis = handshakeTimeoutMillis;
-        this.log = log;
+        this.handshakes = handshakes;
     }
 
     @Override
     public void handlerAdded(ChannelHandlerContext ctx) {
-        SslHandler ssl = context.newHandler(ctx.alloc());
-        ssl.setHandshakeTimeoutMillis(handshakeTimeoutMillis);
-        Object client = ctx.channel().remoteAddress();
-        ssl.handshakeFuture().addListener(done -> {
-            if (!done.isSuccess()) {
-                log.failed(client, done.cause(), System.nanoTime());
-            }
-        });
-        ctx.pipeline().addAfter(ctx.name(), null, sniffer);
-        ctx.pipeline().replace(this, null, ssl);
+        silence = ctx.executor().schedule(() -> ctx.close(), handshakes.timeoutMillis(), TimeUnit.MILLISECONDS);
+    }
+
+    @Override
+    public void userEventTriggered(ChannelHandlerContext ctx, Object event) throws Exception {
+        if (!GrpcProtocolNegotiation.isStart(event)) {
+            super.userEventTriggered(ctx, event);
+        }
+    }
+
+    @Override
+    protected void decode(ChannelHandlerContext ctx, ByteBuf in, List<Object> out) {
+        ctx.channel().config().setAutoRead(in.readableBytes() < MAX_HELD_BYTES);
+        if (queued == null) {
+            stopTimeout();
+            queued = () -> start(ctx);
+            handshakes.add(ctx.executor(), queued);
+        }
+    }
+
+    @Override
+    public void channelReadComplete(ChannelHandlerContext ctx) {
+        // The superclass would ask for more bytes, because nothing was decoded.
+    }
+
+    private void start(ChannelHandlerContext ctx) {
+        try {
+            SslHandler ssl = context.newHandler(ctx.alloc());
+            ssl.setHandshakeTimeoutMillis(handshakes.timeoutMillis());
+            Object client = ctx.channel().remoteAddress();
+            ssl.handshakeFuture().addListener(done -> {
+                if (!done.isSuccess()) {
+                    handshakes.failed(client, done.cause());
+                }
+            });
+            ctx.channel().config().setAutoRead(true);
+            ctx.pipeline().addAfter(ctx.name(), null, sniffer);
+            ctx.pipeline().replace(this, null, ssl);
+        } catch (RuntimeException e) {
+            ctx.fireExceptionCaught(e).close();
+        }
+    }
+
+    @Override
+    protected void handlerRemoved0(ChannelHandlerContext ctx) {
+        stopTimeout();
+        if (queued != null) {
+            handshakes.remove(ctx.executor(), queued);
+        }
+    }
+
+    private void stopTimeout() {
+        if (silence != null) {
+            silence.cancel(false);
+        }
     }
 }

@@ -2,7 +2,7 @@ package io.lockstep.node.serve.watch;
 
 import java.util.ArrayDeque;
 import java.util.Deque;
-import java.util.function.Consumer;
+import java.util.List;
 
 /**
  * Buffers the changes that are applied during a {@link CatchUpRead}, so that watchers can catch up with a busy store. The
@@ -47,11 +47,7 @@ final class CatchUpBuffer {
         return revision > after;
     }
 
-    void forEachFrom(long revision, Consumer<WatchEvent> action) {
-        for (WatchEvent event : events) {
-            if (event.revision() >= revision) {
-                action.accept(event);
-            }
-        }
+    List<WatchEvent> events() {
+        return List.copyOf(events);
     }
 }

@@ -4,8 +4,10 @@ import com.google.protobuf.ByteString;
 import io.lockstep.node.error.KvException;
 import io.lockstep.node.state.mvcc.ChangeChunk;
 import io.lockstep.node.state.mvcc.ChangeHistory;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
 
@@ -18,9 +20,12 @@ final class CatchUpRead implements ChangeHistory.ChangeFilter {
     private final long from;
     private final List<Watcher> watchers;
     private final CatchUpBuffer meanwhile;
+    /** For each interest, the watcher that is furthest behind. What is read for it serves the others too. */
     private final WatcherIndex index = new WatcherIndex();
-    /** The watchers whose events of a single revision exceed the memory limit. */
-    private final Set<Watcher> overwhelmed = new HashSet<>();
+    /** The interests whose events of the first revision exceed the memory limit. */
+    private final Set<Interest> overwhelmed = new HashSet<>();
+
+    private record Interest(WatchRange range, boolean previous, boolean needsFirstRevision) {}
 
     /**
      * Prepares a read.
@@ -40,11 +45,23 @@ final class CatchUpRead implements ChangeHistory.ChangeFilter {
      * @param compactRevision the oldest revision at which a watcher can continue
      * @param chunk the changes; empty and without progress if the first revision is compacted
      */
-    record Found(CatchUpRead asked, long compactRevision, ChangeChunk chunk) {}
+    record Found(CatchUpRead asked, long compactRevision, ChangeChunk chunk) {
+        /**
+         * Returns the oldest revision at which the watcher can continue. A revision that is too large for it counts as
+         * compacted, so that its client restarts after that.
+         */
+        long oldestFor(Watcher watcher) {
+            return asked.isOverwhelmed(watcher) ? Math.max(asked.from + 1, compactRevision) : compactRevision;
+        }
+    }
 
     /** Reads the history. Runs on the reading thread. */
     Found read(ChangeHistory view, ChangeChunk.Limit limit) {
-        watchers.forEach(index::add);
+        Map<Interest, Watcher> furthestBehind = new HashMap<>();
+        for (Watcher watcher : watchers) {
+            furthestBehind.merge(interestOf(watcher), watcher, (one, other) -> one.next <= other.next ? one : other);
+        }
+        furthestBehind.values().forEach(index::add);
         try {
             return new Found(this, view.oldestWatchable(), view.changes(from, limit, this));
         } catch (KvException compacted) {
@@ -53,6 +70,10 @@ final class CatchUpRead implements ChangeHistory.ChangeFilter {
             }
             return nothing(view.oldestWatchable());
         }
+    }
+
+    private Interest interestOf(Watcher watcher) {
+        return new Interest(watcher.range, watcher.previous, watcher.next == from);
     }
 
     @Override
@@ -75,17 +96,19 @@ final class CatchUpRead implements ChangeHistory.ChangeFilter {
         boolean previous = of(revision, key) == Part.WITH_PREVIOUS;
         forEachDue(revision, key, watcher -> {
             if (watcher.previous == previous) {
-                overwhelmed.add(watcher);
+                overwhelmed.add(interestOf(watcher));
             }
         });
     }
 
     private void forEachDue(long revision, ByteString key, Consumer<Watcher> action) {
-        index.forEachOf(key, watcher -> {
-            if (watcher.next <= revision && !overwhelmed.contains(watcher)) {
-                action.accept(watcher);
-            }
-        });
+        index.forEachOf(
+                key,
+                list -> list.forEach(watcher -> {
+                    if (watcher.next <= revision && !isOverwhelmed(watcher)) {
+                        action.accept(watcher);
+                    }
+                }));
     }
 
     /** Returns an empty result, after which all watchers continue where they were. */
@@ -97,21 +120,13 @@ final class CatchUpRead implements ChangeHistory.ChangeFilter {
         return watchers;
     }
 
-    /** Returns whether the watcher's events of the first revision did not fit into memory. Watch thread only. */
-    boolean isOverwhelmed(Watcher watcher) {
-        return overwhelmed.contains(watcher);
-    }
-
-    long from() {
-        return from;
+    /** Returns whether the watcher's events of the first revision did not fit into memory. */
+    private boolean isOverwhelmed(Watcher watcher) {
+        return !overwhelmed.isEmpty() && overwhelmed.contains(interestOf(watcher));
     }
 
     /** Returns the changes that were applied during the read. Watch thread only. */
     CatchUpBuffer meanwhile() {
         return meanwhile;
-    }
-
-    WatcherIndex index() {
-        return index;
     }
 }

@@ -138,21 +138,23 @@ final class RangeTree {
         }
     }
 
-    void forEachHolding(ByteString key, Consumer<Watcher> action) {
-        visit(root, key, action);
+    /** Returns whether any range contains the key. */
+    boolean forEachHolding(ByteString key, Consumer<WatcherList> action) {
+        return visit(root, key, action);
     }
 
-    private static void visit(@Nullable Node node, ByteString key, Consumer<Watcher> action) {
+    private static boolean visit(@Nullable Node node, ByteString key, Consumer<WatcherList> action) {
         if (node == null || (node.largestEnd != null && WatchRange.ORDER.compare(key, node.largestEnd) >= 0)) {
-            return;
+            return false;
         }
-        visit(node.left, key, action);
+        boolean found = visit(node.left, key, action);
         if (WatchRange.ORDER.compare(node.range.key(), key) > 0) {
-            return; // the ranges in the right subtree also start after the key
+            return found; // the ranges in the right subtree also start after the key
         }
         if (node.range.contains(key)) {
-            node.watchers.forEach(action);
+            action.accept(node.watchers);
+            found = true;
         }
-        visit(node.right, key, action);
+        return visit(node.right, key, action) || found;
     }
 }

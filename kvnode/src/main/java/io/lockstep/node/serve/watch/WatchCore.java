@@ -16,8 +16,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * Decides which watcher gets which event, and in which order. A synced watcher gets each batch as it is applied. An
  * unsynced watcher is served from history, starting at the first revision that it has not received, until it has caught
- * up. A watcher becomes unsynced when its client stops reading, when a batch is dropped from the full queue, or when a
- * snapshot replaces the state. In each case it resumes at its own next revision, so no event is lost, duplicated or
+ * up. A watcher becomes unsynced when its client stops reading, when the {@link EventBudget} is used up, when a batch is
+ * dropped from the full queue, or when a snapshot replaces the state.
+ * In each case it resumes at its own next revision, so no event is lost, duplicated or
  * reordered (invariant I7). If that revision is compacted, the watch is cancelled with the compact revision.
  *
  * <p>This class has no threads and no clock. One thread calls it, fetches the next read of history with
@@ -25,18 +26,18 @@ import org.jspecify.annotations.Nullable;
  */
 final class WatchCore {
     private static final long NO_WATCHER = -1;
+    private static final int PROGRESS_CHECKS_PER_INTERVAL = 50;
 
     private final WatchLimits limits;
     private final LongSupplier revision;
     private final Jitter jitter;
-    private final WatchResponsePacker packer;
+    private final EventBudget budget;
     private final WatcherIndex synced = new WatcherIndex();
     /** The watchers that wait for a read of history, first come, first served. */
     private final Set<Watcher> unsynced = new LinkedHashSet<>();
     /** The watchers that asked for progress notifications. */
     private final Set<Watcher> progressing = new LinkedHashSet<>();
 
-    private final List<Watcher> touched = new ArrayList<>();
     /** Synced watchers have received all events up to this revision. */
     private long syncedTo;
 
@@ -46,6 +47,7 @@ final class WatchCore {
     private int watchers;
     private long slowCount;
     private long eventCount;
+    private long progressCheckedNanos;
 
     /** Random delays that keep progress notifications from all being due at once. */
     interface Jitter {
@@ -60,7 +62,7 @@ final class WatchCore {
         this.limits = limits;
         this.revision = revision;
         this.jitter = jitter;
-        this.packer = new WatchResponsePacker(limits);
+        this.budget = new EventBudget(limits);
     }
 
     int watchers() {
@@ -71,18 +73,16 @@ final class WatchCore {
         return watchers - synced.size();
     }
 
-    /** Returns how often a watcher fell behind because its client did not read. */
-    long slowCount() {
-        return slowCount;
+    WatchStats stats(int streams) {
+        return new WatchStats(
+                streams, watchers, unsynced(), slowCount, eventCount, budget.usedBytes(), budget.resetCount());
     }
 
-    long eventCount() {
-        return eventCount;
-    }
-
-    void create(WatchStream stream, WatchCreateRequest request) {
+    /** Returns the new watcher, or null if the request is refused. */
+    @Nullable
+    Watcher create(WatchStream stream, WatchCreateRequest request) {
         if (stream.over) {
-            return;
+            return null;
         }
         long now = revision.getAsLong();
         WatchRange range = WatchRange.of(request.getKey(), request.getRangeEnd());
@@ -94,8 +94,9 @@ final class WatchCore {
             refuse(stream, now, "mvcc: duplicate watch ID provided on the WatchStream");
         } else {
             long next = request.getStartRevision() == 0 ? now + 1 : request.getStartRevision();
-            add(new Watcher(stream, stream.idFor(request.getWatchId()), range, request, next), now);
+            return add(new Watcher(stream, stream.idFor(request.getWatchId()), range, request, next), now);
         }
+        return null;
     }
 
     void refuse(WatchStream stream, String reason) {
@@ -114,7 +115,7 @@ final class WatchCore {
                 now);
     }
 
-    private void add(Watcher watcher, long now) {
+    private Watcher add(Watcher watcher, long now) {
         if (watchers == 0 && now > syncedTo) {
             // This is the first watcher, so the core can skip ahead to the current revision.
             continueFrom(now);
@@ -126,6 +127,7 @@ final class WatchCore {
             progressing.add(watcher);
         }
         place(watcher);
+        return watcher;
     }
 
     /** Registers the watcher as synced or unsynced, depending on its next revision. */
@@ -161,8 +163,7 @@ final class WatchCore {
             case GONE -> throw new IllegalStateException("the watcher has already ended");
         }
         progressing.remove(watcher);
-        watcher.state = Watcher.State.GONE;
-        watcher.takePending();
+        watcher.end();
         watchers--;
     }
 
@@ -200,8 +201,14 @@ final class WatchCore {
                 && watcher.next <= syncedTo + 1;
     }
 
-    /** Sends progress notifications to idle watchers. The time comes from {@link System#nanoTime}. */
+    /** Resumes the streams that wait for memory, and notifies idle watchers. The time is {@link System#nanoTime}. */
     void tick(long nowNanos) {
+        budget.tick(nowNanos).forEach(this::ready);
+        long pauseNanos = limits.progressInterval().toNanos() / PROGRESS_CHECKS_PER_INTERVAL;
+        if (progressCheckedNanos != 0 && nowNanos - progressCheckedNanos < pauseNanos) {
+            return;
+        }
+        progressCheckedNanos = nowNanos;
         for (Watcher watcher : progressing) {
             if (watcher.progressDueNanos == 0) {
                 watcher.progressDueNanos = nextProgress(nowNanos);
@@ -230,42 +237,44 @@ final class WatchCore {
         }
         long before = syncedTo;
         syncedTo = batch.to();
+        List<WatchEvent> events = new ArrayList<>();
+        Set<WatcherList> ranges = new LinkedHashSet<>();
         for (KeyChange change : batch.changes()) {
             if (change.revision() > before) {
                 WatchEvent event = new WatchEvent(change);
                 if (reading != null) {
                     reading.meanwhile().add(event);
                 }
-                synced.forEachOf(change.key(), watcher -> offer(watcher, event));
+                if (synced.forEachOf(change.key(), ranges::add)) {
+                    events.add(event);
+                }
             }
         }
-        for (Watcher watcher : touched) {
-            deliverLive(watcher);
-        }
-        touched.clear();
+        List<Watcher> touched = new ArrayList<>();
+        ranges.forEach(range -> range.forEach(touched::add));
+        new EventBatch(events).forEachGroup(touched, this::deliverLive);
     }
 
-    private void offer(Watcher watcher, WatchEvent event) {
-        if (watcher.offer(event)) {
-            touched.add(watcher);
+    private void deliverLive(List<Watcher> group, List<WatchEvent> events) {
+        if (events.isEmpty()) {
+            return;
         }
-    }
-
-    private void deliverLive(Watcher watcher) {
-        List<WatchEvent> events = watcher.takePending();
-        watcher.next = deliver(watcher, events, events.get(events.size() - 1).revision());
-        if (watcher.next <= events.get(events.size() - 1).revision()) {
-            slowCount++;
-            synced.remove(watcher);
-            watcher.state = Watcher.State.UNSYNCED;
-            unsynced.add(watcher);
+        long last = events.get(events.size() - 1).revision();
+        deliver(group, events, last);
+        for (Watcher watcher : group) {
+            if (watcher.next <= last) {
+                slowCount++;
+                synced.remove(watcher);
+                place(watcher);
+            }
         }
     }
 
-    private long deliver(Watcher watcher, List<WatchEvent> events, long to) {
-        eventCount += events.size();
-        watcher.progressDueNanos = 0;
-        return packer.send(watcher, events, to);
+    private void deliver(List<Watcher> group, List<WatchEvent> events, long to) {
+        budget.reclaimIfDue();
+        WatchResponsePacker packer = new WatchResponsePacker(limits, budget, events);
+        group.forEach(watcher -> watcher.next = packer.send(watcher, to));
+        eventCount += packer.sentCount();
     }
 
     /** Makes all watchers unsynced, because batches were dropped or a snapshot replaced the state. */
@@ -312,7 +321,7 @@ final class WatchCore {
         List<Watcher> group = new ArrayList<>();
         for (Iterator<Watcher> all = unsynced.iterator(); all.hasNext(); ) {
             Watcher watcher = all.next();
-            if (!watcher.stream.isReady()) {
+            if (!watcher.stream.isReady() || budget.isWaiting(watcher.stream)) {
                 all.remove();
                 watcher.state = Watcher.State.BLOCKED;
                 watcher.stream.blocked.add(watcher);
@@ -343,45 +352,34 @@ final class WatchCore {
         }
         reading = null;
         long to = found.chunk().to();
-        for (KeyChange change : found.chunk().changes()) {
-            WatchEvent event = new WatchEvent(change);
-            found.asked().index().forEachOf(change.key(), watcher -> {
-                if (watcher.state == Watcher.State.READING) {
-                    watcher.offer(event);
-                }
-            });
-        }
+        List<Watcher> served = new ArrayList<>();
         for (Watcher watcher : found.asked().watchers()) {
-            if (watcher.state == Watcher.State.READING) {
-                // If a revision is too large for a watcher, report it as compacted, so that the client restarts after
-                // it.
-                long oldest = found.asked().isOverwhelmed(watcher)
-                        ? Math.max(found.asked().from() + 1, found.compactRevision())
-                        : found.compactRevision();
-                finishCatchUp(watcher, to, oldest, found.asked().meanwhile());
+            if (watcher.state != Watcher.State.READING) {
+                continue;
+            }
+            long oldest = found.oldestFor(watcher);
+            if (watcher.next < oldest) {
+                compacted(watcher, oldest);
+            } else if (watcher.next > to + 1) {
+                // The read did not get this far. These watchers are next, so that a long replay can't starve them.
+                place(watcher);
+            } else {
+                served.add(watcher);
             }
         }
+        new EventBatch(found.chunk().changes().stream().map(WatchEvent::new).toList())
+                .forEachGroup(served, (group, events) -> deliver(group, events, to));
+        deliverRecent(served, found.asked().meanwhile());
+        served.forEach(this::place);
     }
 
-    private void finishCatchUp(Watcher watcher, long to, long compactRevision, CatchUpBuffer meanwhile) {
-        List<WatchEvent> events = watcher.takePending();
-        if (watcher.next < compactRevision) {
-            compacted(watcher, compactRevision);
-            return;
+    private void deliverRecent(List<Watcher> served, CatchUpBuffer meanwhile) {
+        List<Watcher> near = served.stream()
+                .filter(watcher -> watcher.next <= syncedTo && meanwhile.holdsAllFrom(watcher.next))
+                .toList();
+        if (!near.isEmpty()) {
+            new EventBatch(meanwhile.events()).forEachGroup(near, (group, events) -> deliver(group, events, syncedTo));
         }
-        if (watcher.next <= to) {
-            watcher.next = events.isEmpty() ? to + 1 : deliver(watcher, events, to);
-        }
-        if (watcher.next <= syncedTo && meanwhile.holdsAllFrom(watcher.next) && watcher.stream.isReady()) {
-            meanwhile.forEachFrom(watcher.next, event -> {
-                if (watcher.range.contains(event.change().key())) {
-                    watcher.offer(event);
-                }
-            });
-            List<WatchEvent> rest = watcher.takePending();
-            watcher.next = rest.isEmpty() ? syncedTo + 1 : deliver(watcher, rest, syncedTo);
-        }
-        place(watcher);
     }
 
     private void compacted(Watcher watcher, long compactRevision) {

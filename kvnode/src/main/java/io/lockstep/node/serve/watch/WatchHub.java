@@ -127,7 +127,9 @@ public final class WatchHub implements AutoCloseable {
             to.lost();
             return;
         }
-        for (AppliedChanges next = batches.poll(); next != null; next = batches.poll()) {
+        // Later batches get a task of their own, so that constant writes can't starve the clients' requests.
+        for (int left = batches.size(); left > 0; left--) {
+            AppliedChanges next = batches.remove();
             queuedBytes.addAndGet(-sizeBytes(next));
             to.changes(next);
         }
@@ -165,8 +167,7 @@ public final class WatchHub implements AutoCloseable {
             task.accept(core);
             startReading();
             watched = core.watchers() > 0;
-            stats = new WatchStats(
-                    streams.size(), core.watchers(), core.unsynced(), core.slowCount(), core.eventCount());
+            stats = core.stats(streams.size());
         } catch (RuntimeException | Error e) {
             stop(e);
         }

@@ -8,6 +8,7 @@ import java.time.Duration;
  *
  * @param maxQueuedBytes the size of the changes that may wait for the watch thread; beyond it they are dropped, and all
  *     watchers resume from disk
+ * @param maxUnsentBytes the size of the encoded events that may wait for clients; see {@link EventBudget}
  * @param history how much history is read at once
  * @param maxRecentChanges how many new changes are buffered for watchers that are reading history
  * @param maxRecentBytes the size limit of that buffer
@@ -17,6 +18,7 @@ import java.time.Duration;
  */
 public record WatchLimits(
         long maxQueuedBytes,
+        long maxUnsentBytes,
         ChangeChunk.Limit history,
         int maxRecentChanges,
         long maxRecentBytes,
@@ -29,6 +31,7 @@ public record WatchLimits(
     public static WatchLimits of(int maxMessageBytes, Duration progressInterval) {
         return new WatchLimits(
                 32L << 20,
+                Runtime.getRuntime().maxMemory() / 8,
                 new ChangeChunk.Limit(10_000, 1 << 20, 64L << 20),
                 4096,
                 4L << 20,

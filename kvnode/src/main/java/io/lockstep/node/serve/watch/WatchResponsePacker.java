@@ -2,75 +2,136 @@ package io.lockstep.node.serve.watch;
 
 import io.lockstep.api.WatchResponse;
 import io.lockstep.api.mvcc.Event;
+import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.SortedSet;
+import java.util.TreeSet;
 
 /**
- * Packs events into responses. A response ends between revisions, so a watcher never sees part of one (invariant I7). A
- * revision that is too large for one message is split only for a watcher that accepts fragments.
+ * Packs the events of a group of watchers into responses, each of them once. A response ends between revisions, so a
+ * watcher never sees part of one (invariant I7). A revision that is too large for one message is split only for watchers
+ * that accept fragments.
+ *
+ * <p>Responses end at the same events for the whole group. So watchers that start at different revisions differ only in
+ * their first response.
  */
 final class WatchResponsePacker {
     /** The bytes that an event adds to a response in addition to its own size. */
     private static final int EVENT_OVERHEAD_BYTES = 8;
 
     private final WatchLimits limits;
+    private final EventBudget budget;
+    private final List<WatchEvent> events;
+    /** The responses that have been packed, by the position of their first event. */
+    private final Map<Integer, Response> responses = new HashMap<>();
+    /** The positions between responses, as far as they are known. */
+    private final SortedSet<Integer> ends = new TreeSet<>(List.of(0));
 
-    WatchResponsePacker(WatchLimits limits) {
+    private long sentCount;
+
+    /** @param end the position after its last event */
+    private record Response(List<SharedEvents> fragments, int end, EventBudget.Charge charge) {}
+
+    WatchResponsePacker(WatchLimits limits, EventBudget budget, List<WatchEvent> events) {
         this.limits = limits;
+        this.budget = budget;
+        this.events = events;
+    }
+
+    /** Returns the number of events sent, counted once for each watcher. */
+    long sentCount() {
+        return sentCount;
     }
 
     /**
-     * Sends events in order, as long as the stream is ready.
+     * Sends the events that a watcher of the group lacks, as long as its stream is ready and the budget allows it.
      *
      * @param to the revision up to which the events are complete; it goes into the header of the last response
      * @return the first revision that the watcher has not received
      */
-    long send(Watcher watcher, List<WatchEvent> events, long to) {
-        int from = 0;
+    long send(Watcher watcher, long to) {
+        int from = positionOf(watcher.next);
         while (from < events.size()) {
-            if (!watcher.stream.isReady()) {
+            Response response = watcher.stream.isReady() ? responseAt(watcher, from) : null;
+            if (response == null || !budget.acquire(watcher.stream, response.charge)) {
                 return events.get(from).revision();
             }
-            int end = endOfAnswer(watcher, events, from);
-            long revision = end == events.size() ? to : events.get(end - 1).revision();
-            answer(watcher, events.subList(from, end), revision);
-            from = end;
+            answer(
+                    watcher,
+                    response.fragments,
+                    response.end == events.size()
+                            ? to
+                            : events.get(response.end - 1).revision());
+            sentCount += response.end - from;
+            from = response.end;
         }
-        return to + 1;
+        return Math.max(watcher.next, to + 1);
     }
 
-    private int endOfAnswer(Watcher watcher, List<WatchEvent> events, int from) {
+    private static void answer(Watcher watcher, List<SharedEvents> fragments, long revision) {
+        watcher.progressDueNanos = 0;
+        for (int i = 0; i < fragments.size(); i++) {
+            WatchResponse.Builder answer = WatchResponse.newBuilder().setWatchId(watcher.id);
+            watcher.stream.send(answer.setFragment(i < fragments.size() - 1), revision, fragments.get(i));
+        }
+    }
+
+    /** Returns the position of the first event at or after the revision. */
+    private int positionOf(long revision) {
+        return EventBatch.skipWhile(
+                0, events.size(), position -> events.get(position).revision() < revision);
+    }
+
+    private Response responseAt(Watcher watcher, int from) {
+        return responses.computeIfAbsent(from, absent -> {
+            while (ends.last() <= from) {
+                ends.add(endOfAnswer(watcher, ends.last()));
+            }
+            return pack(watcher, from, ends.tailSet(from + 1).first());
+        });
+    }
+
+    /** A revision that fills a response by itself starts a new one, so that all watchers share it. */
+    private int endOfAnswer(Watcher watcher, int from) {
         long bytes = 0;
         int end = from;
-        while (end < events.size()) {
-            long revision = events.get(end).revision();
-            if (bytes >= limits.messageBytes()
-                    && revision != events.get(end - 1).revision()) {
-                return end;
+        while (end < events.size() && bytes < limits.messageBytes()) {
+            int next = positionOf(events.get(end).revision() + 1);
+            long revisionBytes = sizeOf(watcher, end, next);
+            if (end > from && revisionBytes > limits.messageBytes()) {
+                break;
             }
-            bytes += sizeOf(watcher, events.get(end));
-            end++;
+            bytes += revisionBytes;
+            end = next;
         }
         return end;
     }
 
-    private static long sizeOf(Watcher watcher, WatchEvent event) {
-        return event.message(watcher).getSerializedSize() + EVENT_OVERHEAD_BYTES;
+    private long sizeOf(Watcher watcher, int from, int end) {
+        long bytes = 0;
+        for (int i = from; i < end; i++) {
+            bytes += events.get(i).message(watcher).getSerializedSize() + EVENT_OVERHEAD_BYTES;
+        }
+        return bytes;
     }
 
-    private void answer(Watcher watcher, List<WatchEvent> events, long revision) {
-        WatchResponse.Builder answer = WatchResponse.newBuilder().setWatchId(watcher.id);
+    private Response pack(Watcher watcher, int from, int end) {
+        List<SharedEvents> fragments = new ArrayList<>(1);
+        List<Event> messages = new ArrayList<>();
         long bytes = 0;
-        for (WatchEvent event : events) {
-            Event message = event.message(watcher);
-            long size = sizeOf(watcher, event);
-            if (watcher.fragments && answer.getEventsCount() > 0 && bytes + size >= limits.fragmentBytes()) {
-                watcher.stream.send(answer.setFragment(true), revision);
-                answer = WatchResponse.newBuilder().setWatchId(watcher.id);
+        for (int i = from; i < end; i++) {
+            long size = sizeOf(watcher, i, i + 1);
+            if (watcher.fragments && !messages.isEmpty() && bytes + size >= limits.fragmentBytes()) {
+                fragments.add(new SharedEvents(messages));
+                messages = new ArrayList<>();
                 bytes = 0;
             }
-            answer.addEvents(message);
+            messages.add(events.get(i).message(watcher));
             bytes += size;
         }
-        watcher.stream.send(answer, revision);
+        fragments.add(new SharedEvents(messages));
+        return new Response(fragments, end, new EventBudget.Charge(sizeOf(watcher, from, end)));
     }
 }

@@ -1,6 +1,7 @@
 package io.lockstep.node.serve.watch;
 
 import io.lockstep.api.WatchResponse;
+import org.jspecify.annotations.Nullable;
 
 /** Receives the responses of one stream. The watch thread calls it, so it must not block. */
 public interface WatchResponseSink {
@@ -11,6 +12,21 @@ public interface WatchResponseSink {
 
     /** Sends a response with the given revision in its header. */
     void send(WatchResponse.Builder answer, long revision);
+
+    /** Sends a response with these events, which other watchers may get too. */
+    default void send(WatchResponse.Builder answer, long revision, SharedEvents events) {
+        send(answer.addAllEvents(events.messages()), revision);
+    }
+
+    /** Returns where the encoded events wait for the client, or null if the sink does not keep them. */
+    default @Nullable ResponseBacklog backlog() {
+        return null;
+    }
+
+    /** Returns a constant that is equal for the streams of one connection. They have one share of the memory. */
+    default Object connection() {
+        return this;
+    }
 
     /** Ends the stream with an error. */
     void fail(Throwable failure);

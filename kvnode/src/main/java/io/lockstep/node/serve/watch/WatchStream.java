@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One client stream with its watches. The public methods queue a task for the watch thread and return at once. Their
@@ -34,6 +35,18 @@ public final class WatchStream {
 
     public CompletableFuture<?> create(WatchCreateRequest request) {
         return hub.submit(core -> core.create(this, request));
+    }
+
+    /** @param whenEnded runs on the watch thread when the watch has ended or is refused */
+    public CompletableFuture<?> create(WatchCreateRequest request, Runnable whenEnded) {
+        return hub.submit(core -> {
+            Watcher watcher = core.create(this, request);
+            if (watcher == null) {
+                whenEnded.run();
+            } else {
+                watcher.whenEnded = whenEnded;
+            }
+        });
     }
 
     /** Answers a create request with a cancellation that gives the reason. */
@@ -72,9 +85,26 @@ public final class WatchStream {
         return outlet.isReady();
     }
 
+    Object connection() {
+        return outlet.connection();
+    }
+
+    @Nullable
+    ResponseBacklog backlog() {
+        return outlet.backlog();
+    }
+
     void send(WatchResponse.Builder answer, long revision) {
+        sendOrFail(() -> outlet.send(answer, revision));
+    }
+
+    void send(WatchResponse.Builder answer, long revision, SharedEvents events) {
+        sendOrFail(() -> outlet.send(answer, revision, events));
+    }
+
+    private void sendOrFail(Runnable send) {
         try {
-            outlet.send(answer, revision);
+            send.run();
         } catch (RuntimeException | OutOfMemoryError e) {
             // Fail only this stream. The other streams must continue, even if this one ran out of memory because its
             // client reads no responses.
@@ -85,7 +115,7 @@ public final class WatchStream {
     /** Ends the stream after a bug in the core, and drops its watchers. */
     void fail(Throwable failure) {
         over = true;
-        watchers.values().forEach(watcher -> watcher.state = Watcher.State.GONE);
+        watchers.values().forEach(Watcher::end);
         watchers.clear();
         blocked.clear();
         outlet.fail(failure);

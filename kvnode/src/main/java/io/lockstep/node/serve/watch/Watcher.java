@@ -2,8 +2,6 @@ package io.lockstep.node.serve.watch;
 
 import io.lockstep.api.WatchCreateRequest;
 import io.lockstep.api.WatchCreateRequest.FilterType;
-import java.util.ArrayList;
-import java.util.List;
 
 /** One watch of a stream. Its mutable fields belong to the watch thread. */
 final class Watcher {
@@ -14,13 +12,11 @@ final class Watcher {
         UNSYNCED,
         /** The watcher is behind, and history is being read for it. */
         READING,
-        /** The watcher is behind, and its client is not reading. */
+        /** The watcher is behind, and waits for its client or for the {@link EventBudget}. */
         BLOCKED,
         /** The watcher was cancelled, or its stream has ended. */
         GONE
     }
-
-    private static final List<WatchEvent> NONE = List.of();
 
     final WatchStream stream;
     final long id;
@@ -40,10 +36,10 @@ final class Watcher {
     long next;
     /** The time of the next progress notification, if the client asked for them; 0 if it is not scheduled yet. */
     long progressDueNanos;
-    /** The events collected from the current batch or chunk of history. */
-    List<WatchEvent> pending = NONE;
     /** The watcher's position in its {@link WatcherList}. */
     int slot;
+    /** Releases what its creator holds for the watcher. */
+    Runnable whenEnded = () -> {};
 
     Watcher(WatchStream stream, long id, WatchRange range, WatchCreateRequest request, long next) {
         this.stream = stream;
@@ -59,22 +55,18 @@ final class Watcher {
         this.next = next;
     }
 
-    /** Collects the event if the watcher wants it. Returns true if it is the first pending event. */
-    boolean offer(WatchEvent event) {
-        if (event.revision() < next || !(event.isDeletion() ? deletes : puts)) {
-            return false;
-        }
-        boolean first = pending.isEmpty();
-        if (first) {
-            pending = new ArrayList<>(1);
-        }
-        pending.add(event);
-        return first;
+    void end() {
+        state = State.GONE;
+        whenEnded.run();
     }
 
-    List<WatchEvent> takePending() {
-        List<WatchEvent> taken = pending;
-        pending = NONE;
-        return taken;
+    /** Whether the event passes the watcher's filters. */
+    boolean wants(WatchEvent event) {
+        return event.isDeletion() ? deletes : puts;
+    }
+
+    /** Returns a number that is equal for watchers that get the same responses for the same changes. */
+    int options() {
+        return (puts ? 1 : 0) | (deletes ? 2 : 0) | (previous ? 4 : 0) | (stamps ? 8 : 0) | (fragments ? 16 : 0);
     }
 }

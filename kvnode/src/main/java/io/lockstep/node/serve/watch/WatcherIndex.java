@@ -36,12 +36,13 @@ final class WatcherIndex {
         }
     }
 
-    void forEachOf(ByteString key, Consumer<Watcher> action) {
+    /** Calls the action with the watchers of each range that contains the key. Returns whether there are any. */
+    boolean forEachOf(ByteString key, Consumer<WatcherList> action) {
         WatcherList list = byKey.get(key);
         if (list != null) {
-            list.forEach(action);
+            action.accept(list);
         }
-        ranges.forEachHolding(key, action);
+        return ranges.forEachHolding(key, action) || list != null;
     }
 
     void forEach(Consumer<Watcher> action) {

@@ -7,7 +7,11 @@ import io.lockstep.node.error.KvException;
 import io.lockstep.node.state.apply.AppliedChanges;
 import io.lockstep.node.state.mvcc.ChangeChunk;
 import io.lockstep.node.state.mvcc.ChangeHistory;
+import io.lockstep.node.state.mvcc.ChangeHistory.ChangeFilter;
+import io.lockstep.node.state.mvcc.ChangeStamp;
 import io.lockstep.node.state.mvcc.KeyChange;
+import io.lockstep.node.state.mvcc.StoredKeyValue;
+import io.lockstep.node.state.mvcc.StoredKeyValues;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -30,17 +34,17 @@ final class History implements ChangeHistory {
     }
 
     private static KeyChange change(String key, long revision) {
-        if (key.startsWith("-")) {
-            return new KeyChange(revision, ByteString.copyFromUtf8(key.substring(1)), null, null);
-        }
-        ByteString name = ByteString.copyFromUtf8(key);
+        ByteString name = ByteString.copyFromUtf8(key.replaceFirst("^-", ""));
         KeyValue kv = KeyValue.newBuilder()
                 .setKey(name)
                 .setModRevision(revision)
                 .setVersion(1)
                 .setCreateRevision(revision)
                 .build();
-        return new KeyChange(revision, name, kv, null);
+        StoredKeyValue previous =
+                StoredKeyValues.of(kv.toBuilder().setModRevision(revision - 1).build());
+        return new KeyChange(
+                revision, name, key.startsWith("-") ? null : kv, previous, new ChangeStamp(revision, "ann"));
     }
 
     @Override
@@ -62,8 +66,11 @@ final class History implements ChangeHistory {
                 last = change.revision();
             }
             seen++;
-            if (filter.of(change.revision(), change.key()) != ChangeFilter.Part.NOTHING) {
-                found.add(change);
+            switch (filter.of(change.revision(), change.key())) {
+                case NOTHING -> {}
+                case CHANGE ->
+                    found.add(new KeyChange(change.revision(), change.key(), change.put(), null, change.stamp()));
+                case WITH_PREVIOUS -> found.add(change);
             }
         }
         return new ChangeChunk(Math.max(from - 1, revision), found);

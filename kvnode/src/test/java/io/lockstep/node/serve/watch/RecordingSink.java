@@ -1,23 +1,93 @@
 package io.lockstep.node.serve.watch;
 
+import com.google.protobuf.InvalidProtocolBufferException;
 import io.lockstep.api.WatchResponse;
 import io.lockstep.api.mvcc.Event;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
 /** A client that records all responses, and accepts only as many as the test allows. */
-final class RecordingSink implements WatchResponseSink {
+final class RecordingSink implements WatchResponseSink, ResponseBacklog {
     record Answer(WatchResponse response, long revision) {}
 
     final List<Answer> answers = new ArrayList<>();
     final Map<Long, List<Event>> events = new HashMap<>();
     int mayTake = Integer.MAX_VALUE;
 
+    /** The events that wait in the connection while it is {@link #paused}. */
+    final Deque<EncodedEvents> unsent = new ArrayDeque<>();
+
+    boolean paused;
+    boolean discarded;
+    boolean json;
+    long sentBytes;
+    Object connection = this;
+
+    void resume() {
+        paused = false;
+        sentBytes++;
+        unsent.clear();
+    }
+
+    /** Returns the memory that the unsent events of all these clients really take. */
+    static long unsentBytes(List<RecordingSink> sinks) {
+        return sinks.stream()
+                .flatMap(sink -> sink.unsent.stream())
+                .distinct()
+                .mapToLong(events -> events.protobuf().length)
+                .sum();
+    }
+
+    @Override
+    public void send(WatchResponse.Builder answer, long revision, SharedEvents shared) {
+        if (paused) {
+            unsent.add(shared.encoded());
+        }
+        try {
+            send(answer.mergeFrom(shared.encoded().protobuf()), revision);
+        } catch (InvalidProtocolBufferException e) {
+            throw new AssertionError(e);
+        }
+    }
+
+    @Override
+    public ResponseBacklog backlog() {
+        return this;
+    }
+
+    @Override
+    public Object connection() {
+        return connection;
+    }
+
+    @Override
+    public int size() {
+        return unsent.size();
+    }
+
+    @Override
+    public long sentBytes() {
+        return sentBytes;
+    }
+
+    @Override
+    public boolean isJson() {
+        return json;
+    }
+
+    @Override
+    public void discard() {
+        discarded = true;
+        unsent.clear();
+    }
+
     @Override
     public boolean isReady() {
-        return mayTake > 0;
+        return mayTake > 0 && !discarded;
     }
 
     @Override

@@ -24,13 +24,17 @@ import org.junit.jupiter.params.provider.ValueSource;
 /**
  * Simulates random histories, watchers, slow clients, lost batches, snapshots and compactions. Each watcher must get
  * its events once, in order and in whole revisions (invariant I7). A progress notification never overtakes an event,
- * and only a compaction cancels a watcher.
+ * and only a compaction cancels a watcher. Watchers share responses, but each gets the form that it asked for. Unsent
+ * events stay within their budget, and only a stalled stream is reset for it.
  */
 class WatchCoreSimulationTest {
     private static final List<String> KEYS = List.of("a", "b", "c", "ca", "cb", "d", "e");
-    private static final int STEPS = 600;
+    private static final int STEPS = 800;
+    /** A full response and one more revision, also as JSON. */
+    private static final int MAX_RESPONSE_BYTES = 4 * 200;
+
     private static final WatchLimits LIMITS = new WatchLimits(
-            1 << 20, new ChangeChunk.Limit(3, 1 << 20, 1 << 20), 4, 1 << 20, 60, 120, Duration.ofSeconds(10));
+            1 << 20, 600, new ChangeChunk.Limit(3, 1 << 20, 1 << 20), 4, 1 << 20, 40, 80, Duration.ofSeconds(10));
     /** The streams need a hub, but the simulation never uses its threads. */
     private static final WatchHub HUB = new WatchHub(LIMITS, () -> {
         throw new IllegalStateException("not asked here");
@@ -62,6 +66,7 @@ class WatchCoreSimulationTest {
     private CatchUpRead asked;
     private CatchUpRead.Found found;
     private boolean lost;
+    private long nowNanos;
 
     @ParameterizedTest
     @ValueSource(
@@ -73,14 +78,35 @@ class WatchCoreSimulationTest {
         Random random = new Random(seed);
         for (int i = 0; i < STEPS; i++) {
             step(random);
+            checkMemory();
         }
         settle();
         clients.forEach(client -> client.watchers.forEach(watcher -> checkWhole(client, watcher)));
         assertThat(core.unsynced()).isZero();
+        assertThat(core.stats(0).unsentBytes()).isZero();
+    }
+
+    private void checkMemory() {
+        long real = RecordingSink.unsentBytes(
+                clients.stream().map(client -> client.sink).toList());
+        assertThat(core.stats(0).unsentBytes()).isBetween(real, LIMITS.maxUnsentBytes() + 2 * MAX_RESPONSE_BYTES);
+    }
+
+    private void tick() {
+        nowNanos += EventBudget.STALL_NANOS / 2;
+        core.tick(nowNanos);
+        for (Client client : List.copyOf(clients)) {
+            if (client.sink.discarded) {
+                assertThat(client.sink.paused).as("a reset stream was stalled").isTrue();
+                client.watchers.forEach(watcher -> checkUpTo(client, watcher, 0));
+                core.close(client.stream);
+                clients.remove(client);
+            }
+        }
     }
 
     private void step(Random random) {
-        switch (random.nextInt(14)) {
+        switch (random.nextInt(17)) {
             case 0, 1, 2 -> write(random);
             case 3, 4 -> drain();
             case 5 -> create(random);
@@ -91,6 +117,8 @@ class WatchCoreSimulationTest {
             case 10 -> read();
             case 11 -> bring();
             case 12 -> progress(random);
+            case 13 -> pick(random).sink.paused = true;
+            case 14, 15 -> tick();
             default -> rare(random);
         }
     }
@@ -150,7 +178,10 @@ class WatchCoreSimulationTest {
         if (random.nextInt(4) == 0) {
             request.addFilters(random.nextBoolean() ? FilterType.NOPUT : FilterType.NODELETE);
         }
-        WatchCreateRequest built = request.build();
+        WatchCreateRequest built = request.setPrevKv(random.nextInt(3) == 0)
+                .setWithStamps(random.nextInt(4) == 0)
+                .setFragment(random.nextInt(3) == 0)
+                .build();
         long now = history.revision;
         int before = client.sink.answers.size();
         core.create(client.stream, built);
@@ -175,13 +206,17 @@ class WatchCoreSimulationTest {
 
     private Client pick(Random random) {
         if (clients.size() < 4) {
-            clients.add(new Client());
+            Client client = new Client();
+            client.sink.connection = random.nextInt(3);
+            client.sink.json = random.nextInt(4) == 0;
+            clients.add(client);
         }
         return clients.get(random.nextInt(clients.size()));
     }
 
     private void letRead(Client client) {
         client.sink.mayTake = Integer.MAX_VALUE;
+        client.sink.resume();
         core.ready(client.stream);
     }
 
@@ -219,6 +254,7 @@ class WatchCoreSimulationTest {
         drain();
         clients.forEach(this::letRead);
         for (int i = 0; i < 2000; i++) {
+            tick();
             ask();
             read();
             bring();
@@ -258,6 +294,7 @@ class WatchCoreSimulationTest {
     private void checkAnswers(Client client, Expected watcher) {
         boolean over = false;
         long last = 0;
+        boolean inFragments = false;
         for (RecordingSink.Answer answer : client.sink.answers) {
             if (answer.response().getWatchId() != watcher.id()) {
                 continue;
@@ -271,11 +308,24 @@ class WatchCoreSimulationTest {
             if (!events.isEmpty()) {
                 assertThat(events.get(0).getKv().getModRevision())
                         .as("no revision in two answers")
-                        .isGreaterThan(last);
+                        .isGreaterThan(inFragments ? last - 1 : last);
+                inFragments = answer.response().getFragment();
+                checkForm(answer.response(), watcher.request());
                 last = events.get(events.size() - 1).getKv().getModRevision();
                 assertThat(answer.revision()).isGreaterThanOrEqualTo(last);
             }
         }
+    }
+
+    private static void checkForm(WatchResponse response, WatchCreateRequest request) {
+        if (!request.getFragment()) {
+            assertThat(response.getFragment()).isFalse();
+        } else if (response.getEventsCount() > 1) {
+            assertThat(response.getSerializedSize()).isLessThan(LIMITS.fragmentBytes());
+        }
+        assertThat(response.getEventsList())
+                .allMatch(event -> event.hasPrevKv() == request.getPrevKv(), "has prev_kv as asked")
+                .allMatch(event -> event.getAuthor().isEmpty() != request.getWithStamps(), "has a stamp as asked");
     }
 
     private static String text(KeyChange change) {

@@ -20,7 +20,14 @@ import org.junit.jupiter.api.Test;
 /** Tests the rules of etcd's watches one by one. */
 class WatchCoreTest {
     private static final WatchLimits LIMITS = new WatchLimits(
-            1 << 20, new ChangeChunk.Limit(100, 1 << 20, 1 << 20), 100, 1 << 20, 1000, 2000, Duration.ofSeconds(10));
+            1 << 20,
+            1 << 20,
+            new ChangeChunk.Limit(100, 1 << 20, 1 << 20),
+            100,
+            1 << 20,
+            1000,
+            2000,
+            Duration.ofSeconds(10));
     private static final WatchHub HUB = new WatchHub(LIMITS, () -> {
         throw new IllegalStateException("not asked here");
     });
@@ -213,7 +220,7 @@ class WatchCoreTest {
         happen("a");
         assertThat(sink.of(0)).containsExactly("2+a");
         assertThat(core.unsynced()).isEqualTo(1);
-        assertThat(core.slowCount()).isEqualTo(1);
+        assertThat(core.stats(1).slowCount()).isEqualTo(1);
         assertThat(core.nextCatchUp()).isNull();
 
         sink.mayTake = Integer.MAX_VALUE;

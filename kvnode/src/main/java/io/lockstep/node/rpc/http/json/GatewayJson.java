@@ -1,6 +1,7 @@
 package io.lockstep.node.rpc.http.json;
 
 import com.google.protobuf.ByteString;
+import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
 import com.google.protobuf.MessageOrBuilder;
@@ -9,10 +10,13 @@ import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.MethodDescriptor.PrototypeMarshaller;
 import io.grpc.Status;
+import io.lockstep.api.mvcc.Event;
 import io.lockstep.node.error.KvException;
 import io.lockstep.node.rpc.ErrorMapping;
 import io.netty.handler.codec.http.HttpHeaders;
+import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
 import java.util.Locale;
 import java.util.Map;
 
@@ -59,6 +63,23 @@ public final class GatewayJson {
         } catch (InvalidProtocolBufferException e) {
             throw new UncheckedIOException(e);
         }
+    }
+
+    /** Prints the events of a serialised watch response that has no other field, with commas between them. */
+    public static byte[] printEvents(byte[] response) {
+        ByteString.Output json = ByteString.newOutput();
+        try {
+            CodedInputStream in = CodedInputStream.newInstance(response);
+            while (in.readTag() != 0) {
+                if (json.size() > 0) {
+                    json.write(',');
+                }
+                json.write(print(Event.parseFrom(in.readByteBuffer())).getBytes(StandardCharsets.UTF_8));
+            }
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+        return json.toByteString().toByteArray();
     }
 
     /**

@@ -90,9 +90,8 @@ public final class StreamingJsonGateway<Q extends Message, R extends Message> {
         return GatewayJson.parse(json, requestPrototype, intake.limits().maxMessageBytes());
     }
 
-    /** Returns how many bytes of answers a new stream may queue. */
-    public int maxWaitingBytes() {
-        return openStreams.bytesForAnother();
+    public OpenStreamTracker openStreams() {
+        return openStreams;
     }
 
     public int maxOpenRequests() {

@@ -1,0 +1,28 @@
+package io.lockstep.node.serve.watch;
+
+import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
+
+/** The bytes of a response's events, from which all connections send. Any thread may read them; none may change them. */
+public final class EncodedEvents {
+    private final byte[] protobuf;
+    /** Guarded by this, since any thread of the read pool may be the first to print. */
+    private byte @Nullable [] json;
+
+    EncodedEvents(byte[] protobuf) {
+        this.protobuf = protobuf;
+    }
+
+    /** Returns a serialised response with only the events. Appended to another one, it adds them to that. */
+    public byte[] protobuf() {
+        return protobuf;
+    }
+
+    /** Returns the events as JSON. The first caller converts {@link #protobuf}, and the others wait for it. */
+    public synchronized byte[] json(UnaryOperator<byte[]> print) {
+        if (json == null) {
+            json = print.apply(protobuf);
+        }
+        return json;
+    }
+}

@@ -1,0 +1,223 @@
+package io.lockstep.node.serve.watch;
+
+import java.util.ArrayDeque;
+import java.util.Comparator;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Bounds the memory of the encoded events that wait for clients, over all streams. A response counts once, however many
+ * streams send it, and until the last of them has. A watcher that is denied a response becomes unsynced, so it waits
+ * without memory and loses nothing.
+ *
+ * <p>A connection gets a new response while it holds less than is free. So one alone can take half, and one that reads
+ * is served as long as anything is free. The last response may exceed the limit, because a revision can't be split.
+ * Large responses have their own half of the budget, so that they never delay ordinary ones.
+ *
+ * <p>Many stalled connections can still fill a half. If that makes a reading client wait, stalled streams are reset,
+ * first those that hold the most. Watch thread only.
+ */
+final class EventBudget {
+    /** A stream is stalled if its client has accepted no byte for this long. */
+    static final long STALL_NANOS = TimeUnit.SECONDS.toNanos(5);
+
+    /** Tiny events are about three times as large in JSON. */
+    private static final int JSON_FACTOR = 3;
+
+    private final long poolBytes;
+    private final long maxSmallBytes;
+    private final Pool small = new Pool();
+    private final Pool large = new Pool();
+    private final Map<WatchStream, Holder> holders = new LinkedHashMap<>();
+    private final Map<WatchStream, Pool> waiting = new LinkedHashMap<>();
+    private long bytesSinceReclaim;
+    private long resetCount;
+
+    /** The memory of one response, with all its fragments. */
+    static final class Charge {
+        private final long bytes;
+        private long chargedBytes;
+        private int references;
+
+        Charge(long bytes) {
+            this.bytes = bytes;
+        }
+    }
+
+    private final class Pool {
+        final Map<Object, Long> bytesByConnection = new HashMap<>();
+        long usedBytes;
+
+        boolean admits(WatchStream stream) {
+            return bytesByConnection.getOrDefault(stream.connection(), 0L) < poolBytes - usedBytes;
+        }
+
+        void count(WatchStream stream, long bytes) {
+            bytesByConnection.merge(stream.connection(), bytes, (held, more) -> held + more == 0 ? null : held + more);
+        }
+    }
+
+    /** A stream with the responses that it may not have sent yet, oldest first. */
+    private final class Holder {
+        final WatchStream stream;
+        final ResponseBacklog backlog;
+        final Deque<Charge> charges = new ArrayDeque<>(2);
+        long sentBytes = -1;
+        long movedNanos;
+        boolean stalled;
+
+        Holder(WatchStream stream, ResponseBacklog backlog) {
+            this.stream = stream;
+            this.backlog = backlog;
+        }
+
+        /** Releases all but this many of the newest responses. Returns whether none is left. */
+        boolean keep(int unsent) {
+            while (charges.size() > unsent) {
+                Charge charge = charges.remove();
+                poolOf(charge).count(stream, -charge.bytes);
+                if (--charge.references == 0) {
+                    poolOf(charge).usedBytes -= charge.chargedBytes;
+                    charge.chargedBytes = 0;
+                }
+            }
+            return charges.isEmpty();
+        }
+
+        void noteProgress(long nowNanos) {
+            long sent = backlog.sentBytes();
+            if (sent != sentBytes) {
+                sentBytes = sent;
+                movedNanos = nowNanos;
+            }
+            stalled = nowNanos - movedNanos >= STALL_NANOS;
+        }
+
+        long bytesIn(Pool pool) {
+            return charges.stream()
+                    .filter(charge -> poolOf(charge) == pool)
+                    .mapToLong(charge -> charge.bytes)
+                    .sum();
+        }
+    }
+
+    EventBudget(WatchLimits limits) {
+        poolBytes = limits.maxUnsentBytes() / 2;
+        maxSmallBytes = 2L * limits.messageBytes();
+    }
+
+    long usedBytes() {
+        return small.usedBytes + large.usedBytes;
+    }
+
+    long resetCount() {
+        return resetCount;
+    }
+
+    private Pool poolOf(Charge charge) {
+        return charge.bytes <= maxSmallBytes ? small : large;
+    }
+
+    /** Returns whether the stream may send the response now, and counts it. If not, {@link #tick} resumes the stream. */
+    boolean acquire(WatchStream stream, Charge charge) {
+        ResponseBacklog backlog = stream.backlog();
+        if (backlog == null) {
+            return true;
+        }
+        Pool pool = poolOf(charge);
+        long more = charge.bytes * (backlog.isJson() ? 1 + JSON_FACTOR : 1) - charge.chargedBytes;
+        if (more > 0) {
+            if (!pool.admits(stream)) {
+                waiting.put(stream, pool);
+                return false;
+            }
+            charge.chargedBytes += more;
+            pool.usedBytes += more;
+            bytesSinceReclaim += more;
+        }
+        charge.references++;
+        pool.count(stream, charge.bytes);
+        holders.computeIfAbsent(stream, first -> new Holder(stream, backlog))
+                .charges
+                .add(charge);
+        return true;
+    }
+
+    boolean isWaiting(WatchStream stream) {
+        return waiting.containsKey(stream);
+    }
+
+    /** Releases what has been sent, if enough was acquired meanwhile to justify a visit to each holder. */
+    void reclaimIfDue() {
+        if (bytesSinceReclaim > poolBytes / 8) {
+            reclaim();
+        }
+    }
+
+    private void reclaim() {
+        bytesSinceReclaim = 0;
+        holders.values().removeIf(holder -> holder.keep(holder.backlog.size()));
+    }
+
+    /** Releases what has been sent, resets stalled streams if necessary, and returns the streams that may continue. */
+    List<WatchStream> tick(long nowNanos) {
+        reclaim();
+        holders.values().forEach(holder -> holder.noteProgress(nowNanos));
+        waiting.keySet().removeIf(stream -> stream.over);
+        if (waiting.isEmpty()) {
+            return List.of();
+        }
+        resetStalled(small);
+        resetStalled(large);
+        List<WatchStream> resumed = waiting.entrySet().stream()
+                .filter(wait -> wait.getValue().admits(wait.getKey()))
+                .map(Map.Entry::getKey)
+                .toList();
+        resumed.forEach(waiting::remove);
+        return resumed;
+    }
+
+    /** Resets stalled streams until a quarter of the pool is free, and none blocks another of its own connection. */
+    private void resetStalled(Pool pool) {
+        Set<Object> starved = starvedConnections(pool);
+        if (starved.isEmpty()) {
+            return;
+        }
+        for (Holder holder : stalledByBytes(pool)) {
+            boolean blocksItsConnection = starved.contains(holder.stream.connection()) && !pool.admits(holder.stream);
+            if (pool.usedBytes > poolBytes / 4 * 3 || blocksItsConnection) {
+                holder.backlog.discard();
+                holder.keep(0);
+                resetCount++;
+            }
+        }
+    }
+
+    /** Returns the connections with a stream that waits for the pool, although its client reads. */
+    private Set<Object> starvedConnections(Pool pool) {
+        Set<Object> starved = new HashSet<>();
+        waiting.forEach((stream, awaited) -> {
+            Holder holder = holders.get(stream);
+            if (awaited == pool && !pool.admits(stream) && (holder == null || !holder.stalled)) {
+                starved.add(stream.connection());
+            }
+        });
+        return starved;
+    }
+
+    private List<Holder> stalledByBytes(Pool pool) {
+        return holders.values().stream()
+                .filter(holder -> holder.stalled)
+                .map(holder -> Map.entry(holder, holder.bytesIn(pool)))
+                .filter(held -> held.getValue() > 0)
+                .sorted(Map.Entry.comparingByValue(Comparator.reverseOrder()))
+                .map(Map.Entry::getKey)
+                .toList();
+    }
+}

@@ -1,0 +1,16 @@
+package io.lockstep.node.serve.watch;
+
+/** The responses that a stream has accepted, and not yet written to its socket. The watch thread calls it. */
+public interface ResponseBacklog {
+    /** Returns how many responses wait. They leave in order. */
+    int size();
+
+    /** Returns how many bytes have reached the socket so far. */
+    long sentBytes();
+
+    /** Whether the stream also needs its events as JSON. */
+    boolean isJson();
+
+    /** Drops the responses and resets the stream. Its client must watch again. */
+    void discard();
+}

@@ -1,0 +1,235 @@
+package io.lockstep.node.rpc.port;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.util.JsonFormat;
+import io.grpc.CallOptions;
+import io.grpc.Channel;
+import io.grpc.ClientCall;
+import io.grpc.Metadata;
+import io.grpc.Status;
+import io.lockstep.api.WatchCancelRequest;
+import io.lockstep.api.WatchCreateRequest;
+import io.lockstep.api.WatchGrpc;
+import io.lockstep.api.WatchRequest;
+import io.lockstep.api.WatchResponse;
+import io.lockstep.node.rpc.AccessRule;
+import io.lockstep.node.rpc.JsonPaths;
+import io.lockstep.node.rpc.RpcDefinition;
+import io.lockstep.node.rpc.RpcLimits;
+import io.lockstep.node.rpc.RpcMethodTable;
+import io.lockstep.node.rpc.StreamListener;
+import io.lockstep.node.rpc.StreamRpc;
+import io.lockstep.node.rpc.TestLimits;
+import io.lockstep.node.rpc.http.HttpLimits;
+import io.lockstep.node.serve.watch.WatchStats;
+import io.netty.handler.codec.http2.Http2Settings;
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.io.InputStreamReader;
+import java.net.Socket;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.WebSocket;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** The memory of watches and their events, on real connections. */
+@Tag("timing")
+class WatchMemoryTest {
+    private static final ByteString KEY = ByteString.copyFromUtf8("k");
+    private static final String JSON_WATCH = "{\"create_request\":{\"key\":\"aw==\"}}";
+    private static final ByteString LARGE = ByteString.copyFromUtf8("abcde".repeat(100_000));
+    private static final RpcLimits LIMITS = TestLimits.DEFAULTS.with(
+            new RpcLimits.Streams(1000, Duration.ofSeconds(3), Duration.ofMinutes(5), 100_000));
+
+    @AutoClose
+    private final TestPort port = new TestPort(LIMITS, HttpLimits.of(LIMITS));
+
+    WatchMemoryTest() throws IOException {}
+
+    @Test
+    void largeEvent_forManyStalledStreams_isHeldOnceUntilTheyClose() throws Exception {
+        try (RawHttp2 stalled = new RawHttp2(port, new Http2Settings())) {
+            for (int i = 0; i < 100; i++) {
+                stalled.call(1 + 2 * i, WatchGrpc.getWatchMethod(), watch(KEY)).flush();
+            }
+            Client reading = new Client(port.channel());
+            reading.ask(watch(KEY));
+            awaitStats(stats -> stats.watchers() == 101);
+
+            port.node.putWatched(KEY, LARGE);
+
+            assertThat(reading.next().getEvents(0).getKv().getValue()).isEqualTo(LARGE);
+            awaitStats(stats -> stats.eventCount() == 101);
+            assertThat(port.node.watches.stats().unsentBytes()).isBetween(500_000L, 501_000L);
+        }
+        awaitStats(stats -> stats.unsentBytes() == 0);
+    }
+
+    @Test
+    void largeEvent_asJson_isOneChunk() throws Exception {
+        try (Socket socket = port.connect()) {
+            TestPort.write(
+                    socket,
+                    "POST /v3/watch HTTP/1.1\r\nHost: x\r\nContent-Length: " + JSON_WATCH.length() + "\r\n\r\n"
+                            + JSON_WATCH);
+            awaitStats(stats -> stats.watchers() == 1);
+            port.node.putWatched(KEY, LARGE);
+
+            List<String> lines = new BufferedReader(
+                            new InputStreamReader(socket.getInputStream(), StandardCharsets.UTF_8))
+                    .lines()
+                    .dropWhile(line -> !line.contains("created"))
+                    .skip(2)
+                    .limit(3)
+                    .toList();
+
+            assertThat(Integer.parseInt(lines.get(0), 16))
+                    .isEqualTo(lines.get(1).length() + 1);
+            assertThat(valueIn(lines.get(1))).isEqualTo(LARGE);
+            assertThat(lines.get(2)).isEmpty();
+        }
+    }
+
+    @Test
+    void largeEvent_overAWebSocket_isOneMessage() throws Exception {
+        BlockingQueue<String> messages = new LinkedBlockingQueue<>();
+        WebSocket.Listener listener = new WebSocket.Listener() {
+            private final StringBuilder text = new StringBuilder();
+
+            @Override
+            public CompletionStage<?> onText(WebSocket socket, CharSequence part, boolean last) {
+                text.append(part);
+                if (last) {
+                    messages.add(text.toString());
+                    text.setLength(0);
+                }
+                return WebSocket.Listener.super.onText(socket, part, last);
+            }
+        };
+        WebSocket socket = HttpClient.newHttpClient()
+                .newWebSocketBuilder()
+                .buildAsync(URI.create("ws://127.0.0.1:" + port.address().getPort() + "/v3/watch"), listener)
+                .join();
+        socket.sendText(JSON_WATCH, true).join();
+        assertThat(messages.poll(1, TimeUnit.MINUTES)).contains("created");
+
+        port.node.putWatched(KEY, LARGE);
+
+        assertThat(valueIn(messages.poll(1, TimeUnit.MINUTES))).isEqualTo(LARGE);
+        socket.abort();
+    }
+
+    @Test
+    void leakedWatches_areRefusedUntilOneEnds_andOtherClientsStillWatch() throws Exception {
+        WatchRequest request = watch(LARGE.substring(0, 8000));
+        Client leaking = new Client(port.channel());
+        WatchRequest invalid = request.toBuilder()
+                .setCreateRequest(request.getCreateRequest().toBuilder().setStartRevision(-1))
+                .build();
+        for (int i = 0; i < 10; i++) {
+            assertThat(leaking.ask(invalid).getCanceled()).isTrue();
+            assertThat(leaking.ask(request).getCanceled()).isFalse();
+        }
+
+        assertThat(leaking.ask(request).getCancelReason()).endsWith("desc = etcdserver: too many requests");
+        assertThat(new Client(port.port.channel()).ask(watch(KEY)).getCanceled())
+                .isFalse();
+        leaking.ask(WatchRequest.newBuilder()
+                .setCancelRequest(WatchCancelRequest.getDefaultInstance())
+                .build());
+        assertThat(leaking.ask(request).getCanceled()).isFalse();
+    }
+
+    @Test
+    void discardedStream_endsForItsService_andIsUnavailableToItsClient() throws Exception {
+        CountDownLatch ended = new CountDownLatch(1);
+        StreamRpc.Handler<WatchRequest, WatchResponse> discarding = call -> new StreamListener<>() {
+            @Override
+            public CompletableFuture<?> onRequest(WatchRequest request) {
+                if (request.hasCreateRequest()) {
+                    call.send(WatchResponse.getDefaultInstance());
+                } else {
+                    call.backlog().discard();
+                }
+                return StreamRpc.DONE;
+            }
+
+            @Override
+            public void onEnd() {
+                ended.countDown();
+            }
+        };
+        RpcDefinition rpc =
+                new StreamRpc<>(WatchGrpc.getWatchMethod(), AccessRule.KEYS, JsonPaths.json("watch"), 1, discarding);
+        try (TestPort other = new TestPort(LIMITS, new RpcMethodTable(List.of(rpc)))) {
+            Client client = new Client(other.channel());
+            client.ask(watch(KEY));
+            client.call.sendMessage(WatchRequest.getDefaultInstance());
+
+            assertThat(client.status.get(1, TimeUnit.MINUTES).getCode()).isEqualTo(Status.Code.UNAVAILABLE);
+            assertThat(ended.await(1, TimeUnit.MINUTES)).isTrue();
+        }
+    }
+
+    private static ByteString valueIn(String line) throws IOException {
+        WatchResponse.Builder response = WatchResponse.newBuilder();
+        JsonFormat.parser().merge(line.substring("{\"result\":".length(), line.length() - 1), response);
+        return response.getEvents(0).getKv().getValue();
+    }
+
+    private void awaitStats(Predicate<WatchStats> condition) {
+        Awaitility.await().atMost(Duration.ofMinutes(1)).until(port.node.watches::stats, condition);
+    }
+
+    private static WatchRequest watch(ByteString key) {
+        return WatchRequest.newBuilder()
+                .setCreateRequest(WatchCreateRequest.newBuilder().setKey(key))
+                .build();
+    }
+
+    private static final class Client extends ClientCall.Listener<WatchResponse> {
+        final ClientCall<WatchRequest, WatchResponse> call;
+        final BlockingQueue<WatchResponse> responses = new LinkedBlockingQueue<>();
+        final CompletableFuture<Status> status = new CompletableFuture<>();
+
+        Client(Channel channel) {
+            call = channel.newCall(WatchGrpc.getWatchMethod(), CallOptions.DEFAULT);
+            call.start(this, new Metadata());
+            call.request(1000);
+        }
+
+        WatchResponse ask(WatchRequest request) throws InterruptedException {
+            call.sendMessage(request);
+            return next();
+        }
+
+        WatchResponse next() throws InterruptedException {
+            return responses.poll(1, TimeUnit.MINUTES);
+        }
+
+        @Override
+        public void onMessage(WatchResponse response) {
+            responses.add(response);
+        }
+
+        @Override
+        public void onClose(Status closed, Metadata trailers) {
+            status.complete(closed);
+        }
+    }
+}
