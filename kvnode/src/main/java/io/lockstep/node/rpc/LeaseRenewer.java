@@ -10,6 +10,9 @@ public interface LeaseRenewer {
     /** The lowest TTL. A grant with a shorter TTL is raised to it. */
     long minTtlSeconds();
 
+    /** The number of leases that exist. */
+    int leaseCount();
+
     /**
      * Renews a lease through the log.
      *

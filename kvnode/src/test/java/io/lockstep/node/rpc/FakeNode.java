@@ -142,6 +142,7 @@ public final class FakeNode
 
     public volatile AuthenticationMethods authentication =
             new AuthenticationMethods(tokens, new PasswordHasher(4, TestAdmission.control()), false);
+    public volatile int leaseCount;
     public final AdmissionControl admission = new AdmissionControl(KvException::tooManyRequests);
 
     public final WatchHub watches =
@@ -234,6 +235,11 @@ public final class FakeNode
     @Override
     public CompletableFuture<Long> renew(long lease, ClientId client) {
         return CompletableFuture.completedFuture(0L);
+    }
+
+    @Override
+    public int leaseCount() {
+        return leaseCount;
     }
 
     @Override

@@ -24,6 +24,7 @@ public final class AdmissionControl {
 
     private final Supplier<RuntimeException> tooManyRequests;
     private final List<Budget> budgets = new CopyOnWriteArrayList<>();
+    private final Map<String, Budget> shared = new ConcurrentHashMap<>();
     private final Map<String, Refusals> refusals = new ConcurrentHashMap<>();
 
     /** Written by the threads that refuse, read by the one that serves the metrics. */
@@ -44,6 +45,11 @@ public final class AdmissionControl {
         budgets.add(budget);
         refusalsAt(limit);
         return budget;
+    }
+
+    /** Like {@link #newBudget}, but all callers with this name get the same budget. */
+    public Budget sharedBudget(String limit, BudgetLimits limits) {
+        return shared.computeIfAbsent(limit, name -> newBudget(name, limits));
     }
 
     /** Logs and counts a refusal at a limit with a constant name, and returns the error for the client. */

@@ -24,6 +24,11 @@ record LeaseRenewerAdapter(LeaseClock clock, KeepAliveBatcher keepAlives, long m
     }
 
     @Override
+    public int leaseCount() {
+        return clock.leases();
+    }
+
+    @Override
     public OptionalLong remainingNanos(long lease) {
         return clock.remainingNanos(lease);
     }

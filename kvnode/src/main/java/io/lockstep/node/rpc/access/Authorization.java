@@ -12,7 +12,6 @@ import io.lockstep.node.rpc.RpcCall;
 import io.lockstep.node.rpc.RpcDefinition;
 import io.lockstep.node.rpc.StreamRpc;
 import io.lockstep.node.rpc.UnaryRpc;
-import io.lockstep.node.serve.read.ReadBarrier;
 import io.lockstep.node.state.apply.CommandAuthorizer;
 import io.lockstep.node.state.auth.Permissions;
 import io.lockstep.node.state.auth.Principal;
@@ -47,13 +46,13 @@ public final class Authorization {
     private static final ByteString FIRST_KEY = ByteString.copyFrom(new byte[1]);
 
     private final ReadViewProvider views;
-    private final ReadBarrier gate;
+    private final PermissionRecheckGate gate;
     private final CallerPermissionCheck access;
     private final Function<RpcCall, Optional<String>> userLookup = this::user;
 
     public Authorization(NodeServices services) {
         this.views = services.views();
-        this.gate = services.readGate();
+        this.gate = new PermissionRecheckGate(services.readGate(), services.admission());
         this.access = new CallerPermissionCheck(services.authentication());
     }
 
@@ -237,7 +236,10 @@ public final class Authorization {
             if (!REJECTIONS.contains(rejected.error()) || access.isAnonymous(call)) {
                 throw rejected;
             }
-            CompletableFuture<?> open = gate.awaitCluster(call.deadlineNanos());
+            CompletableFuture<?> open = gate.await(call);
+            if (open == null) {
+                return CompletableFuture.failedFuture(KvException.tooManyRequests());
+            }
             call.propagateCancellationTo(open);
             return open.exceptionally(noLeader -> {
                         throw rejected;

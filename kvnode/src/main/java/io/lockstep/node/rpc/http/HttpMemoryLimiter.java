@@ -1,5 +1,7 @@
 package io.lockstep.node.rpc.http;
 
+import io.lockstep.node.base.admission.AdmissionControl;
+import io.lockstep.node.base.admission.ClientId;
 import io.lockstep.node.rpc.CallbackMetrics;
 import java.time.Duration;
 import java.util.Comparator;
@@ -26,11 +28,13 @@ final class HttpMemoryLimiter {
     private static final long MIN_STILL_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
     private final long maxBytes;
+    private final AdmissionControl admission;
     private final AtomicLong bytes = new AtomicLong();
     private final Set<Share> shares = ConcurrentHashMap.newKeySet();
     private final AtomicBoolean isMakingRoom = new AtomicBoolean();
 
-    HttpMemoryLimiter(long maxBytes, CallbackMetrics metrics) {
+    HttpMemoryLimiter(long maxBytes, CallbackMetrics metrics, AdmissionControl admission) {
+        this.admission = admission;
         this.maxBytes = maxBytes;
         metrics.gauge(
                 "lockstep_http_held_bytes",
@@ -135,11 +139,15 @@ final class HttpMemoryLimiter {
         }
 
         /**
-         * Whether all connections together hold more than twice the limit. Most of that then belongs to requests that
-         * are being served, so closing idle connections can't help.
+         * Whether a large request must be refused, which is then reported: all connections together hold more than twice
+         * the limit. Most of that belongs to requests that are being served, so closing idle connections can't help.
          */
-        boolean isTooMuch() {
-            return HttpMemoryLimiter.this.bytes.get() > 2 * maxBytes;
+        boolean refuses(ClientId client) {
+            boolean full = HttpMemoryLimiter.this.bytes.get() > 2 * maxBytes;
+            if (full) {
+                admission.report("json_memory", client);
+            }
+            return full;
         }
 
         /** Unregisters a closed connection. Each holder of its bytes must still release them. */

@@ -116,7 +116,7 @@ final class HttpRequestHandler extends SimpleChannelInboundHandler<FullHttpReque
         timer.share().hold(bytes);
         CompletableFuture<HttpEndpointResponse> answer;
         try {
-            answer = bytes > SMALL_BYTES && timer.share().isTooMuch()
+            answer = bytes > SMALL_BYTES && timer.share().refuses(call.clientId())
                     ? CompletableFuture.completedFuture(
                             GatewayErrors.answer(ErrorMapping.of(KvError.TOO_MANY_REQUESTS)))
                     : site.answer(request, call);

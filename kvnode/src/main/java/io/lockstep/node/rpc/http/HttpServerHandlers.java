@@ -62,7 +62,8 @@ public final class HttpServerHandlers implements AutoCloseable {
         this.site = new HttpRouter(services, gateway, pool);
         this.answers = intake.memory();
         this.limits = limits;
-        this.memory = new HttpMemoryLimiter(limits.maxHeldBytes(), new CallbackMetrics(services.metrics()));
+        this.memory = new HttpMemoryLimiter(
+                limits.maxHeldBytes(), new CallbackMetrics(services.metrics()), services.admission());
         this.ended = Counter.builder()
                 .name("lockstep_http_ended_connections_total")
                 .help("HTTP/1 connections that were closed because their clients were too slow, by reason.")

@@ -1,35 +1,52 @@
 package io.lockstep.node.rpc.intake;
 
-import io.lockstep.node.rpc.RpcLimits;
-import java.util.concurrent.atomic.AtomicInteger;
+import io.grpc.Metadata;
+import io.lockstep.node.base.admission.AdmissionControl;
+import io.lockstep.node.base.admission.Budget;
+import io.lockstep.node.base.admission.Budget.Permit;
+import io.lockstep.node.base.admission.BudgetLimits;
+import io.lockstep.node.rpc.RpcCall;
+import java.util.Optional;
+import java.util.concurrent.Semaphore;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Counts the calls that this node is serving, from the first byte of the request to the last byte of the answer. One more
- * than the limit is rejected as "too many requests". Any thread may call.
+ * Limits the calls that this node is serving, from the first byte of the request to the last byte of the answer. There is
+ * no queue, because a waiting call is an open one. The first half of the limit needs neither a lock nor the caller's name.
+ * The second half has shares, which keep space for other clients. Any thread may call.
  */
 public final class OpenCallLimiter {
-    private final int maxCalls;
-    private final AtomicInteger calls = new AtomicInteger();
+    private final int maxUnshared;
+    private final Semaphore unshared;
+    private final Runnable endUnshared;
+    private final Budget shared;
+    private final Function<RpcCall, Optional<String>> userLookup;
 
-    public OpenCallLimiter(RpcLimits limits) {
-        this.maxCalls = limits.calls().maxOpen();
+    public OpenCallLimiter(int maxCalls, AdmissionControl admission, Function<RpcCall, Optional<String>> userLookup) {
+        this.maxUnshared = maxCalls / 2;
+        this.unshared = new Semaphore(maxUnshared);
+        this.endUnshared = unshared::release;
+        this.shared = admission.newBudget("open_calls", BudgetLimits.withoutQueue(maxCalls - maxUnshared));
+        this.userLookup = userLookup;
     }
 
-    /** Counts a call. Returns false, and does not count it, if there are too many. */
-    public boolean begin() {
-        if (calls.incrementAndGet() <= maxCalls) {
-            return true;
+    /** Counts a call, and returns what must run once at its end. Returns null if the call must be refused. */
+    public @Nullable Runnable begin(RpcCall call, Metadata metadata) {
+        if (unshared.tryAcquire()) {
+            return endUnshared;
         }
-        calls.decrementAndGet();
-        return false;
-    }
-
-    /** Must be called once for each call that was counted. */
-    public void end() {
-        calls.decrementAndGet();
+        call.setCredentials(call.credentials().withTokenOf(metadata));
+        call.setUserLookup(userLookup);
+        Permit permit = shared.tryAcquire(call.clientId(), 1);
+        if (permit == null) {
+            shared.report(call.clientId());
+            return null;
+        }
+        return permit::release;
     }
 
     public int open() {
-        return calls.get();
+        return maxUnshared - unshared.availablePermits() + (int) shared.used();
     }
 }

@@ -74,6 +74,7 @@ public final class WriteCommandFactory {
     }
 
     private LeaseGrantRequest.Builder lease(long wantedSeconds, int bytes, RpcCall call) {
+        LeaseService.requireSpace(node.leases());
         long ttl = Math.max(wantedSeconds, node.leases().minTtlSeconds());
         long id = authorization
                 .user(call)

@@ -78,7 +78,8 @@ public final class ClientPort implements AutoCloseable {
         this.loops = loops;
         readPool = new ReadPool(config.limits());
         memory = new ResponseMemory(node, config.limits());
-        OpenCallLimiter openCalls = new OpenCallLimiter(config.limits());
+        OpenCallLimiter openCalls =
+                new OpenCallLimiter(config.limits().calls().maxOpen(), node.admission(), new Authorization(node)::user);
         health = new HealthService(node.status(), node.memberId());
         RpcMethodTable table = exchanged.apply(ClientServicesFactory.table(node, config.limits(), readPool, health));
         openStreams = new OpenStreamTracker(node, config.limits(), new Authorization(node)::user);

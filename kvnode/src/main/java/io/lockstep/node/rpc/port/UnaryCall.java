@@ -11,7 +11,6 @@ import io.lockstep.node.rpc.RpcCall;
 import io.lockstep.node.rpc.RpcMetrics;
 import io.lockstep.node.rpc.UnaryRpc;
 import io.lockstep.node.rpc.intake.CallAdmissionChecks;
-import io.lockstep.node.rpc.intake.OpenCallLimiter;
 import io.lockstep.node.state.mvcc.SpilledResponse;
 import org.jspecify.annotations.Nullable;
 
@@ -26,7 +25,7 @@ final class UnaryCall<Q extends Message, R> {
     private final UnaryRpc<Q, R> rpc;
     private final CallAdmissionChecks admission;
     private final RpcMetrics.ForMethod metrics;
-    private final OpenCallLimiter openCalls;
+    private final Runnable onEnd;
     private final RpcCall call;
     private final UnaryReply<R> reply;
 
@@ -37,11 +36,11 @@ final class UnaryCall<Q extends Message, R> {
 
     private @Nullable ChunkedResponseSender pieces;
 
-    UnaryCall(UnaryMethod<Q, R> method, RpcCall call, UnaryReply<R> reply) {
+    UnaryCall(UnaryMethod<Q, R> method, RpcCall call, UnaryReply<R> reply, Runnable onEnd) {
         this.rpc = method.rpc();
         this.admission = method.intake().admission();
         this.metrics = method.metrics();
-        this.openCalls = method.intake().openCalls();
+        this.onEnd = onEnd;
         this.call = call;
         this.reply = reply;
         this.memory = method.intake().memory().open(GrpcReceiver.of(reply), 1);
@@ -74,7 +73,7 @@ final class UnaryCall<Q extends Message, R> {
             return;
         }
         over = true;
-        openCalls.end();
+        onEnd.run();
         memory.close();
         if (pieces != null && pieces.cancel()) {
             countCancelled();

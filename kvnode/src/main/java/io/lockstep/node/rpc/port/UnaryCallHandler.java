@@ -29,7 +29,8 @@ final class UnaryCallHandler<Q extends Message, R> implements ServerCallHandler<
         UnaryCall<Q, R> call = method.begin(
                 GrpcReply.of(grpcCall),
                 deadline == null ? Long.MAX_VALUE : deadline.timeRemaining(TimeUnit.NANOSECONDS),
-                Credentials.of(grpcCall.getAttributes().get(Grpc.TRANSPORT_ATTR_SSL_SESSION)));
+                Credentials.of(grpcCall.getAttributes().get(Grpc.TRANSPORT_ATTR_SSL_SESSION)),
+                metadata);
         if (call == null) {
             return new ServerCall.Listener<>() {};
         }

@@ -162,7 +162,7 @@ final class UnaryFastPath extends Http2FrameListenerDecorator {
         held.remove(id);
         Http2Stream stream = handler.connection().stream(id);
         FastPathReply<R> reply = new FastPathReply<>(method.rpc().method(), connection, stream);
-        UnaryCall<Q, R> call = method.begin(reply, clientNanos, credentials);
+        UnaryCall<Q, R> call = method.begin(reply, clientNanos, credentials, metadata);
         if (call != null) {
             stream.setProperty(served, new Served(call, reply));
             call.serve(request, metadata);

@@ -1,6 +1,7 @@
 package io.lockstep.node.rpc.port;
 
 import com.google.protobuf.Message;
+import io.grpc.Metadata;
 import io.grpc.Status;
 import io.lockstep.node.error.KvError;
 import io.lockstep.node.rpc.ErrorMapping;
@@ -24,14 +25,8 @@ record UnaryMethod<Q extends Message, R>(UnaryRpc<Q, R> rpc, AdmissionComponents
      * @param clientNanos the time until the client's deadline; {@link Long#MAX_VALUE} if it has none
      */
     @Nullable
-    UnaryCall<Q, R> begin(UnaryReply<R> reply, long clientNanos, Credentials credentials) {
+    UnaryCall<Q, R> begin(UnaryReply<R> reply, long clientNanos, Credentials credentials, Metadata metadata) {
         metrics.begun();
-        if (!intake.openCalls().begin()) {
-            Status tooMany = ErrorMapping.of(KvError.TOO_MANY_REQUESTS);
-            metrics.ended(tooMany);
-            reply.close(tooMany, Map.of());
-            return null;
-        }
         RpcCall call = RpcCall.begin(clientNanos, intake.limitNanos());
         call.setCredentials(credentials);
         GrpcConnection connection = reply.connection();
@@ -39,6 +34,13 @@ record UnaryMethod<Q extends Message, R>(UnaryRpc<Q, R> rpc, AdmissionComponents
         if (connection != null && rpc.mayAnswerInPieces()) {
             call.enableChunkedResponse();
         }
-        return new UnaryCall<>(this, call, reply);
+        Runnable onEnd = intake.openCalls().begin(call, metadata);
+        if (onEnd == null) {
+            Status tooMany = ErrorMapping.of(KvError.TOO_MANY_REQUESTS);
+            metrics.ended(tooMany);
+            reply.close(tooMany, Map.of());
+            return null;
+        }
+        return new UnaryCall<>(this, call, reply, onEnd);
     }
 }

@@ -2,6 +2,7 @@ package io.lockstep.node.rpc.http.page;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
+import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import io.lockstep.node.error.KvError;
@@ -61,16 +62,23 @@ final class UnaryJsonGateway<Q extends Message, R> {
 
     CompletableFuture<HttpEndpointResponse> answer(BufferedHttpRequest http, RpcCall call) {
         metrics.begun();
-        if (!openCalls.begin()) {
+        Metadata metadata;
+        try {
+            metadata = GatewayJson.metadata(http.headers());
+        } catch (RuntimeException unreadable) {
+            return CompletableFuture.completedFuture(failure(unreadable, false));
+        }
+        Runnable onEnd = openCalls.begin(call, metadata);
+        if (onEnd == null) {
             return CompletableFuture.completedFuture(failure(new KvException.Failed(KvError.TOO_MANY_REQUESTS), false));
         }
-        return served(http, call).whenComplete((answer, failure) -> {
+        return served(http, metadata, call).whenComplete((answer, failure) -> {
             metrics.took(call);
-            openCalls.end();
+            onEnd.run();
         });
     }
 
-    private CompletableFuture<HttpEndpointResponse> served(BufferedHttpRequest http, RpcCall call) {
+    private CompletableFuture<HttpEndpointResponse> served(BufferedHttpRequest http, Metadata metadata, RpcCall call) {
         boolean hasOwnTimeout = GrpcTimeout.nanos(http.headers()) != GrpcTimeout.NONE;
         return parsed(http.body())
                 .thenCompose(request -> {
@@ -78,7 +86,7 @@ final class UnaryJsonGateway<Q extends Message, R> {
                     if (rpc.mayAnswerInPieces()) {
                         call.enableChunkedResponse();
                     }
-                    intake.admission().check(request, GatewayJson.metadata(http.headers()), call);
+                    intake.admission().check(request, metadata, call);
                     boolean strict = strictJson
                             && !ExtensionFieldFilter.areUsedBy(http.headers())
                             && !ExtensionFieldFilter.areUsedBy(request);

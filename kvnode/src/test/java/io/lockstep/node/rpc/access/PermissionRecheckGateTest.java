@@ -1,0 +1,42 @@
+package io.lockstep.node.rpc.access;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.lockstep.node.error.KvError;
+import io.lockstep.node.rpc.FakeNode;
+import io.lockstep.node.rpc.RpcCall;
+import io.lockstep.node.rpc.auth.Credentials;
+import io.lockstep.node.state.auth.KnownUsers;
+import java.net.InetSocketAddress;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Test;
+
+class PermissionRecheckGateTest {
+    @AutoClose
+    private final FakeNode node = new FakeNode();
+
+    private final Authorization authorization = new Authorization(node.services());
+
+    private CompletableFuture<Void> keepAlive(int clientPort) {
+        RpcCall call = RpcCall.beginStream();
+        call.setClient(new InetSocketAddress(clientPort));
+        call.setCredentials(new Credentials("unknown", null));
+        return authorization.renew(call, 7);
+    }
+
+    @Test
+    void deniedRequests_ofOneConnection_areBoundedAndLeaveSpace() {
+        node.permissions = KnownUsers.at(7, "ann", "hash");
+        node.silent = true;
+        for (int i = 0; i < PermissionRecheckGate.MAX_WAITING; i++) {
+            var unused = keepAlive(1);
+        }
+        assertThatThrownBy(() -> keepAlive(1).getNow(null)).hasMessageContaining(KvError.TOO_MANY_REQUESTS.text());
+        assertThat(keepAlive(2)).isNotDone();
+
+        node.unanswered.forEach(wait -> wait.complete(null));
+        assertThat(keepAlive(1)).isNotDone();
+    }
+}

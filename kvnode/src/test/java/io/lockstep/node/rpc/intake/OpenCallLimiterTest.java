@@ -1,0 +1,44 @@
+package io.lockstep.node.rpc.intake;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.grpc.Metadata;
+import io.lockstep.node.base.admission.AdmissionControl;
+import io.lockstep.node.base.admission.TestAdmission;
+import io.lockstep.node.rpc.RpcCall;
+import java.net.InetSocketAddress;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.stream.IntStream;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class OpenCallLimiterTest {
+    private final AdmissionControl admission = TestAdmission.control();
+    private final OpenCallLimiter limiter = new OpenCallLimiter(
+            1_000, admission, call -> Optional.of(call.credentials().token()));
+
+    private Runnable begin(String user, int clientPort) {
+        RpcCall call = RpcCall.beginStream();
+        call.setClient(new InetSocketAddress(clientPort));
+        Metadata metadata = new Metadata();
+        metadata.put(Metadata.Key.of("token", Metadata.ASCII_STRING_MARSHALLER), user);
+        return limiter.begin(call, metadata);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"'', 4", "ann, 2000"})
+    void calls_ofAFewConnectionsOrOneUser_leaveSpaceForOthers(String user, int connections) {
+        List<Runnable> ends = IntStream.range(0, 2_000)
+                .mapToObj(i -> begin(user, i % connections))
+                .filter(Objects::nonNull)
+                .toList();
+        assertThat(limiter.open()).isEqualTo(ends.size()).isBetween(900, 999);
+        assertThat(TestAdmission.refusals(admission)).containsEntry("open_calls", 2_000L - ends.size());
+        assertThat(begin("", 9_999)).isNotNull();
+
+        ends.forEach(Runnable::run);
+        assertThat(limiter.open()).isEqualTo(1);
+    }
+}

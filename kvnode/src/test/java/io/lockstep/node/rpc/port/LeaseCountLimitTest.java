@@ -1,0 +1,31 @@
+package io.lockstep.node.rpc.port;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.google.protobuf.ByteString;
+import io.lockstep.api.KVGrpc;
+import io.lockstep.api.LeaseGrantRequest;
+import io.lockstep.api.LeaseGrpc;
+import io.lockstep.api.PutRequest;
+import io.lockstep.node.error.KvError;
+import org.junit.jupiter.api.Test;
+
+class LeaseCountLimitTest {
+    @Test
+    void leases_thatWouldFillTheHeap_areRejectedWhileOtherWritesContinue() throws Exception {
+        try (TestPort port = new TestPort()) {
+            port.node.leaseCount = Integer.MAX_VALUE;
+            var kv = KVGrpc.newBlockingStub(port.channel());
+            PutRequest put =
+                    PutRequest.newBuilder().setKey(ByteString.copyFromUtf8("k")).build();
+
+            assertThatThrownBy(() -> LeaseGrpc.newBlockingStub(port.channel())
+                            .leaseGrant(LeaseGrantRequest.getDefaultInstance()))
+                    .hasMessageContaining(KvError.TOO_MANY_LEASES.text());
+            assertThatThrownBy(() -> kv.put(put.toBuilder().setTtl(60).build()))
+                    .hasMessageContaining(KvError.TOO_MANY_LEASES.text());
+            assertThat(kv.put(put).hasHeader()).isTrue();
+        }
+    }
+}
