@@ -132,7 +132,8 @@ public final class RpcCall {
     /** Returns whose share of a budget this call uses. Callers without an address count as one connection. */
     public ClientId clientId() {
         if (clientId == null && !credentials.equals(Credentials.NONE)) {
-            userLookup.apply(this).ifPresent(this::setVerifiedUser);
+            // An empty name is not kept, because a stream may outlast the time without auth.
+            userLookup.apply(this).filter(user -> !user.isEmpty()).ifPresent(this::setVerifiedUser);
         }
         ClientId known = clientId;
         return known == null ? clientIdOf("") : known;
