@@ -102,7 +102,8 @@ abstract class ArchiveCommand implements Callable<Integer> {
             footer = {
                 "",
                 "It lists requests, without values: one may have been rejected, and a transaction takes only one branch. Reads,"
-                        + " and calls that were refused before they reached the log, are not in it.",
+                        + " and calls that were refused before they reached the log, are not in it. It names each gap in the log,"
+                        + " and exits with 1 if one lies within a given --since or --until.",
                 "",
                 "Examples:",
                 "  kv archive log /mnt/archive config/ --prefix",

@@ -10,6 +10,7 @@ import io.lockstep.cli.usage.RawArgumentBytes;
 import io.lockstep.client.KeyRange;
 import io.lockstep.node.archive.ObjectName;
 import io.lockstep.node.archive.RestorableRange;
+import io.lockstep.node.archive.plan.LogCoverage;
 import io.lockstep.node.archive.plan.LogExcerpt;
 import io.lockstep.node.archive.plan.PlanRefusedException;
 import io.lockstep.node.archive.plan.RestoreCoverage;
@@ -101,6 +102,7 @@ record ArchiveInspector(String url, @Nullable String keyFile, Console console) {
             try (ScratchDirectory scratch = new ScratchDirectory(ScratchDirectory.standardParent(console), console)) {
                 RestorePlanner planner = archive.planner(scratch.path, listener);
                 planner.warnings().forEach(console::note);
+                planner.logCoverage().gaps(since.moment(), RestoreTarget.LATEST).forEach(console::note);
                 RestoreCoverage coverage = planner.coverage(since.moment());
                 List<String> faults = new ArrayList<>(coverage.holes(RestoreTarget.LATEST));
                 if (!since.equals(PointInTimeArgument.START)) {
@@ -151,12 +153,25 @@ record ArchiveInspector(String url, @Nullable String keyFile, Console console) {
                             + excerpts.get(0).branch().first().inWords());
                 }
                 AuditTrail.read(archive, excerpts, reader, listener);
-                if (isEmpty.get()) {
-                    console.note("the archive has no such request");
-                }
-                return report(planner.coverage(since.moment()).holes(until.moment()));
+                return reportUnseen(planner, since, until, isEmpty.get());
             }
         });
+    }
+
+    /** Says what the audit trail could not see. A gap is a failure if the user has asked for a span that overlaps it. */
+    private int reportUnseen(
+            RestorePlanner planner, PointInTimeArgument since, PointInTimeArgument until, boolean isEmpty)
+            throws IOException {
+        LogCoverage log = planner.logCoverage();
+        if (isEmpty) {
+            console.note("no such request was found in the archive: " + log.extent());
+        } else if (log.endsBefore(until.moment())) {
+            console.note("the archive ends earlier than --until: " + log.extent());
+        }
+        List<String> faults = new ArrayList<>(planner.coverage(since.moment()).holes(until.moment()));
+        boolean hasSpan = !since.equals(PointInTimeArgument.START) || !until.equals(PointInTimeArgument.LATEST);
+        log.gaps(since.moment(), until.moment()).forEach(hasSpan ? faults::add : console::note);
+        return report(faults);
     }
 
     private int report(List<String> faults) {

@@ -62,6 +62,8 @@ record AmbiguousTimeError(KvClient client, TimeOrRevision past, boolean namesNex
     private static String inWords(Change change) {
         return " (" + (change.deleted() ? "DELETE " : "PUT ")
                 + ShellQuoting.of(change.keyValue().keyBytes())
-                + change.author().map(author -> " by " + author).orElse("") + ")";
+                + change.author()
+                        .map(author -> " by " + ShellQuoting.visible(author))
+                        .orElse("") + ")";
     }
 }

@@ -1,10 +1,7 @@
 package io.lockstep.cli.output;
 
-import com.google.protobuf.ByteString;
-import io.lockstep.client.KeyRange;
 import io.lockstep.node.archive.RestorableRange;
 import io.lockstep.node.archive.read.AuditRecord;
-import io.lockstep.proto.text.ShellQuoting;
 import io.lockstep.proto.time.TimestampFormat;
 
 /** The lines of {@code kv archive}: plain, or one JSON object each. Only commands that have the server's classes use it. */
@@ -48,21 +45,7 @@ public record ArchivePrinter(boolean json) {
                     .toString());
         } else {
             out.line(time + "\t" + LsAndHistoryPrinter.author(request.author()) + "\t" + request.action() + "\t"
-                    + (request.key().isEmpty() ? request.subject() : keys(new KeyRange(request.key(), request.end()))));
+                    + request.details());
         }
-    }
-
-    /** Writes a range as {@code kv del} takes it. */
-    private static String keys(KeyRange range) {
-        String key = ShellQuoting.of(range.key());
-        if (range.equals(KeyRange.prefix(ByteString.EMPTY))) {
-            return "'' --prefix";
-        }
-        if (range.equals(KeyRange.prefix(range.key()))) {
-            return key + " --prefix";
-        }
-        return range.equals(KeyRange.from(range.key()))
-                ? key + " --from-key"
-                : range.end().isEmpty() ? key : key + " " + ShellQuoting.of(range.end());
     }
 }

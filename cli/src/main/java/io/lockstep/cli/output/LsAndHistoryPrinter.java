@@ -59,9 +59,7 @@ public record LsAndHistoryPrinter(Format format, boolean hex) {
 
     /** Users choose their own names, so a name must not be able to forge another column or line. */
     static String author(String author) {
-        return author.isEmpty()
-                ? "unknown"
-                : author.chars().anyMatch(Character::isISOControl) ? ShellQuoting.of(author) : author;
+        return author.isEmpty() ? "unknown" : ShellQuoting.visible(author);
     }
 
     private String word(ByteString bytes) {

@@ -8,6 +8,7 @@ import io.lockstep.node.config.ArchiveSettings;
 import io.lockstep.node.config.Upkeep;
 import io.lockstep.node.embedded.EmbeddedCluster;
 import io.lockstep.proto.time.TimestampFormat;
+import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -146,6 +147,36 @@ final class PointInTimeRecoveryTest {
                 .endsWith("1 key written\n");
         done(kv, "snapshot save at.db --archive archive --at " + good);
         assertThat(temp).isDirectoryNotContaining("glob:**/kv-archive*");
+    }
+
+    @Test
+    void gap_betweenTwoLogs_isNamedByTheAuditTrailAndByVerify() throws IOException {
+        KvRun kv = start("a");
+        done(kv, "put early 1");
+        eventually(kv, "archive log a", "early");
+        List<Path> early = objectsIn(temp.resolve("a").toFile()).toList();
+        String lost = now();
+        done(start("b"), "put late 1");
+        eventually(kv, "archive log b", "late");
+        for (Path file : early) {
+            Path copy = temp.resolve("b").resolve(temp.resolve("a").relativize(file));
+            Files.createDirectories(copy.getParent());
+            Files.copy(file, copy);
+        }
+
+        KvRun.Result asked = kv.run("archive", "log", "b", "k", "--since", lost, "--until", lost);
+
+        assertThat(asked.err()).contains("has a gap from");
+        assertThat(asked.exitCode()).isEqualTo(1);
+        assertThat(kv.run("archive", "log", "b", "k").err()).contains("has a gap from", "its log reaches from");
+        assertThat(kv.run("archive", "verify", "b").err()).contains("has a gap from");
+    }
+
+    /** Unlike {@code Files.walk}, this tolerates that the leader renames files meanwhile. */
+    private static Stream<Path> objectsIn(File file) {
+        return file.isDirectory()
+                ? Stream.of(file.listFiles()).flatMap(PointInTimeRecoveryTest::objectsIn)
+                : Stream.of(file.toPath()).filter(path -> path.toString().matches(".*[.](segment|part|base)"));
     }
 
     @Test

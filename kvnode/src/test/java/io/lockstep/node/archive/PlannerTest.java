@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.lockstep.node.archive.ModelStore.Write;
+import io.lockstep.node.archive.plan.LogCoverage;
 import io.lockstep.node.archive.plan.RestorePlanner;
 import io.lockstep.node.archive.plan.RestoreTarget;
 import io.lockstep.proto.site.History;
@@ -72,6 +73,28 @@ final class PlannerTest {
         assertThat(planner.excerpts(hour(6), hour(6), notes::add))
                 .extracting(each -> each.afterIndex() + "-" + each.lastIndex())
                 .containsExactly("2-5");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1, 3, 0", "1, 4, 1", "4, 5, 1", "5, 9, 1", "7, 9, 0"})
+    void logGap_isNamedIfItOverlapsTheSpan(long since, long until, int gaps) throws IOException {
+        assertThat(archive("1* 3 - 6* 8").logCoverage().gaps(hour(since), hour(until)))
+                .hasSize(gaps);
+    }
+
+    @Test
+    void logGap_betweenTwoChains_isNamedAlthoughNoSegmentIsMissing() throws IOException {
+        install(1, 1, 9);
+        install(2, 5, 20);
+        LogCoverage log = new RestorePlanner(new Catalog(store.names), store, 100 * HOUR).logCoverage();
+
+        assertThat(log.gaps(hour(2), hour(3))).singleElement().asString().contains("(revision 9) to", "(revision 20)");
+        assertThat(log.gaps(RestoreTarget.revision(10), RestoreTarget.revision(11)))
+                .hasSize(1);
+        assertThat(log.gaps(RestoreTarget.revision(2), RestoreTarget.revision(9)))
+                .isEmpty();
+        assertThat(log.endsBefore(hour(5))).isFalse();
+        assertThat(log.endsBefore(hour(6))).isTrue();
     }
 
     /** Adds the chain of a cluster that began empty, with one segment and its base. */

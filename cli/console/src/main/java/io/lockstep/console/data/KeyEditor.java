@@ -19,6 +19,7 @@ import io.lockstep.client.KvClient;
 import io.lockstep.client.Op;
 import io.lockstep.client.PutOptions;
 import io.lockstep.client.Txn;
+import io.lockstep.proto.text.ShellQuoting;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -78,7 +79,11 @@ public final class KeyEditor {
             List<String> lines,
             @Nullable Stamp stamp) {}
 
-    public record Stamp(long millis, String author) {}
+    public record Stamp(long millis, String author) {
+        public Stamp {
+            author = ShellQuoting.visible(author);
+        }
+    }
 
     /**
      * @param older the revision at which the following page starts; null at the end

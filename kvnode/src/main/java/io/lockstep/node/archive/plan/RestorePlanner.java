@@ -63,6 +63,10 @@ public final class RestorePlanner {
         return new RestoreCoverage(branches, since, nowMillis);
     }
 
+    public LogCoverage logCoverage() {
+        return new LogCoverage(branches, contents);
+    }
+
     /** Returns the entries of all histories between two targets, both included. They need no base. */
     public List<LogExcerpt> excerpts(RestoreTarget since, RestoreTarget until, Consumer<String> notes)
             throws IOException {

@@ -30,6 +30,11 @@ public record RestoreTarget(Kind kind, long value) {
         return kind != Kind.LATEST && value < (kind == Kind.TIME ? name.millis() : name.revision());
     }
 
+    /** Whether the object is earlier than this target, according to its name. */
+    boolean isAfter(ObjectName name) {
+        return kind == Kind.LATEST || value > (kind == Kind.TIME ? name.millis() : name.revision());
+    }
+
     String inWords() {
         return (kind == Kind.REVISION ? "revision " : "") + this;
     }
