@@ -87,6 +87,11 @@ public final class ErrorMapping {
         return Status.INVALID_ARGUMENT.withDescription(what);
     }
 
+    public static Status metadataTooLarge(int bytes, int maxBytes) {
+        return Status.RESOURCE_EXHAUSTED.withDescription(
+                "lockstep: the call's metadata has " + bytes + " bytes: send at most " + maxBytes);
+    }
+
     public static Status messageTooLarge(int bytes, int maxBytes) {
         return Status.RESOURCE_EXHAUSTED.withDescription(
                 "grpc: received message larger than max (" + bytes + " vs. " + maxBytes + ")");

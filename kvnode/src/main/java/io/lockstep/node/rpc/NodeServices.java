@@ -31,6 +31,7 @@ public record NodeServices(
         SharedPrefixWaiters shareWaiters,
         ShareLinkReporter shareLinks,
         AuthenticationMethods authentication,
+        SecurityLog securityLog,
         LargeResponseSpooler spooler,
         AdmissionControl admission,
         PrometheusRegistry metrics) {}

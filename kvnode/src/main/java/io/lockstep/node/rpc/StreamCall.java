@@ -10,6 +10,7 @@ import io.lockstep.node.error.KvError;
 import io.lockstep.node.serve.watch.EncodedEvents;
 import io.lockstep.node.serve.watch.ResponseBacklog;
 import java.util.Set;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -57,6 +58,9 @@ public final class StreamCall<R extends Message> {
      * thread.
      */
     private volatile long takenNanos = System.nanoTime();
+
+    /** Set by the event loop before the service sees the stream, read by any thread that reports an error. */
+    private volatile Consumer<Status> errorObserver = status -> {};
 
     private @Nullable Runnable whenOver;
     private boolean over;
@@ -147,6 +151,16 @@ public final class StreamCall<R extends Message> {
         return outlet instanceof QueuedOutlet<R> queue ? queue : null;
     }
 
+    /** Sets who is notified of the error that ends the stream, and of those of single requests. */
+    public void observeErrors(Consumer<Status> observer) {
+        errorObserver = observer;
+    }
+
+    /** Records the error of one request, after which the stream continues. */
+    public void reportError(Status status) {
+        errorObserver.accept(status);
+    }
+
     /** Ends the stream successfully. */
     public void end() {
         close(Status.OK);
@@ -172,6 +186,9 @@ public final class StreamCall<R extends Message> {
         }
         if (release != null) {
             release.run();
+        }
+        if (!status.isOk()) {
+            reportError(status);
         }
     }
 

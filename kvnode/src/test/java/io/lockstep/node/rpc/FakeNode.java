@@ -189,6 +189,7 @@ public final class FakeNode
                 shareWaiters,
                 prefix -> CompletableFuture.completedFuture(List.of()),
                 authentication,
+                new SecurityLog(),
                 spooler,
                 admission,
                 new PrometheusRegistry());

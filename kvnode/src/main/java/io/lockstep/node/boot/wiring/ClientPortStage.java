@@ -13,6 +13,7 @@ import io.lockstep.node.rpc.CallbackMetrics;
 import io.lockstep.node.rpc.LargeResponseSpooler;
 import io.lockstep.node.rpc.NodeServices;
 import io.lockstep.node.rpc.ReadViewProvider;
+import io.lockstep.node.rpc.SecurityLog;
 import io.lockstep.node.rpc.port.ClientPort;
 import io.lockstep.node.serve.members.MemberAttributesPublisher;
 import io.lockstep.node.serve.read.StalenessProvider;
@@ -71,6 +72,7 @@ final class ClientPortStage {
                 replication.shareWaiters,
                 background.shares,
                 storage.authentication,
+                new SecurityLog(),
                 spooler,
                 setup.admission(),
                 setup.metrics());

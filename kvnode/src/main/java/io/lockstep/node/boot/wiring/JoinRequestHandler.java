@@ -4,6 +4,7 @@ import io.lockstep.node.config.HostPort;
 import io.lockstep.node.config.NodeConfig;
 import io.lockstep.node.datadir.identity.NodeIdentity;
 import io.lockstep.node.serve.members.LostMemberReplacement;
+import io.lockstep.node.serve.propose.AccessChangeLog;
 import io.lockstep.node.state.apply.CommandResult;
 import io.lockstep.node.state.apply.FeatureLevel;
 import io.lockstep.node.state.mvcc.ReadView;
@@ -94,16 +95,21 @@ final class JoinRequestHandler {
         if (command == null) {
             return CompletableFuture.completedFuture(step.reply());
         }
-        return replication.proposer.propose(command.toBuilder(), deadlineNanos).thenApply(result -> {
-            if (result.rejection() != null) {
-                // Another membership change is in progress, or another member has already proposed this command.
-                return refusal(result.rejection().text()).setTryAgain(true).build();
-            }
-            LOG.warn(
-                    "replacing a member that has lost its disk: {}",
-                    step.reply().getRefusal());
-            return step.reply();
-        });
+        return AccessChangeLog.byCluster(
+                        command, () -> replication.proposer.propose(command.toBuilder(), deadlineNanos))
+                .thenApply(result -> {
+                    if (result.rejection() != null) {
+                        // Another membership change is in progress, or another member has already proposed this
+                        // command.
+                        return refusal(result.rejection().text())
+                                .setTryAgain(true)
+                                .build();
+                    }
+                    LOG.warn(
+                            "replacing a member that has lost its disk: {}",
+                            step.reply().getRefusal());
+                    return step.reply();
+                });
     }
 
     private CompletableFuture<JoinReply> claim(JoinRequest request, long deadlineNanos) {

@@ -40,7 +40,7 @@ import java.util.function.Supplier;
  * call only after it has caught up with everything that the cluster had acknowledged when the call came.
  */
 public final class Authorization {
-    private static final Set<KvError> REJECTIONS = Set.of(
+    static final Set<KvError> REJECTIONS = Set.of(
             KvError.USER_EMPTY, KvError.INVALID_AUTH_TOKEN, KvError.AUTH_OLD_REVISION, KvError.PERMISSION_DENIED);
 
     private static final ByteString FIRST_KEY = ByteString.copyFrom(new byte[1]);
@@ -91,24 +91,19 @@ public final class Authorization {
         return admitCaller(call, work);
     }
 
-    private <R> CompletableFuture<R> admitCaller(RpcCall call, Supplier<CompletableFuture<R>> work) {
-        return retryAfterCatchUp(call, () -> {
-                    inView(view -> access.check(call, view));
-                    return CompletableFuture.<Void>completedFuture(null);
-                })
-                .thenCompose(admitted -> work.get());
+    <R> CompletableFuture<R> admitCaller(RpcCall call, Supplier<CompletableFuture<R>> work) {
+        return check(call, view -> access.check(call, view)).thenCompose(admitted -> work.get());
     }
 
-    /**
-     * Checks a request of a stream against this member's newest permissions, without waiting to catch up.
-     *
-     * @throws KvException.Rejected the same errors as {@link #checkRead}
-     */
-    void admitInStream(AccessRule ofMethod, Message request, RpcCall opened) {
-        AccessRule rule = ofMethod.forRequest(request);
-        opened.setRequest(rule, request);
-        if (rule.needsOnlyCaller()) {
-            inView(view -> access.check(opened, view));
+    /** Runs the check, and once more after catching up if it rejects the call. */
+    private CompletableFuture<Void> check(RpcCall call, Consumer<ReadView> check) {
+        try {
+            return retryAfterCatchUp(call, () -> {
+                inView(check);
+                return CompletableFuture.completedFuture(null);
+            });
+        } catch (KvException.Rejected rejected) {
+            return CompletableFuture.failedFuture(rejected);
         }
     }
 
@@ -122,13 +117,12 @@ public final class Authorization {
     }
 
     /**
-     * Checks that the caller may watch these keys, against this member's newest permissions. Revoking the permission
-     * later does not end the watch. An empty key stands for the lowest key.
-     *
-     * @throws KvException.Rejected the same errors as {@link #checkRead}
+     * Checks that the caller may watch these keys. Revoking the permission later does not end the watch. An empty key
+     * stands for the lowest key. Fails with the same errors as {@link #checkRead}.
      */
-    public void watch(RpcCall call, WatchCreateRequest create) {
-        read(call, create.getKey().isEmpty() ? FIRST_KEY : create.getKey(), create.getRangeEnd());
+    public CompletableFuture<Void> watch(RpcCall call, WatchCreateRequest create) {
+        ByteString key = create.getKey().isEmpty() ? FIRST_KEY : create.getKey();
+        return check(call, view -> access.keys(call, view).requireRead(key, create.getRangeEnd()));
     }
 
     /**
@@ -163,14 +157,7 @@ public final class Authorization {
      * with the same errors as {@link #checkRead}.
      */
     public CompletableFuture<Void> renew(RpcCall call, long lease) {
-        try {
-            return retryAfterCatchUp(call, () -> {
-                inView(view -> access.keys(call, view).requireLease(lease));
-                return CompletableFuture.completedFuture(null);
-            });
-        } catch (KvException.Rejected rejected) {
-            return CompletableFuture.failedFuture(rejected);
-        }
+        return check(call, view -> access.keys(call, view).requireLease(lease));
     }
 
     /**

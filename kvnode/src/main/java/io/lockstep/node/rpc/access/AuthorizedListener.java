@@ -6,7 +6,10 @@ import io.lockstep.node.rpc.StreamCall;
 import io.lockstep.node.rpc.StreamListener;
 import java.util.concurrent.CompletableFuture;
 
-/** Checks each request of a stream before its service sees it. */
+/**
+ * Checks each request of a stream before its service sees it. If the rule is USER or ROOT, this member may have to catch
+ * up first. The service then gets the request on another thread, possibly after the stream has ended.
+ */
 final class AuthorizedListener<Q extends Message> implements StreamListener<Q> {
     private final AccessRule rule;
     private final StreamListener<Q> service;
@@ -23,8 +26,17 @@ final class AuthorizedListener<Q extends Message> implements StreamListener<Q> {
     @Override
     public CompletableFuture<?> onRequest(Q request) {
         call.count(request);
-        authorization.admitInStream(rule, request, call.opened());
-        return service.onRequest(request);
+        call.opened().setRequest(rule, request);
+        if (!rule.needsOnlyCaller()) {
+            return service.onRequest(request);
+        }
+        return authorization
+                .admitCaller(call.beginRequest(), () -> service.onRequest(request))
+                .whenComplete((done, failure) -> {
+                    if (failure != null) {
+                        call.fail(failure);
+                    }
+                });
     }
 
     @Override

@@ -9,7 +9,9 @@ import io.lockstep.node.rpc.CallPhaseTimer.Phase;
 import io.lockstep.node.rpc.CommandSubmitter;
 import io.lockstep.node.rpc.NodeServices;
 import io.lockstep.node.rpc.RpcCall;
+import io.lockstep.node.rpc.SecurityLog;
 import io.lockstep.node.rpc.access.Authorization;
+import io.lockstep.node.serve.propose.AccessChangeLog;
 import io.lockstep.node.state.apply.CommandKind;
 import io.lockstep.node.state.apply.CommandResult;
 import io.lockstep.node.state.mvcc.ChangeStamp;
@@ -103,7 +105,13 @@ public final class AckLevelWriter {
 
     private CompletableFuture<AckedWrite> propose(Command.Builder command, RpcCall call) {
         call.phases().enter(Phase.LOG);
-        CompletableFuture<CommandResult> result = writes.propose(command, call.clientId(), call.deadlineNanos());
+        String change = AccessChangeLog.describe(command);
+        CompletableFuture<CommandResult> result = change == null
+                ? writes.propose(command, call.clientId(), call.deadlineNanos())
+                : AccessChangeLog.byClient(
+                        SecurityLog.caller(command.getUser(), call),
+                        change,
+                        () -> writes.propose(command, call.clientId(), call.deadlineNanos()));
         call.propagateCancellationTo(result);
         return result.thenApply(applied -> {
             call.phases().applied(applied.applyNanos());

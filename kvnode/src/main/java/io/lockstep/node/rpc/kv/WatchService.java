@@ -62,8 +62,11 @@ public final class WatchService {
         private final WatchStream stream;
         private final Object connection;
 
-        /** Set by the event loop before it creates a watch, read by the watch thread. */
+        /** Set by the thread that creates a watch, read by the watch thread. */
         private volatile boolean withTimeline;
+
+        /** Completes once the latest request has been passed to the watch thread. Used only by the event loop. */
+        private CompletableFuture<?> previous = StreamRpc.DONE;
 
         Session(StreamCall<WatchResponse> call) {
             this.call = call;
@@ -74,6 +77,18 @@ public final class WatchService {
 
         @Override
         public CompletableFuture<?> onRequest(WatchRequest request) {
+            CompletableFuture<Void> permitted = request.hasCreateRequest()
+                    ? authorization.watch(call.beginRequest(), request.getCreateRequest())
+                    : StreamRpc.DONE;
+            // A check may wait for this member to catch up. Later requests must not overtake it, because clients match
+            // the answers by their order.
+            CompletableFuture<CompletableFuture<?>> passedOn = previous.thenCompose(earlier -> permitted)
+                    .handle((granted, failure) -> failure == null ? serve(request) : refuse(failure));
+            previous = passedOn;
+            return passedOn.thenCompose(served -> served);
+        }
+
+        private CompletableFuture<?> serve(WatchRequest request) {
             return switch (request.getRequestUnionCase()) {
                 case CREATE_REQUEST -> create(request.getCreateRequest());
                 case CANCEL_REQUEST -> stream.cancel(request.getCancelRequest().getWatchId());
@@ -85,11 +100,6 @@ public final class WatchService {
 
         /** Creates a watch. If it is rejected, the stream and its other watches continue. */
         private CompletableFuture<?> create(WatchCreateRequest request) {
-            try {
-                authorization.watch(call.opened(), request);
-            } catch (KvException.Rejected refused) {
-                return refuse(refused);
-            }
             ClientId client = call.opened().clientId();
             Budget.Permit memory = watchBytes.tryAcquire(client, (long) WATCH_BYTES + request.getSerializedSize());
             if (memory == null) {
@@ -102,9 +112,10 @@ public final class WatchService {
         }
 
         /** The reason has the form in which etcd's clients print a gRPC error, including its code. */
-        private CompletableFuture<?> refuse(RuntimeException reason) {
+        private CompletableFuture<?> refuse(Throwable reason) {
             Status status =
                     ErrorMapping.toStatus(reason, WatchGrpc.getWatchMethod().getFullMethodName());
+            call.reportError(status);
             return stream.refuse("rpc error: code = " + RpcMetrics.codeName(status.getCode()) + " desc = "
                     + status.getDescription());
         }

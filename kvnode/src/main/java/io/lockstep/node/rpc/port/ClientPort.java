@@ -12,6 +12,7 @@ import io.lockstep.node.rpc.NodeServices;
 import io.lockstep.node.rpc.ResponseMemory;
 import io.lockstep.node.rpc.RpcMethodTable;
 import io.lockstep.node.rpc.RpcMetrics;
+import io.lockstep.node.rpc.SecurityLog;
 import io.lockstep.node.rpc.access.Authorization;
 import io.lockstep.node.rpc.admin.HealthService;
 import io.lockstep.node.rpc.http.HttpServerHandlers;
@@ -46,9 +47,6 @@ public final class ClientPort implements AutoCloseable {
      */
     private static final long PERMITTED_PING_SECONDS = 5;
 
-    /** The metadata limit of a call, which is gRPC's default. Every open call may hold this much memory. */
-    private static final int MAX_METADATA_BYTES = 8 * 1024;
-
     /**
      * A connection that resets more calls than this within the window is closed, because it would monopolise its event
      * loop. An honest client with this many timeouts only has to reconnect.
@@ -63,6 +61,7 @@ public final class ClientPort implements AutoCloseable {
     private final ReadPool readPool;
     private final HttpServerHandlers http;
     private final HealthService health;
+    private final SecurityLog securityLog;
     private final EventLoops loops;
     private final Future<?> ticks;
     private final GrpcServiceBinder services;
@@ -76,6 +75,7 @@ public final class ClientPort implements AutoCloseable {
             ClientPortConfig config, EventLoops loops, NodeServices node, UnaryOperator<RpcMethodTable> exchanged) {
         this.config = config;
         this.loops = loops;
+        securityLog = node.securityLog();
         readPool = new ReadPool(config.limits());
         memory = new ResponseMemory(node, config.limits());
         OpenCallLimiter openCalls =
@@ -165,6 +165,7 @@ public final class ClientPort implements AutoCloseable {
         memory.onTick(nowNanos);
         http.onTick();
         health.onTick();
+        securityLog.onTick(nowNanos);
     }
 
     private ProtocolSniffer sniffer(Address address, GrpcHttp2ConnectionHandler grpc) {
@@ -188,7 +189,7 @@ public final class ClientPort implements AutoCloseable {
         Server server = builder.directExecutor()
                 .maxConcurrentCallsPerConnection(config.limits().calls().maxPerConnection())
                 .maxInboundMessageSize(config.limits().maxMessageBytes())
-                .maxInboundMetadataSize(MAX_METADATA_BYTES)
+                .maxInboundMetadataSize(MetadataSizeLimiter.MAX_DECODED_BYTES)
                 // The flow-control window fits the largest message, so that no request waits for a window update.
                 .flowControlWindow(Math.max(1 << 20, config.limits().maxMessageBytes()))
                 .maxRstFramesPerWindow(MAX_RESETS, RESET_WINDOW_SECONDS)
@@ -222,6 +223,7 @@ public final class ClientPort implements AutoCloseable {
         inProcess.abandon();
         servers.forEach(Server::shutdownNow);
         http.close();
+        securityLog.close();
     }
 
     /** Stops accepting calls, ends all streams, and gives open calls 2 s to finish before it ends them. Blocks. */
@@ -245,6 +247,7 @@ public final class ClientPort implements AutoCloseable {
         servers.forEach(Server::shutdownNow);
         readPool.shutdownNow();
         ticks.cancel(false);
+        securityLog.close();
         awaitReads();
     }
 

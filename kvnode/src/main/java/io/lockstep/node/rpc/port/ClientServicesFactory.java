@@ -6,6 +6,7 @@ import io.lockstep.node.rpc.RpcDefinition;
 import io.lockstep.node.rpc.RpcLimits;
 import io.lockstep.node.rpc.RpcMethodTable;
 import io.lockstep.node.rpc.access.Authorization;
+import io.lockstep.node.rpc.access.SecurityEventReporter;
 import io.lockstep.node.rpc.admin.AuthService;
 import io.lockstep.node.rpc.admin.ClusterService;
 import io.lockstep.node.rpc.admin.HealthService;
@@ -80,6 +81,7 @@ public final class ClientServicesFactory {
                 .flatMap(List::stream)
                 .map(batches::numbering)
                 .map(authorization::guard)
+                .map(new SecurityEventReporter(node)::observed)
                 .map(new SlowCallLogger(authorization, limits.slow())::timed)
                 .toList();
         return new RpcMethodTable(rpcs).requireComplete();

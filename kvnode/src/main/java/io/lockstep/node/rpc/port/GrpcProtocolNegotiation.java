@@ -81,6 +81,7 @@ final class GrpcProtocolNegotiation {
             attributes.set(Grpc.TRANSPORT_ATTR_SSL_SESSION, session);
         }
         UnaryFastPath.install(direct, connection, Credentials.of(session));
+        MetadataSizeLimiter.install(connection);
         ctx.pipeline().addBefore(ctx.name(), null, new WriteCoalescingHandler());
         ctx.pipeline().addAfter(ctx.name(), null, InternalProtocolNegotiators.grpcNegotiationHandler(grpcHandler));
         ctx.fireUserEventTriggered(InternalProtocolNegotiationEvent.withAttributes(

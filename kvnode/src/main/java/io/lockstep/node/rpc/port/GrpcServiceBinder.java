@@ -80,11 +80,13 @@ final class GrpcServiceBinder {
         MethodDescriptor<Q, R> method = rpc.mayAnswerInPieces()
                 ? rpc.method().toBuilder().setType(MethodType.SERVER_STREAMING).build()
                 : rpc.method();
-        definition.addMethod(method, new UnaryCallHandler<>(new UnaryMethod<>(rpc, intake), requestArrivalTimeouts));
+        definition.addMethod(
+                RequestParsingListener.unparsed(method),
+                new UnaryCallHandler<>(new UnaryMethod<>(rpc, intake), requestArrivalTimeouts));
     }
 
     private <Q extends Message, R extends Message> void addStream(
             ServerServiceDefinition.Builder definition, StreamRpc<Q, R> rpc) {
-        definition.addMethod(rpc.method(), new StreamCallHandler<>(rpc, intake));
+        definition.addMethod(RequestParsingListener.unparsed(rpc.method()), new StreamCallHandler<>(rpc, intake));
     }
 }

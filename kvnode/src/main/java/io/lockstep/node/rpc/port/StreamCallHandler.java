@@ -20,11 +20,12 @@ import io.lockstep.node.rpc.auth.Credentials;
 import io.lockstep.node.rpc.intake.AdmissionComponents;
 import io.lockstep.node.rpc.intake.CallAdmissionChecks;
 import io.lockstep.node.rpc.intake.OpenStreamTracker;
+import java.io.InputStream;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /** Connects a gRPC stream to its method. The listener's methods run on the call's event loop. */
-final class StreamCallHandler<Q extends Message, R extends Message> implements ServerCallHandler<Q, R> {
+final class StreamCallHandler<Q extends Message, R extends Message> implements ServerCallHandler<InputStream, R> {
     private final StreamRpc<Q, R> rpc;
     private final CallAdmissionChecks admission;
     private final RpcMetrics.ForMethod metrics;
@@ -42,7 +43,7 @@ final class StreamCallHandler<Q extends Message, R extends Message> implements S
     }
 
     @Override
-    public ServerCall.Listener<Q> startCall(ServerCall<Q, R> call, Metadata metadata) {
+    public ServerCall.Listener<InputStream> startCall(ServerCall<InputStream, R> call, Metadata metadata) {
         metrics.begun();
         call.setOnReadyThreshold(openStreams.bytesForAnother());
         RpcCall opened = RpcCall.beginStream();
@@ -80,7 +81,7 @@ final class StreamCallHandler<Q extends Message, R extends Message> implements S
         return events;
     }
 
-    private StreamCall.Outlet<R> outletOf(ServerCall<Q, R> call, RpcCall opened) {
+    private StreamCall.Outlet<R> outletOf(ServerCall<InputStream, R> call, RpcCall opened) {
         GrpcOutlet<R> grpc = new GrpcOutlet<>(call, opened);
         GrpcConnection connection = GrpcConnection.of(call);
         return connection != null && WatchGrpc.SERVICE_NAME.equals(rpc.method().getServiceName())
@@ -88,14 +89,14 @@ final class StreamCallHandler<Q extends Message, R extends Message> implements S
                 : grpc;
     }
 
-    private ServerCall.Listener<Q> refuse(ServerCall<Q, R> call, Status status) {
+    private ServerCall.Listener<InputStream> refuse(ServerCall<InputStream, R> call, Status status) {
         metrics.ended(status);
         call.close(status, new Metadata());
         return new ServerCall.Listener<>() {};
     }
 
-    private final class Listener extends ServerCall.Listener<Q> {
-        private final ServerCall<Q, R> call;
+    private final class Listener extends RequestParsingListener<Q> {
+        private final ServerCall<InputStream, R> call;
         private final StreamCall<R> stream;
         private final StreamListener<Q> listener;
 
@@ -108,14 +109,20 @@ final class StreamCallHandler<Q extends Message, R extends Message> implements S
         private int requests;
         private boolean over;
 
-        Listener(ServerCall<Q, R> call, StreamCall<R> stream, StreamListener<Q> listener) {
+        Listener(ServerCall<InputStream, R> call, StreamCall<R> stream, StreamListener<Q> listener) {
+            super(rpc.method());
             this.call = call;
             this.stream = stream;
             this.listener = listener;
         }
 
         @Override
-        public void onMessage(Q message) {
+        void onUnreadable(Status status) {
+            stream.close(status);
+        }
+
+        @Override
+        void onRequest(Q message) {
             requests++;
             stream.asked();
             if (rpc.takesOneRequest() && requests > 1) {

@@ -7,14 +7,16 @@ import io.grpc.Grpc;
 import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
+import io.grpc.Status;
 import io.lockstep.node.error.KvError;
 import io.lockstep.node.rpc.ErrorMapping;
 import io.lockstep.node.rpc.auth.Credentials;
+import java.io.InputStream;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /** Waits for the one request of a call that gRPC has started. Listener methods run on the call's event loop. */
-final class UnaryCallHandler<Q extends Message, R> implements ServerCallHandler<Q, R> {
+final class UnaryCallHandler<Q extends Message, R> implements ServerCallHandler<InputStream, R> {
     private final UnaryMethod<Q, R> method;
     private final RequestArrivalTimeouts requestArrivalTimeouts;
 
@@ -24,7 +26,7 @@ final class UnaryCallHandler<Q extends Message, R> implements ServerCallHandler<
     }
 
     @Override
-    public ServerCall.Listener<Q> startCall(ServerCall<Q, R> grpcCall, Metadata metadata) {
+    public ServerCall.Listener<InputStream> startCall(ServerCall<InputStream, R> grpcCall, Metadata metadata) {
         Deadline deadline = Context.current().getDeadline();
         UnaryCall<Q, R> call = method.begin(
                 GrpcReply.of(grpcCall),
@@ -41,7 +43,7 @@ final class UnaryCallHandler<Q extends Message, R> implements ServerCallHandler<
         return listener;
     }
 
-    private final class Listener extends ServerCall.Listener<Q> implements RequestArrivalTimeouts.Waiting {
+    private final class Listener extends RequestParsingListener<Q> implements RequestArrivalTimeouts.Waiting {
         private final UnaryCall<Q, R> call;
 
         /** The call's metadata; cleared once the request has arrived or the call is over, because it may be large. */
@@ -50,12 +52,20 @@ final class UnaryCallHandler<Q extends Message, R> implements ServerCallHandler<
         private @Nullable Q request;
 
         Listener(UnaryCall<Q, R> call, Metadata metadata) {
+            super(method.rpc().method());
             this.call = call;
             this.metadata = metadata;
         }
 
         @Override
-        public void onMessage(Q message) {
+        void onUnreadable(Status status) {
+            if (requestArrivalTimeouts.take(this)) {
+                call.close(status);
+            }
+        }
+
+        @Override
+        void onRequest(Q message) {
             if (request != null && requestArrivalTimeouts.take(this)) {
                 call.close(ErrorMapping.protocolViolation("more than one request in a unary call"));
             }

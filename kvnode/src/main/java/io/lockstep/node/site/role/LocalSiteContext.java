@@ -3,6 +3,7 @@ package io.lockstep.node.site.role;
 import io.lockstep.node.base.clock.MaintenanceClock;
 import io.lockstep.node.error.KvError;
 import io.lockstep.node.error.KvException;
+import io.lockstep.node.serve.propose.AccessChangeLog;
 import io.lockstep.node.site.rules.RemoteSiteDescriptions;
 import io.lockstep.node.site.rules.SiteState;
 import io.lockstep.node.site.rules.SiteState.Software;
@@ -153,7 +154,8 @@ public record LocalSiteContext(
     }
 
     CompletableFuture<?> propose(Command.Builder command) {
-        return log.propose(command.setByCluster(true), System.nanoTime() + PROPOSAL_NANOS)
+        return AccessChangeLog.byCluster(
+                        command, () -> log.propose(command.setByCluster(true), System.nanoTime() + PROPOSAL_NANOS))
                 .thenAccept(CommandResult::requireAccepted);
     }
 

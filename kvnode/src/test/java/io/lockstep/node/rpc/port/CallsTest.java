@@ -125,8 +125,24 @@ class CallsTest {
         assertThat(with("x-note", "a".repeat(7 << 10)).put(PUT).getHeader().getRevision())
                 .isEqualTo(2);
         assertThatThrownBy(() -> with("x-note", "a".repeat(8 << 10)).put(PUT))
-                .isInstanceOf(StatusRuntimeException.class);
+                .hasMessageStartingWith("RESOURCE_EXHAUSTED: lockstep: the call's metadata has ");
+        assertThatThrownBy(() -> with("x-note", "a".repeat(200 << 10)).put(PUT))
+                .hasMessageEndingWith("send at most 8192");
         assertThat(port.node.proposed).hasSize(1);
+        assertThat(kv.put(PUT).getHeader().getRevision()).isEqualTo(3);
+    }
+
+    @Test
+    void compressedRequest_aboveTheLimit_isResourceExhausted() {
+        ByteString huge = ByteString.copyFrom(new byte[8 << 20]);
+        KVGrpc.KVBlockingStub gzip = kv.withCompression("gzip");
+
+        assertThatThrownBy(() -> gzip.put(PUT.toBuilder().setValue(huge).build()))
+                .hasMessageStartingWith("RESOURCE_EXHAUSTED");
+        assertThatThrownBy(() ->
+                        gzip.rangeStream(GET.toBuilder().setKey(huge).build()).next())
+                .hasMessageStartingWith("RESOURCE_EXHAUSTED");
+        assertThat(gzip.put(PUT).getHeader().getRevision()).isEqualTo(2);
     }
 
     @Test

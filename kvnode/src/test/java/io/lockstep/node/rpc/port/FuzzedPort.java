@@ -42,7 +42,6 @@ final class FuzzedPort extends AppenderBase<ILoggingEvent> {
     protected void append(ILoggingEvent event) {
         if (event.getThrowableProxy() instanceof ThrowableProxy logged) {
             Throwable cause = Throwables.getRootCause(logged.getThrowable());
-            // grpc-java logs an error of its own for each request that is no protobuf.
             boolean isOurs = event.getLoggerName().startsWith("io.lockstep.");
             if ((isOurs && event.getLevel() == Level.ERROR) || isBug(cause)) {
                 bug.compareAndSet(null, logged.getThrowable());

@@ -2,10 +2,11 @@ package io.lockstep.node.state.auth;
 
 import com.google.protobuf.ByteString;
 import io.lockstep.api.auth.User;
+import java.util.List;
 import java.util.NavigableMap;
 import java.util.TreeMap;
 
-/** Builds permissions with users and no roles, for tests of authentication. */
+/** Builds permissions with users, for tests of authentication. Only the user root has a role. */
 public final class KnownUsers {
     private KnownUsers() {}
 
@@ -20,6 +21,7 @@ public final class KnownUsers {
                     name,
                     User.newBuilder()
                             .setName(name)
+                            .addAllRoles(namesAndPasswords[i].equals("root") ? List.of("root") : List.of())
                             .setPassword(ByteString.copyFromUtf8(namesAndPasswords[i + 1]))
                             .build());
         }

@@ -4,13 +4,14 @@ import com.google.gson.JsonObject;
 import io.lockstep.node.base.version.EtcdApiVersion;
 import io.lockstep.node.rpc.NodeServices;
 import io.lockstep.node.rpc.RpcCall;
-import io.lockstep.node.rpc.access.Authorization;
 import io.netty.handler.codec.http.HttpMethod;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.stream.Stream;
 
 /** Routes each HTTP request to the endpoint for its path. */
 public final class HttpRouter implements HttpEndpoint {
@@ -22,7 +23,7 @@ public final class HttpRouter implements HttpEndpoint {
         this.gateway = gateway;
         HealthEndpoints health = new HealthEndpoints(services);
         String version = version();
-        logLevel = new LogLevelEndpoint(new Authorization(services), services.care());
+        logLevel = new LogLevelEndpoint(services);
         SiteRoleEndpoints role = new SiteRoleEndpoints(services);
         pages = new HashMap<>();
         pages.put("/health", health::health);
@@ -50,6 +51,12 @@ public final class HttpRouter implements HttpEndpoint {
         version.addProperty("etcdserver", EtcdApiVersion.SERVER_VERSION);
         version.addProperty("etcdcluster", EtcdApiVersion.CLUSTER_VERSION);
         return version.toString();
+    }
+
+    /** Returns all paths but those of the gateway. */
+    List<String> paths() {
+        return Stream.concat(pages.keySet().stream(), Stream.of(LogLevelEndpoint.PATH))
+                .toList();
     }
 
     @Override

@@ -6,10 +6,13 @@ import com.google.gson.JsonParser;
 import com.google.protobuf.ByteString;
 import io.grpc.Status;
 import io.lockstep.node.rpc.MemberMaintenance;
+import io.lockstep.node.rpc.NodeServices;
 import io.lockstep.node.rpc.RpcCall;
 import io.lockstep.node.rpc.access.Authorization;
+import io.lockstep.node.rpc.access.SecurityEventReporter;
 import io.lockstep.node.rpc.auth.Credentials;
 import io.lockstep.node.rpc.http.json.GatewayJson;
+import io.lockstep.proto.text.ShellQuoting;
 import io.netty.handler.codec.http.HttpMethod;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import java.util.Map;
@@ -26,11 +29,13 @@ final class LogLevelEndpoint implements HttpEndpoint {
     private static final int MAX_BODY_BYTES = 1_024;
 
     private final Authorization authorization;
+    private final SecurityEventReporter events;
     private final MemberMaintenance care;
 
-    LogLevelEndpoint(Authorization authorization, MemberMaintenance care) {
-        this.authorization = authorization;
-        this.care = care;
+    LogLevelEndpoint(NodeServices services) {
+        this.authorization = new Authorization(services);
+        this.events = new SecurityEventReporter(services);
+        this.care = services.care();
     }
 
     @Override
@@ -41,16 +46,21 @@ final class LogLevelEndpoint implements HttpEndpoint {
         return CompletableFuture.completedFuture(request.headers())
                 .thenCompose(headers -> {
                     call.setCredentials(Credentials.NONE.withTokenOf(GatewayJson.metadata(headers)));
-                    return authorization.admitOperator(call, () -> CompletableFuture.completedFuture(set(request)));
+                    return authorization.admitOperator(
+                            call, () -> CompletableFuture.completedFuture(set(request, call)));
                 })
-                .exceptionally(failure -> GatewayErrors.answer(GatewayJson.status(failure, PATH)));
+                .exceptionally(failure -> {
+                    events.onFailure(PATH, call, failure);
+                    return GatewayErrors.answer(GatewayJson.status(failure, PATH));
+                });
     }
 
-    private HttpEndpointResponse set(BufferedHttpRequest request) {
+    private HttpEndpointResponse set(BufferedHttpRequest request, RpcCall call) {
         String level = level(request.body());
         if (level == null) {
             return refusal(Status.INVALID_ARGUMENT, "the body must be like {\"Level\":\"debug\"}");
         }
+        events.onLocalChange(call, "log level " + ShellQuoting.of(level));
         try {
             care.setLogLevel(level);
         } catch (IllegalArgumentException e) {
