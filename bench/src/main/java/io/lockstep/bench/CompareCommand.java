@@ -5,14 +5,18 @@ import io.lockstep.bench.compare.CpuStealTime;
 import io.lockstep.bench.compare.LightLoadComparison;
 import io.lockstep.bench.compare.PairedRatio;
 import io.lockstep.bench.compare.SystemUnderTest;
+import io.lockstep.bench.crowd.CrowdComparison;
+import io.lockstep.bench.crowd.CrowdLoad;
+import io.lockstep.bench.crowd.CrowdRunner;
 import io.lockstep.bench.load.LoadSpec;
 import io.lockstep.bench.load.WorkloadMix;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Iterator;
 import java.util.List;
-import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -30,12 +34,43 @@ final class CompareCommand extends MeasurementCommand {
     private static final int PAIRS_FOR_AN_INTERVAL = 10;
     private static final List<String> NOT_WITH_LIGHT =
             List.of("--seconds", "--warmup", "--clients", "--rate", "--mix", "--followers", "--html");
+    private static final List<String> NOT_WITH_CROWDS = List.of(
+            "--light",
+            "--pairs",
+            "--first-warmup",
+            "--rate",
+            "--mix",
+            "--many-keys",
+            "--followers",
+            "--no-ceiling",
+            "--keys",
+            "--value-size",
+            "--distribution",
+            "--seed",
+            "--json",
+            "--html");
+    private static final int CROWD_CLIENTS = 1_000;
+    private static final int CROWD_SECONDS = 3;
+    /** Large puts run without a compaction, and would fill the quota in a longer time. */
+    private static final int MAX_CROWD_SECONDS = 30;
 
     @Option(
             names = "--light",
             description = "Measure one put at a time and 100 puts a second, in " + LIGHT_PAIRS
                     + " pairs of short turns, at the leader and at a follower. Each ratio gets an interval.")
     boolean light;
+
+    @Option(
+            names = "--crowds",
+            paramLabel = "NAME",
+            split = ",",
+            showDefaultValue = Visibility.NEVER,
+            completionCandidates = CrowdNames.class,
+            description = "Measure clients that act at the same moment, each on its own connection: all, greedy,"
+                    + " or some of ${COMPLETION-CANDIDATES}. By default --clients is then " + CROWD_CLIENTS
+                    + ", and --warmup and --seconds are " + CROWD_SECONDS + ". Exits with 1 if --subject fails a call"
+                    + " of a client that is not greedy.")
+    List<String> crowds = new ArrayList<>();
 
     @Option(names = "--pairs", paramLabel = "N", description = "Number of runs of each load on each system.")
     int pairs = 3;
@@ -85,7 +120,8 @@ final class CompareCommand extends MeasurementCommand {
     @Option(
             names = "--peer",
             paramLabel = "SYSTEM",
-            description = "System to compare with, named as for --subject. etcd is found through ETCD_BIN or the PATH.")
+            description = "System to compare with, named as for --subject. etcd is found through ETCD_BIN or the PATH."
+                    + " --crowds also takes none.")
     String peer = "etcd";
 
     @Option(
@@ -124,6 +160,13 @@ final class CompareCommand extends MeasurementCommand {
     @Nullable
     Path html;
 
+    static final class CrowdNames implements Iterable<String> {
+        @Override
+        public Iterator<String> iterator() {
+            return CrowdLoad.labels().iterator();
+        }
+    }
+
     /** The content of the JSON file. */
     record CompareReport(
             MachineInfo machine,
@@ -138,6 +181,9 @@ final class CompareCommand extends MeasurementCommand {
 
     @Override
     boolean measure() throws IOException, InterruptedException {
+        if (!crowds.isEmpty()) {
+            return compareCrowds();
+        }
         within("--pairs", pairs, 1, MAX_PAIRS);
         within("--first-warmup", firstWarmupSeconds, 0, LoadSpec.MAX_SECONDS);
         List<LoadSpec> loads = checked(() -> {
@@ -171,13 +217,55 @@ final class CompareCommand extends MeasurementCommand {
         return true;
     }
 
+    private boolean isGiven(String option) {
+        return command.commandLine().getParseResult().hasMatchedOption(option);
+    }
+
+    private void rejectWith(String mode, List<String> others) {
+        others.stream().filter(this::isGiven).findFirst().ifPresent(option -> {
+            throw usage(mode + " has its own loads and its own table: leave out " + option);
+        });
+    }
+
+    private boolean compareCrowds() throws IOException, InterruptedException {
+        rejectWith("--crowds", NOT_WITH_CROWDS);
+        List<Integer> sizes = isGiven("--clients") ? clients : List.of(CROWD_CLIENTS);
+        sizes.forEach(size -> within("--clients", size, 1, CrowdLoad.MAX_CLIENTS));
+        within("--warmup", warmupSeconds, 0, MAX_CROWD_SECONDS);
+        within("--seconds", seconds, 1, MAX_CROWD_SECONDS);
+        CrowdComparison comparison =
+                new CrowdComparison(checked(() -> CrowdLoad.named(crowds)), sizes, line -> printLine("%s", line));
+        SystemUnderTest subjectSystem = servingCrowds(subject);
+        SystemUnderTest peerSystem = peer.equals("none") ? null : servingCrowds(peer);
+        boolean allServed = measureCrowds(comparison, subjectSystem);
+        if (peerSystem != null) {
+            var unused = measureCrowds(comparison, peerSystem);
+        }
+        printLine(comparison.table());
+        return allServed;
+    }
+
+    private SystemUnderTest servingCrowds(String name) {
+        SystemUnderTest system = checked(() -> servers.named(name));
+        if (!system.hasFollowers()) {
+            throw usage("--crowds can't measure " + system.label() + ": choose lockstep or etcd");
+        }
+        return system;
+    }
+
+    private boolean measureCrowds(CrowdComparison comparison, SystemUnderTest system)
+            throws IOException, InterruptedException {
+        int warmup = isGiven("--warmup") ? warmupSeconds : CROWD_SECONDS;
+        int length = isGiven("--seconds") ? seconds : CROWD_SECONDS;
+        try (CrowdRunner runner = new CrowdRunner(system, servers.folder(), warmup, length)) {
+            return comparison.measure(system.label(), runner);
+        }
+    }
+
     private void compareLight(LoadSpec lone, SystemUnderTest subjectSystem, SystemUnderTest peerSystem)
             throws IOException, InterruptedException {
-        Predicate<String> isGiven = command.commandLine().getParseResult()::hasMatchedOption;
-        NOT_WITH_LIGHT.stream().filter(isGiven).findFirst().ifPresent(option -> {
-            throw usage("--light has its own loads and its own table: leave out " + option);
-        });
-        int count = isGiven.test("--pairs") ? pairs : LIGHT_PAIRS;
+        rejectWith("--light", NOT_WITH_LIGHT);
+        int count = isGiven("--pairs") ? pairs : LIGHT_PAIRS;
         List<PairedRatio> ratios = new LightLoadComparison(
                         lone, count, firstWarmupSeconds, servers.folder(), this::printNote)
                 .run(subjectSystem, peerSystem);

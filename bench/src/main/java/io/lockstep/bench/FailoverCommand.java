@@ -31,8 +31,9 @@ import picocli.CommandLine.Option;
             "",
             "Exits with 1 if an acknowledged write is lost, or the median time is above --wanted.",
             "",
-            "With --situations, measure slow disks and far links instead, next to --peer. That needs root."
-                    + " The data is then in the temporary folder, and --dir keeps the members' logs."
+            "With --situations, measure slow disks, far links or a crowd of clients instead, next to --peer."
+                    + " All but the crowd need root, and have their data in the temporary folder."
+                    + " --dir keeps the members' logs."
                     + " Exits with 1 if --system misses a requirement or can't be measured; aims are only shown."
         })
 final class FailoverCommand extends ClusterBenchCommand {
@@ -72,6 +73,9 @@ final class FailoverCommand extends ClusterBenchCommand {
             description = "Data that a member has missed in the group catchup.")
     int backlogMiB = 30;
 
+    @Option(names = "--clients", paramLabel = "N", description = "Number of clients in the situation crowd.")
+    int clients = 5_000;
+
     static final class SituationNames implements Iterable<String> {
         @Override
         public Iterator<String> iterator() {
@@ -83,7 +87,7 @@ final class FailoverCommand extends ClusterBenchCommand {
     boolean measure() throws IOException, InterruptedException {
         within("--rounds", rounds, 1, 1_000);
         if (situations.isEmpty()) {
-            reject("needs --situations", "--peer", "--seconds", "--steady-seconds", "--backlog");
+            reject("needs --situations", "--peer", "--seconds", "--steady-seconds", "--backlog", "--clients");
             return measureKills();
         }
         reject("does not apply to --situations, which have their own limits", "--wanted");
@@ -100,12 +104,14 @@ final class FailoverCommand extends ClusterBenchCommand {
 
     private boolean measureSituations() throws IOException, InterruptedException {
         List<Situation> chosen = checked(() -> Situation.named(situations));
-        RunSize size = checked(() -> new RunSize(rounds, seconds, steadySeconds, backlogMiB));
+        RunSize size = checked(() -> new RunSize(rounds, seconds, steadySeconds, backlogMiB, clients));
         List<SystemUnderTest> systems = peer.equals("none") ? List.of(system()) : List.of(system(), named(peer));
         List<SituationRunner> runners = systems.stream()
                 .map(system -> own(checked(() -> new SituationRunner(system, size, servers.folder()))))
                 .toList();
-        SituationRunner.requireMachine();
+        if (chosen.stream().anyMatch(Situation::needsSlowCluster)) {
+            SituationRunner.requireMachine();
+        }
         SituationTable table =
                 new SituationTable(systems.stream().map(SystemUnderTest::label).toList());
         for (Situation situation : chosen) {
@@ -113,7 +119,7 @@ final class FailoverCommand extends ClusterBenchCommand {
             printLine("%s: %s", situation.label(), situation.description());
             List<Outcome> outcomes = new ArrayList<>();
             for (SituationRunner runner : runners) {
-                Outcome outcome = runner.run(situation);
+                Outcome outcome = runner.run(situation, line -> printLine("    %s, %s", runner.label(), line));
                 printLine("  %s: %s", runner.label(), outcome.text());
                 outcomes.add(outcome);
             }

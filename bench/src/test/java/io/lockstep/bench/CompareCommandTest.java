@@ -11,6 +11,8 @@ import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import picocli.CommandLine;
 
 class CompareCommandTest {
@@ -64,6 +66,53 @@ class CompareCommandTest {
                 .containsPattern("lone puts/s, leader( +[0-9.]+){4} to [0-9.]+\nlone puts/s, follower ")
                 .containsPattern("the host stole \\d+ %");
         assertThat(err.toString()).contains("of 8000 puts: raise --first-warmup");
+    }
+
+    @Test
+    @Tag("soak")
+    void compare_ofAllCrowds_countsEachClient() {
+        int exit = execute(
+                "compare",
+                "--crowds=all",
+                "--peer=none",
+                "--clients=9",
+                "--warmup=0",
+                "--seconds=1",
+                "--dir=" + folder);
+
+        assertThat(exit).as(out.toString()).isZero();
+        assertThat(out.toString()).containsPattern("watchers +9 +lockstep +180 +0 ");
+        for (String herd : List.of("fleet", "lock-queue", "list-herd", "log-ins")) {
+            assertThat(out.toString()).containsPattern(herd + " +9 +lockstep +9 +0 ");
+        }
+        for (String greed : List.of("stalled", "lists", "puts")) {
+            assertThat(out.toString()).containsPattern("greedy-" + greed + " +2 +lockstep +100 +0 ");
+        }
+    }
+
+    @Test
+    @Tag("full")
+    void compare_ofACrowdOnAServerThatDoesNotStart_fails() {
+        assertThat(execute(
+                        "compare",
+                        "--crowds=fleet",
+                        "--peer=none",
+                        "--java-options=-XX:+NoSuchOption",
+                        "--dir=" + folder))
+                .isOne();
+        assertThat(out.toString()).containsPattern("fleet +1,000 +lockstep +- +FAILED");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "--crowds=mob, unknown crowd mob",
+        "--clients=0, --clients is 0",
+        "--pairs=2, --crowds has its own loads and its own table: leave out --pairs",
+        "--peer=null, --crowds can't measure null"
+    })
+    void compare_ofCrowdsWithAWrongOption_isAUsageError(String option, String message) {
+        assertThat(execute("compare", "--crowds=all", option)).isEqualTo(CommandLine.ExitCode.USAGE);
+        assertThat(err.toString()).startsWith(message);
     }
 
     @Test

@@ -33,7 +33,8 @@ class FailoverSituationsTest {
     void situations_inTheirShortestForm_areAllMeasured() {
         assumeTrue(UserNamespace.isRoot(), "needs root");
 
-        int exit = execute("--situations all --peer none --rounds 1 --seconds 1 --steady-seconds 11 --backlog 10");
+        int exit = execute(
+                "--situations all --peer none --rounds 1 --seconds 1 --steady-seconds 11 --backlog 10 --clients 30");
 
         assertThat(said.toString()).doesNotContain("FAILED");
         for (String label : Situation.labels()) {
@@ -62,6 +63,8 @@ class FailoverSituationsTest {
         "--situations all --backlog 1, --backlog is 1",
         "--situations all --peer null, --situations can't measure null",
         "--situations all --wanted 5, --wanted does not apply",
+        "--situations crowd --clients 0, --clients is 0",
+        "--clients 5, --clients needs --situations",
         "--seconds 5, --seconds needs --situations"
     })
     void failover_withAWrongOption_isAUsageErrorAndStartsNothing(String words, String message) {

@@ -10,6 +10,7 @@ import java.util.function.DoubleBinaryOperator;
 record Aim(String text, DoubleBinaryOperator margin) {
     static final Aim NONE = new Aim("none", (own, peer) -> Double.NaN);
     static final Aim PEERS_TIME = new Aim("at most the peer's median", (own, peer) -> peer - own);
+    static final Aim PEERS_LONGEST = new Aim("at most the peer's longest time", (own, peer) -> peer - own);
     static final Aim PEERS_RATE = new Aim("at least the peer's rate", (own, peer) -> own - peer);
 
     static Aim atMost(Number limit, String unit) {

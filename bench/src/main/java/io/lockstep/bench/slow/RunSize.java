@@ -1,5 +1,6 @@
 package io.lockstep.bench.slow;
 
+import io.lockstep.bench.crowd.CrowdLoad;
 import io.lockstep.bench.load.LoadSpec;
 
 /**
@@ -9,8 +10,9 @@ import io.lockstep.bench.load.LoadSpec;
  * @param seconds the duration of a measured load
  * @param steadySeconds how long a leader must stay
  * @param backlogMiB the data that a member misses before it catches up
+ * @param clients the size of the crowd
  */
-public record RunSize(int rounds, int seconds, int steadySeconds, int backlogMiB) {
+public record RunSize(int rounds, int seconds, int steadySeconds, int backlogMiB, int clients) {
     /** Less data would not make the members take snapshots. */
     private static final int MIN_BACKLOG_MIB = 10;
 
@@ -22,5 +24,6 @@ public record RunSize(int rounds, int seconds, int steadySeconds, int backlogMiB
         LoadSpec.within("--seconds", seconds, 1, MAX_SECONDS);
         LoadSpec.within("--steady-seconds", steadySeconds, 1, LoadSpec.MAX_SECONDS);
         LoadSpec.within("--backlog", backlogMiB, MIN_BACKLOG_MIB, MAX_BACKLOG_MIB);
+        LoadSpec.within("--clients", clients, 1, CrowdLoad.MAX_CLIENTS);
     }
 }

@@ -1,5 +1,6 @@
 package io.lockstep.bench.slow;
 
+import io.lockstep.bench.crowd.CrowdFailover;
 import java.io.IOException;
 import java.util.List;
 import java.util.Locale;
@@ -27,7 +28,11 @@ public enum Situation {
             Handover.REQUIREMENT,
             Handover.AIM),
     STEADY_ALL_SLOW("all members sync in 300 ms", SteadyLeader.REQUIREMENT, Aim.NONE),
-    STEADY_FULL_LOAD("64 clients put as fast as they can", SteadyLeader.REQUIREMENT, Aim.NONE);
+    STEADY_FULL_LOAD("64 clients put as fast as they can", SteadyLeader.REQUIREMENT, Aim.NONE),
+    CROWD(
+            "clients with TLS, a log-in, a watch and a lease; the leader is killed, then each member restarts",
+            CrowdFailover.REQUIREMENT,
+            Aim.PEERS_LONGEST);
 
     static final int SLOW_SYNC_MILLIS = 300;
     static final int FAR_ROUND_TRIP_MILLIS = 150;
@@ -63,7 +68,13 @@ public enum Situation {
                 Handover.measure(cluster, node -> cluster.delayLinks(node, FAR_ROUND_TRIP_MILLIS), size.seconds());
             case STEADY_ALL_SLOW -> SteadyLeader.withSlowDisks(cluster, size.steadySeconds());
             case STEADY_FULL_LOAD -> SteadyLeader.underFullLoad(cluster, size.steadySeconds());
+            case CROWD -> throw new IllegalStateException("a crowd starts its own cluster");
         };
+    }
+
+    /** Whether it slows down disks or links, which needs root. */
+    public boolean needsSlowCluster() {
+        return this != CROWD;
     }
 
     /** Earlier data would add to a member's backlog, and an earlier handover would prevent the next for minutes. */

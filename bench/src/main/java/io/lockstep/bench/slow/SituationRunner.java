@@ -1,6 +1,7 @@
 package io.lockstep.bench.slow;
 
 import io.lockstep.bench.compare.SystemUnderTest;
+import io.lockstep.bench.crowd.CrowdFailover;
 import io.lockstep.bench.load.LoadFailedException;
 import io.lockstep.harness.cluster.Cluster;
 import io.lockstep.harness.process.UserNamespace;
@@ -10,6 +11,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** Runs situations on one system. It keeps the cluster for the next situation where that is safe. */
@@ -43,8 +45,14 @@ public final class SituationRunner implements AutoCloseable {
     }
 
     /** Measures a situation. A failure becomes its outcome, and the next situation gets a new cluster. */
-    public Outcome run(Situation situation) throws InterruptedException {
+    public Outcome run(Situation situation, Consumer<String> progress) throws InterruptedException {
         try {
+            if (!situation.needsSlowCluster()) {
+                close();
+                CrowdFailover.Result result =
+                        CrowdFailover.measure(server.system(), size.clients(), newLogFolder(situation), progress);
+                return Outcome.of(result.met(), "%s", result.text()).withValue(result.worstSeconds());
+            }
             Outcome outcome = situation.measure(healthyCluster(situation), size);
             Objects.requireNonNull(cluster).requireNoCrash();
             return outcome;
@@ -61,15 +69,19 @@ public final class SituationRunner implements AutoCloseable {
     private SlowCluster healthyCluster(Situation situation) throws IOException {
         if (cluster == null || situation.needsOwnCluster()) {
             close();
-            String name = label().replaceAll("\\W", "-") + "-" + situation.label() + "-";
             cluster = new SlowCluster(
                     situation == Situation.CATCHUP_FAR_SNAPSHOT
                             ? server.with(server.snapshots().flags())
                             : server,
-                    Files.createTempDirectory(Files.createDirectories(logs), name));
+                    newLogFolder(situation));
         }
         cluster.heal();
         return cluster;
+    }
+
+    private Path newLogFolder(Situation situation) throws IOException {
+        String name = label().replaceAll("\\W", "-") + "-" + situation.label() + "-";
+        return Files.createTempDirectory(Files.createDirectories(logs), name);
     }
 
     @Override
