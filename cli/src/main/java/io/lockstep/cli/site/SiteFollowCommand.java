@@ -68,7 +68,8 @@ final class SiteFollowCommand extends SiteRoleCommand {
 
     @Option(
             names = "--with-users",
-            description = "Also replicate users and roles from the other site. They replace this site's own.")
+            description = "Also replicate users and roles from the other site. They replace this site's own."
+                    + " This site's --site-user needs the role root there.")
     boolean withUsers;
 
     @Option(names = "--own-users", description = "Stop replicating users and roles from the other site.")
@@ -119,12 +120,13 @@ final class SiteFollowCommand extends SiteRoleCommand {
         if (withUsers || ownUsers) {
             options.add(withUsers ? FollowOption.WITH_USERS : FollowOption.OWN_USERS);
         }
+        SiteStatus status;
         try {
             if (force) {
                 keepOwnChanges(client, options);
                 options.add(FollowOption.FORCE);
             }
-            InterruptibleWait.await(client.sites().follow(endpoints(), options));
+            status = InterruptibleWait.await(client.sites().follow(endpoints(), options));
         } catch (DefiniteFailure failed) {
             if (!hasStoppedWrites) {
                 throw failed;
@@ -138,6 +140,10 @@ final class SiteFollowCommand extends SiteRoleCommand {
                 + advice(client, "status") + " shows its progress");
         if (withUsers) {
             out.line("Its users and roles replace those of this site.");
+        } else {
+            status.warnings().stream()
+                    .filter(warning -> warning.startsWith("auth is enabled"))
+                    .forEach(warning -> console().note("warning: " + warning));
         }
     }
 

@@ -10,6 +10,7 @@ import io.lockstep.proto.site.SiteUsers;
 import io.lockstep.proto.site.SiteUsersRequest;
 import io.lockstep.proto.site.SourceLink;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
@@ -39,7 +40,8 @@ public interface SiteRoleOperations {
      */
     CompletableFuture<?> confirmRead(CompletableFuture<?> gate);
 
-    CompletableFuture<SetSite> follow(FollowSiteRequest request);
+    /** @param warn receives a warning for the operator, if there is one, before the future completes */
+    CompletableFuture<SetSite> follow(FollowSiteRequest request, Consumer<String> warn);
 
     /** Returns the change that makes this site stop accepting writes, so that the successor can take over. */
     CompletableFuture<SetSite> yieldTo(Site successor);

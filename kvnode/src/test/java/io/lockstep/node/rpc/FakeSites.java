@@ -12,6 +12,7 @@ import io.lockstep.proto.site.SourceLink;
 import java.util.ArrayDeque;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /** Other sites, as a test says that they are. */
@@ -47,7 +48,7 @@ public final class FakeSites implements SiteRoleOperations {
     }
 
     @Override
-    public CompletableFuture<SetSite> follow(FollowSiteRequest request) {
+    public CompletableFuture<SetSite> follow(FollowSiteRequest request, Consumer<String> warn) {
         return next();
     }
 

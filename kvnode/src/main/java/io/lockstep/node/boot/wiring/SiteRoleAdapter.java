@@ -25,6 +25,7 @@ import io.lockstep.proto.site.SourceLink;
 import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /** Serves the client port's requests about sites, and drives the background work that involves other sites. */
@@ -117,8 +118,8 @@ final class SiteRoleAdapter implements SiteRoleOperations {
     }
 
     @Override
-    public CompletableFuture<SetSite> follow(FollowSiteRequest request) {
-        return requests.follow(request);
+    public CompletableFuture<SetSite> follow(FollowSiteRequest request, Consumer<String> warn) {
+        return requests.follow(request, warn);
     }
 
     @Override

@@ -147,7 +147,9 @@ public final class SitesService {
     }
 
     private CompletableFuture<SiteStatusResponse> follow(FollowSiteRequest request, RpcCall call) {
-        return changed(() -> sites.follow(request), call);
+        CompletableFuture<String> warning = new CompletableFuture<>();
+        return changed(() -> sites.follow(request, warning::complete), call)
+                .thenApply(status -> with(warning.getNow(""), status));
     }
 
     private CompletableFuture<SiteStatusResponse> yieldTo(YieldSiteRequest request, RpcCall call) {
@@ -175,7 +177,7 @@ public final class SitesService {
     }
 
     private static SiteStatusResponse with(String warning, SiteStatusResponse status) {
-        return warning.isEmpty()
+        return warning.isEmpty() || status.getWarningsList().contains(warning)
                 ? status
                 : status.toBuilder().addWarnings(warning).build();
     }

@@ -245,6 +245,15 @@ public final class SourceFollower implements AutoCloseable {
                 .handle((newest, refused) -> null);
     }
 
+    /** Ends the current watch, so that no change is accepted until the source is verified again. Any thread may call. */
+    public void interrupt(String why) {
+        thread.execute(() -> {
+            if (attempt instanceof WatchReplication following) {
+                following.interrupt(why);
+            }
+        });
+    }
+
     private void pause(@Nullable String failure, boolean hasMoved, long nowNanos) {
         if (failure != null) {
             reportStall(failure);

@@ -119,7 +119,7 @@ final class WatchReplication implements ReplicationAttempt, SourceWatch.Listener
                 && !new EtcdCatchUpEstimate(link.local().revision(), newest.revision(), keysEach).isShort();
     }
 
-    private void interrupt(String reason) {
+    void interrupt(String reason) {
         feed.endFor(new WatchToCommandPipeline.End.Interrupted(reason));
     }
 

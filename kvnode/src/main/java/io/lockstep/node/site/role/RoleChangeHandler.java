@@ -1,6 +1,8 @@
 package io.lockstep.node.site.role;
 
 import io.grpc.Status;
+import io.lockstep.api.AuthGrpc;
+import io.lockstep.api.AuthStatusRequest;
 import io.lockstep.node.error.KvError;
 import io.lockstep.node.error.KvException;
 import io.lockstep.node.site.rules.CompetingLeaderRules;
@@ -8,11 +10,14 @@ import io.lockstep.node.site.rules.FollowRequestRules;
 import io.lockstep.node.site.rules.PromotionRules;
 import io.lockstep.node.site.rules.RemoteSiteDescriptions;
 import io.lockstep.node.site.rules.SiteLeaseFence;
+import io.lockstep.node.site.rules.SiteProbeResult;
 import io.lockstep.node.site.rules.SiteState;
+import io.lockstep.node.site.rules.StandbyAuthRules;
 import io.lockstep.node.site.rules.SuggestedCliCommands;
 import io.lockstep.node.site.rules.SwitchoverRules;
 import io.lockstep.node.site.source.CallFailureMessages;
 import io.lockstep.node.site.source.RemoteSiteClients;
+import io.lockstep.node.site.source.SiteStatusProbe;
 import io.lockstep.node.site.source.SourceClient;
 import io.lockstep.node.state.apply.FeatureLevel;
 import io.lockstep.node.state.mvcc.ReadView;
@@ -28,6 +33,7 @@ import io.lockstep.proto.site.SitesGrpc;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 
 /**
  * Serves operators' requests to change this site's role. Each method asks the other site, lets the rules decide, and
@@ -48,18 +54,50 @@ public final class RoleChangeHandler {
         this.others = others;
     }
 
-    public CompletableFuture<SetSite> follow(FollowSiteRequest request) {
+    /** @param warn receives a warning for the operator, if there is one, before the future completes */
+    public CompletableFuture<SetSite> follow(FollowSiteRequest request, Consumer<String> warn) {
         List<String> endpoints = request.getEndpointsList();
-        return others.probe(endpoints, ANSWER).thenApply(look -> {
-            SiteState source = look.site();
-            if (source == null) {
-                throw RemoteSiteDescriptions.refusal(
-                        RemoteSiteDescriptions.name(endpoints) + " can't be asked which site it is: " + look.why());
+        return others.withClient(
+                endpoints,
+                client -> SiteStatusProbe.probe(client, endpoints, ANSWER)
+                        .thenCompose(look -> follow(request, client, look, warn)));
+    }
+
+    private CompletableFuture<SetSite> follow(
+            FollowSiteRequest request, SourceClient client, SiteProbeResult look, Consumer<String> warn) {
+        SiteState source = look.site();
+        if (source == null) {
+            throw RemoteSiteDescriptions.refusal(RemoteSiteDescriptions.name(request.getEndpointsList())
+                    + " can't be asked which site it is: " + look.why());
+        }
+        SiteState here;
+        SetSite change;
+        try (ReadView view = self.views().get()) {
+            here = self.stateIn(view);
+            change = FollowRequestRules.follow(here, source, request, hasKeys(view));
+        }
+        if (StandbyAuthRules.willCopyUsers(here, request)) {
+            return look.serves()
+                    ? SourceUserCopier.requireAllowed(client).thenApply(allowed -> change)
+                    : CompletableFuture.completedFuture(change);
+        }
+        return hasAuth(source, client).thenApply(isProtected -> {
+            if (isProtected && !here.fitness().getAuthEnabled()) {
+                warn.accept(StandbyAuthRules.withOwnUsers(here, source));
             }
-            try (ReadView view = self.views().get()) {
-                return FollowRequestRules.follow(self.stateIn(view), source, request, hasKeys(view));
-            }
+            return change;
         });
+    }
+
+    /** An etcd reports no fitness. With auth, it may answer AuthStatus only to root; 3.4 lacks that call. */
+    private static CompletableFuture<Boolean> hasAuth(SiteState source, SourceClient client) {
+        if (source.software() != SiteState.Software.ETCD) {
+            return CompletableFuture.completedFuture(source.fitness().getAuthEnabled());
+        }
+        return client.call(AuthGrpc.getAuthStatusMethod(), AuthStatusRequest.getDefaultInstance(), ANSWER)
+                .handle((status, failure) -> failure == null
+                        ? status.getEnabled()
+                        : SourceClient.codeOf(failure) == Status.Code.PERMISSION_DENIED);
     }
 
     private static boolean hasKeys(ReadView view) {

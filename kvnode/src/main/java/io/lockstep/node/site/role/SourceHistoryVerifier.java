@@ -5,6 +5,7 @@ import io.lockstep.node.site.rules.SiteProbeResult;
 import io.lockstep.node.site.rules.SiteState;
 import io.lockstep.node.site.rules.SourceHistoryRules;
 import io.lockstep.node.site.rules.SourceHistoryRules.Step;
+import io.lockstep.node.site.rules.StandbyAuthRules;
 import io.lockstep.node.site.source.RemoteSiteClients;
 import io.lockstep.node.site.source.SiteStatusProbe;
 import io.lockstep.node.site.source.SourceClient;
@@ -22,7 +23,8 @@ import java.util.concurrent.TimeUnit;
  * {@link SourceHistoryRules} makes the decision, and this class does the I/O.
  *
  * <p>This class also registers this site at the source. So the source knows every standby that has its data and could
- * be promoted, unless the registration failed. It then copies the rows of shared prefixes, which must precede the keys.
+ * be promoted, unless the registration failed. It then copies what must precede the keys: the users (see
+ * {@link StandbyAuthRules}), and the rows of shared prefixes.
  */
 public final class SourceHistoryVerifier {
     private static final long UNDO_NANOS = TimeUnit.MINUTES.toNanos(10);
@@ -66,9 +68,21 @@ public final class SourceHistoryVerifier {
                                     .register(here.site(), client, source.record())
                                     .thenApply(done -> newest))
                             : checked;
-                    return registered.thenCompose(
-                            newest -> new SourceShareCopier(self, client).copy().thenApply(done -> newest));
+                    return registered.thenCompose(newest -> copyUsers(client)
+                            .thenCompose(done -> new SourceShareCopier(self, client).copy())
+                            .thenApply(done -> newest));
                 });
+    }
+
+    private CompletableFuture<?> copyUsers(SourceClient client) {
+        if (!StandbyAuthRules.needsUsersFirst(self.state())) {
+            return CompletableFuture.completedFuture(null);
+        }
+        return SourceUserCopier.copy(self, client).thenAccept(problem -> {
+            if (!problem.isEmpty()) {
+                throw new FollowException(problem);
+            }
+        });
     }
 
     private static Step withContent(SiteState here, SiteProbeResult look, SourceHistoryRules.Content found) {

@@ -3,9 +3,11 @@ package io.lockstep.node.site.role;
 import io.lockstep.node.site.follow.SourceFollower;
 import io.lockstep.node.site.rules.NextSourceSelector;
 import io.lockstep.node.site.rules.OperatorAdvice;
+import io.lockstep.node.site.rules.SiteProbeResult;
 import io.lockstep.node.site.rules.SiteState;
 import io.lockstep.node.site.rules.SourceHistoryRules;
 import io.lockstep.node.site.rules.SourceHistoryRules.Step;
+import io.lockstep.node.site.rules.StandbyAuthRules;
 import io.lockstep.node.site.source.CallFailureMessages;
 import io.lockstep.node.site.source.RemoteSiteClients;
 import io.lockstep.node.site.source.SourceClient;
@@ -53,10 +55,11 @@ public final class SourceSitePoller {
      */
     private record PollResult(OperatorAdvice advice, boolean lasts) {}
 
-    /** This field and the next are written by event loops, and read by any thread. */
+    /** This field and the next two are written by event loops, and read by any thread. */
     private volatile @Nullable PollResult pollResult;
 
     private volatile String usersProblem = "";
+    private volatile boolean hasLoggedExposure;
 
     /** Whether a poll is in progress. Set by the clock thread, cleared by the thread that completes the poll. */
     private final AtomicBoolean asking = new AtomicBoolean();
@@ -117,8 +120,33 @@ public final class SourceSitePoller {
                     pollResult = new PollResult(
                             advice,
                             before != null && !before.advice().problem("").isEmpty());
-                    return act(advice).thenApply(done -> null);
+                    return act(advice)
+                            .whenComplete((done, failure) -> checkAuth(advice.sourceProbe()))
+                            .thenApply(done -> null);
                 });
+    }
+
+    /** A watch continues when the source enables auth, so this site must end it if it can't copy the users. */
+    private void checkAuth(SiteProbeResult look) {
+        SiteState here = self.state();
+        SiteState source = look.site();
+        if (StandbyAuthRules.needsUsersFirst(here)) {
+            if (look.reach() == SiteProbeResult.Reachability.REFUSES) {
+                follower.interrupt(look.failure());
+            } else if (source != null
+                    && source.leads()
+                    && source.fitness().getAuthEnabled()
+                    && !usersProblem.isEmpty()) {
+                follower.interrupt(usersProblem);
+            }
+        }
+        if (source != null) {
+            Optional<String> exposure = StandbyAuthRules.exposure(here, source);
+            if (!hasLoggedExposure) {
+                exposure.ifPresent(LOG::warn);
+            }
+            hasLoggedExposure = exposure.isPresent();
+        }
     }
 
     private CompletableFuture<?> act(OperatorAdvice seen) {
@@ -155,8 +183,12 @@ public final class SourceSitePoller {
         return others.registration()
                 .register(here.site(), client, source.record())
                 .thenCompose(registered -> SourceUserCopier.copy(self, client))
-                .thenAccept(problem -> usersProblem = problem)
-                .thenCompose(done -> new SourceShareCopier(self, client).step());
+                .thenCompose(problem -> {
+                    usersProblem = problem;
+                    return !problem.isEmpty() && StandbyAuthRules.needsUsersFirst(here)
+                            ? CompletableFuture.completedFuture(null)
+                            : new SourceShareCopier(self, client).step();
+                });
     }
 
     private CompletableFuture<?> propose(SetSite change, String news) {

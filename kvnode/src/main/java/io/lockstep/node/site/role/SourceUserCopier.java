@@ -1,8 +1,9 @@
 package io.lockstep.node.site.role;
 
 import com.google.protobuf.ByteString;
-import io.grpc.Status;
 import io.lockstep.node.site.follow.FollowException;
+import io.lockstep.node.site.rules.RemoteSiteDescriptions;
+import io.lockstep.node.site.rules.StandbyAuthRules;
 import io.lockstep.node.site.source.SourceClient;
 import io.lockstep.node.state.mvcc.ReadView;
 import io.lockstep.proto.log.Command;
@@ -15,6 +16,7 @@ import io.lockstep.proto.site.SitesGrpc;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -23,6 +25,7 @@ import java.util.concurrent.CompletableFuture;
  */
 public final class SourceUserCopier {
     private static final Duration ANSWER = Duration.ofSeconds(3);
+    private static final String NOT_COPIED = "the users can't be copied: ";
 
     private SourceUserCopier() {}
 
@@ -33,6 +36,17 @@ public final class SourceUserCopier {
         } catch (NoSuchAlgorithmException e) {
             throw new IllegalStateException("every Java has SHA-256", e);
         }
+    }
+
+    /** Fails with SITE_REFUSED if the source denies this site its users. Stores nothing. */
+    static CompletableFuture<?> requireAllowed(SourceClient source) {
+        return source.call(SitesGrpc.getUsersMethod(), SiteUsersRequest.getDefaultInstance(), ANSWER)
+                .exceptionally(failure -> {
+                    advice(failure).ifPresent(advice -> {
+                        throw RemoteSiteDescriptions.refusal(NOT_COPIED + advice);
+                    });
+                    return null; // the keys wait for the users in any case
+                });
     }
 
     /** Returns a line for the operator if the users could not be copied, and otherwise an empty string. Never fails. */
@@ -50,21 +64,29 @@ public final class SourceUserCopier {
                 SiteUsersRequest.newBuilder().setKnownDigest(digest(own)).build();
         return source.download(SitesGrpc.getUsersMethod(), request, ANSWER)
                 .thenCompose(answer -> store(self, record, answer))
-                .handle((done, failure) -> failure == null ? "" : "the users can't be copied: " + why(failure));
+                .handle((done, failure) -> failure == null
+                        ? ""
+                        : NOT_COPIED + advice(failure).orElseGet(() -> FollowException.describe(failure)));
     }
 
     private static CompletableFuture<?> store(LocalSiteContext self, SiteRecord record, SiteUsersResponse answer) {
-        if (!answer.hasUsers()
-                || answer.getHeader().getClusterId() != record.getSource().getClusterId()) {
+        if (answer.getHeader().getClusterId() != record.getSource().getClusterId()) {
+            throw new FollowException("another cluster answers at the source's address");
+        }
+        if (!answer.hasUsers()) {
             return CompletableFuture.completedFuture(null);
         }
         return self.propose(Command.newBuilder()
                 .setCopyUsers(CopyUsers.newBuilder().setEpoch(record.getEpoch()).setUsers(answer.getUsers())));
     }
 
-    private static String why(Throwable failure) {
-        return SourceClient.codeOf(failure) == Status.Code.PERMISSION_DENIED
-                ? "give the user of --site-user or --site-cert the role root at the source"
-                : FollowException.describe(failure);
+    /** Returns what the operator must change; empty if the failure may pass by itself. */
+    private static Optional<String> advice(Throwable failure) {
+        return switch (SourceClient.codeOf(failure)) {
+            case PERMISSION_DENIED -> Optional.of(StandbyAuthRules.GRANT_ROOT);
+            case UNIMPLEMENTED ->
+                Optional.of("the source is an etcd or older than 0.3.0, so follow it with --own-users");
+            default -> Optional.empty();
+        };
     }
 }

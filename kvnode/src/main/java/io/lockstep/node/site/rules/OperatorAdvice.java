@@ -228,13 +228,8 @@ public record OperatorAdvice(
                             + " its members are upgraded and you will not downgrade them, run "
                             + SuggestedCliCommands.finishUpgrade(here.site()));
         }
-        if (source != null
-                && source.fitness().getAuthEnabled()
-                && !here.fitness().getAuthEnabled()) {
-            warnings.add(
-                    "auth is enabled at the source but not at this site, so anybody can read all keys here: enable it,"
-                            + " or copy the users with "
-                            + SuggestedCliCommands.followWithUsers(here.site(), source.site()));
+        if (source != null) {
+            StandbyAuthRules.exposure(here, source).ifPresent(warnings::add);
         }
         if (knowsOthers && here.fitness().getSharedPrefixes() > 0 && !here.keepsTermIds()) {
             warnings.add("this site shares prefixes, but a standby" + WITHOUT_INHERITANCE);

@@ -1,0 +1,160 @@
+package io.lockstep.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.lockstep.node.config.AuthSettings;
+import io.lockstep.node.config.SiteAccess;
+import io.lockstep.node.config.TokenSettings;
+import io.lockstep.node.embedded.EmbeddedCluster;
+import io.lockstep.proto.site.SiteStatusRequest;
+import io.lockstep.proto.site.SitesGrpc;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.BooleanSupplier;
+import org.awaitility.core.ConditionFactory;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** A source with users, and its standby. The user "site" may read all keys, but is not root at first. */
+@Tag("cluster")
+@Tag("full")
+final class StandbyAuthTest {
+    private static final String AS_ROOT = " --user root:pw";
+    private static final String GRANT_ROOT = "user grant-role site root" + AS_ROOT;
+    private static final String OPEN = "anybody can read all keys here";
+    private static final ConditionFactory SOON =
+            await().atMost(Duration.ofMinutes(1)).pollInterval(Duration.ofMillis(20));
+
+    @TempDir
+    Path directory;
+
+    private EmbeddedCluster source;
+    private EmbeddedCluster standby;
+    private String follow;
+
+    @BeforeEach
+    void start() throws IOException {
+        Path password = Files.writeString(directory.resolve("password"), "pw");
+        source = EmbeddedCluster.builder(1)
+                .auth(new AuthSettings(TokenSettings.SIMPLE, Duration.ofMinutes(5), 4, false))
+                .start();
+        standby = EmbeddedCluster.builder(1)
+                .site(new SiteAccess(
+                        Optional.empty(),
+                        Optional.empty(),
+                        Optional.empty(),
+                        Optional.of("site"),
+                        Optional.of(password)))
+                .start();
+        follow = "site follow " + source.endpoint(0);
+        for (String name : List.of("root", "site")) {
+            done(source, "user add " + name + ":pw");
+            done(source, "role add " + name);
+            done(source, "user grant-role " + name + " " + name);
+        }
+        done(source, "role grant-permission site read  --prefix"); // the empty prefix
+        done(source, "put first secret");
+    }
+
+    @AfterEach
+    void close() {
+        standby.close();
+        source.close();
+    }
+
+    @Test
+    void follow_withoutRootAtTheSource_isRefusedWithUsersAndWarnsWithout() {
+        done(source, "auth enable");
+
+        KvRun.Result refused = kv(standby, follow + " --with-users");
+
+        assertThat(refused.exitCode()).isOne();
+        assertThat(refused.err()).contains("the role root at the source");
+        assertThat(done(standby, "site status")).doesNotContain(source.endpoint(0));
+        assertThat(done(standby, follow)).contains(OPEN, "--with-users");
+    }
+
+    /** This is also the state in which 0.5.0 left a standby whose user was not root. */
+    @Test
+    void openStandby_thatIsDeniedTheUsers_warnsAndCopiesNoMoreKeys() throws InterruptedException {
+        done(standby, follow + " --with-users");
+        SOON.until(() -> strangerReads("first"));
+
+        done(source, "auth enable");
+        SOON.untilAsserted(
+                () -> assertThat(kv(standby, "site status").toString()).contains(OPEN, "the users can't be copied"));
+        SOON.until(() -> !SitesGrpc.newBlockingStub(standby.channel(0))
+                .status(SiteStatusRequest.getDefaultInstance())
+                .getLink()
+                .getFollows());
+        done(source, "put second secret" + AS_ROOT);
+        Thread.sleep(1_000);
+        assertThat(strangerReads("second")).isFalse();
+
+        done(source, GRANT_ROOT);
+        SOON.until(() -> rootReads("second"));
+        assertThat(strangerReads("first")).isFalse();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void firstCopy_killedAtSeveralPoints_showsNoKeyToAStranger(boolean isCompacted) {
+        for (int i = 0; i < 20; i++) {
+            done(source, "put key" + i + " " + "x".repeat(200_000));
+        }
+        done(source, "put last secret");
+        if (isCompacted) {
+            done(source, "compact latest");
+        }
+        done(source, "auth enable");
+        done(source, GRANT_ROOT);
+        done(standby, follow + " --with-users");
+
+        List<BooleanSupplier> points =
+                List.of(() -> true, () -> kv(standby, "auth status").out().contains("true"), () -> rootReads("first"));
+        for (BooleanSupplier point : points) {
+            staysClosedUntil(point);
+            standby.kill(0);
+            standby.restart(0);
+        }
+        staysClosedUntil(() -> rootReads("last"));
+    }
+
+    private void staysClosedUntil(BooleanSupplier point) {
+        SOON.until(() -> {
+            boolean isReached = point.getAsBoolean();
+            assertThat(strangerReads("first")).as("a stranger reads a key").isFalse();
+            return isReached;
+        });
+    }
+
+    private boolean strangerReads(String key) {
+        return kv(standby, "get --consistency stale " + key).out().contains("secret");
+    }
+
+    private boolean rootReads(String key) {
+        return kv(standby, "get --consistency stale " + key + AS_ROOT).out().contains("secret");
+    }
+
+    private KvRun.Result kv(EmbeddedCluster site, String words) {
+        return new KvRun(Map.of("LOCKSTEP_ENDPOINTS", site.endpoint(0), "LOCKSTEP_COMMAND_TIMEOUT", "30s"), directory)
+                .run(words.split(" "));
+    }
+
+    private String done(EmbeddedCluster site, String words) {
+        KvRun.Result result = kv(site, words);
+        assertThat(result.exitCode()).as(words + ": " + result.err()).isZero();
+        return result.out() + result.err();
+    }
+}
