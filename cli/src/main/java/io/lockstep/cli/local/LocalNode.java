@@ -4,6 +4,7 @@ import io.lockstep.cli.command.LocalClusterFile;
 import io.lockstep.proto.failure.ExceptionMessages;
 import io.lockstep.proto.fault.LinkFaultFiles;
 import io.lockstep.proto.fault.LinkFaults;
+import io.lockstep.proto.file.PosixFiles;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -137,7 +138,7 @@ public final class LocalNode {
 
     /** Starts the node so that it outlives the terminal, and returns its pid. */
     long start() throws IOException {
-        Files.createDirectories(log().getParent());
+        PosixFiles.createRestrictedDirectories(log().resolveSibling(""));
         ProcessBuilder builder = new ProcessBuilder(command())
                 .directory(directory.toFile())
                 .redirectInput(new File("/dev/null"))

@@ -9,6 +9,7 @@ import io.lockstep.node.error.KvException;
 import io.lockstep.node.state.mvcc.ResponseSpillFile;
 import io.lockstep.node.state.mvcc.SpilledResponse;
 import io.lockstep.proto.failure.ExceptionMessages;
+import io.lockstep.proto.file.PosixFiles;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
@@ -140,7 +141,7 @@ public final class LargeResponseSpooler implements AutoCloseable {
 
     private ResponseSpillFile open(Growth growth) {
         try {
-            Files.createDirectories(directory);
+            PosixFiles.createRestrictedDirectories(directory);
         } catch (IOException e) {
             throw new KvException.Failed(KvError.ANSWER_NOT_WRITTEN, ExceptionMessages.of(e));
         }

@@ -5,6 +5,7 @@ import java.nio.channels.FileChannel;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
@@ -46,6 +47,54 @@ public final class PosixFiles {
             Path parent = created.resolveSibling("");
             if (Files.isReadable(parent)) {
                 sync(parent);
+            }
+        }
+    }
+
+    /**
+     * Creates a folder, and the missing ones above it, with no access for other users. The group of the folder above
+     * keeps its access, as far as the umask allows.
+     */
+    public static void createRestrictedDirectories(Path folder) throws IOException {
+        if (!Files.isDirectory(folder)) {
+            createRestrictedDirectories(parentOf(folder));
+            Files.createDirectories(folder, permissions(folder, "rwx" + ofParentGroup(folder) + "---"));
+            adoptParentGroup(folder);
+        }
+    }
+
+    /** Creates a new, empty file, by the rules of {@link #createRestrictedDirectories}. */
+    public static void createRestrictedFile(Path file) throws IOException {
+        Files.createFile(file, permissions(file, "rw-" + ofParentGroup(file).replace('x', '-') + "---"));
+        adoptParentGroup(file);
+    }
+
+    private static Path parentOf(Path path) throws IOException {
+        Path parent = path.toAbsolutePath().getParent();
+        if (parent == null) {
+            throw new NoSuchFileException(path.toString());
+        }
+        return parent;
+    }
+
+    private static String ofParentGroup(Path path) throws IOException {
+        return isSupportedAt(path)
+                ? PosixFilePermissions.toString(Files.getPosixFilePermissions(parentOf(path)))
+                        .substring(3, 6)
+                : "---";
+    }
+
+    /** Without setgid, a new file has its creator's group, to which the folder has granted nothing. */
+    private static void adoptParentGroup(Path path) throws IOException {
+        if ((mode(path) & 070) == 0) {
+            return;
+        }
+        Object group = Files.getAttribute(parentOf(path), "unix:gid");
+        if (!group.equals(Files.getAttribute(path, "unix:gid"))) {
+            try {
+                Files.setAttribute(path, "unix:gid", group, LinkOption.NOFOLLOW_LINKS);
+            } catch (FileSystemException notInThatGroup) {
+                removePermissions(path, 070);
             }
         }
     }

@@ -1,6 +1,7 @@
 package io.lockstep.node.archive.store;
 
 import io.lockstep.proto.file.PosixFiles;
+import io.lockstep.proto.text.ShellQuoting;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.DirectoryIteratorException;
@@ -15,9 +16,13 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
-/** Keeps each object in a file. */
+/** Keeps each object in a file. Only its owner and the group of the root can read it. */
 final class FolderStore implements Store {
+    private static final Logger LOG = LoggerFactory.getLogger(FolderStore.class);
+
     private final Path root;
 
     /**
@@ -25,6 +30,9 @@ final class FolderStore implements Store {
      * unmounted, and the archive must not fill the disk below the mount point. Only the writing thread changes this.
      */
     private boolean createsRoot;
+
+    /** Only the writing thread uses this field. */
+    private boolean hasCheckedAccess;
 
     FolderStore(Path root, boolean createsRoot) {
         this.root = root;
@@ -48,8 +56,10 @@ final class FolderStore implements Store {
         requireRoot();
         Path file = root.resolve(name);
         Path partial = root.resolve(name + ".tmp");
-        Files.createDirectories(file.getParent());
+        PosixFiles.createRestrictedDirectories(file.resolveSibling(""));
         try {
+            Files.deleteIfExists(partial);
+            PosixFiles.createRestrictedFile(partial);
             Files.write(partial, content);
             PosixFiles.sync(partial);
             Files.move(partial, file, StandardCopyOption.ATOMIC_MOVE);
@@ -59,6 +69,36 @@ final class FolderStore implements Store {
         for (Path folder = file.getParent(); folder != null && folder.startsWith(root); folder = folder.getParent()) {
             PosixFiles.sync(folder);
         }
+        if (!hasCheckedAccess) {
+            hasCheckedAccess = true;
+            warnIfOpen();
+        }
+    }
+
+    /**
+     * Finds chains that a release before 0.6.0 wrote, and file systems that ignore modes. It only warns, since the
+     * root and the chains of other clusters may belong to somebody else.
+     */
+    private void warnIfOpen() throws IOException {
+        if (!othersMayEnter(root)) {
+            return;
+        }
+        try (DirectoryStream<Path> chains = Files.newDirectoryStream(root, "[0-9]*T*Z-*")) {
+            for (Path chain : chains) {
+                if (othersMayEnter(chain)) {
+                    LOG.warn(
+                            "the archive {} is open to other users of this machine, and holds all values and password"
+                                    + " hashes: run chmod -R o-rwx {}/[0-9]*Z-*",
+                            root,
+                            ShellQuoting.of(root));
+                    return;
+                }
+            }
+        }
+    }
+
+    private static boolean othersMayEnter(Path folder) throws IOException {
+        return Files.isDirectory(folder) && (PosixFiles.mode(folder) & 01) != 0;
     }
 
     @Override

@@ -10,10 +10,10 @@ import io.lockstep.node.state.apply.ReplicatedState;
 import io.lockstep.proto.backup.BackupManifest;
 import io.lockstep.proto.failure.ExceptionMessages;
 import io.lockstep.proto.file.DurableFiles;
+import io.lockstep.proto.file.PosixFiles;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -47,7 +47,7 @@ final class BaseBackupUpload implements Closeable {
     /** The base holds no write that was sent after its newest entry's time, and lacks none that was acknowledged before. */
     private Made make(ArchiveSource source, ObjectName begun) {
         try {
-            Files.createDirectories(source.scratch());
+            PosixFiles.createRestrictedDirectories(source.scratch());
             AtomicLong newestMillis = new AtomicLong();
             ReplicatedState.CheckpointInfo checkpointInfo = source.state()
                     .freeze(

@@ -13,10 +13,10 @@ import io.lockstep.node.state.apply.ReplicatedState;
 import io.lockstep.node.state.storage.StorageException;
 import io.lockstep.proto.backup.BackupManifest;
 import io.lockstep.proto.file.DurableFiles;
+import io.lockstep.proto.file.PosixFiles;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -75,7 +75,7 @@ final class BackupCheckpoints implements AutoCloseable {
         }
         Path checkpoint = directory.resolve(Integer.toString(made.incrementAndGet()));
         try {
-            Files.createDirectories(directory);
+            PosixFiles.createRestrictedDirectories(directory);
             BackupManifest.Builder manifest = CheckpointBackup.manifest(freeze.apply(checkpoint), checkpoint)
                     .setClusterId(identity.clusterId())
                     .setMemberId(identity.memberId())

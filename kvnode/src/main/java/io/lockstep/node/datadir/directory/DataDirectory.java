@@ -72,6 +72,11 @@ public final class DataDirectory implements AutoCloseable {
             PosixFiles.createPrivateDirectories(path);
             return;
         }
+        // A disk of its own can be reached by another path.
+        Path raft = DataDirEntry.RAFT.in(path);
+        if (Files.isDirectory(raft)) {
+            removePermissions(raft, OF_OTHERS);
+        }
         int mode = PosixFiles.mode(path);
         if ((mode & OF_OTHERS) == 0 || closeToOthers(path, mode)) {
             return;

@@ -42,7 +42,7 @@ final class StateDirectory {
 
     static StateDirectory open(Path directory) {
         try {
-            Files.createDirectories(directory);
+            PosixFiles.createRestrictedDirectories(directory);
             StateDirectory opened = new StateDirectory(directory);
             opened.checkFormat();
             return opened;

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.lockstep.node.config.ConfigException;
+import io.lockstep.proto.file.PosixFiles;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -31,6 +32,17 @@ class DataDirectoryTest {
             assertThat(locksOnDisk()).anyMatch(lock -> lock.contains(":" + inode(held.path()) + " "));
         }
         DataDirectory.open(folder).close();
+    }
+
+    @Test
+    void raftFolder_onADiskOfItsOwn_isClosedToOthers() throws IOException {
+        Path disk = Files.setAttribute(Files.createDirectory(temp.resolve("disk")), "unix:mode", 0755);
+        Path folder = Files.createDirectory(temp.resolve("data"));
+        Files.createSymbolicLink(folder.resolve("raft"), disk);
+
+        DataDirectory.create(folder);
+
+        assertThat(PosixFiles.mode(disk)).isEqualTo(0750);
     }
 
     /** What the kernel keeps other processes from. */
