@@ -36,6 +36,7 @@ public final class OfflineLogReplay {
     private End end = new End(0, 0);
     private long snapshotIndex;
     private boolean refusesToStart;
+    private boolean endsBeforeState;
 
     /** @param directory the member's data directory, which is only read */
     public OfflineLogReplay(Path directory, StateMachine state) {
@@ -125,12 +126,24 @@ public final class OfflineLogReplay {
     }
 
     private void check(GuardedLogStorage log, long covered) {
+        // A log may end before a snapshot that the leader has sent, but then it is not a new one.
+        long last = StartupLogChecks.expectedEnd(log);
+        boolean isNew = last == 0 && log.getFirstLogIndex() <= 1;
+        endsBeforeState = last < covered && (isNew || covered > snapshotIndex);
         try {
             StartupLogChecks.check(
                     log, DataDirEntry.VOTE.in(directory), new RequiredLogIndexes(covered, snapshotIndex, true));
         } catch (RaftStartException refused) {
             refusesToStart = true;
         }
+    }
+
+    /**
+     * Whether the replayed log lacks entries that the state has applied, and so any number of later ones. Before 0.6.0,
+     * a refused start left such an empty log in place of a lost one.
+     */
+    public boolean endsBeforeState() {
+        return endsBeforeState;
     }
 
     /** Whether a node would refuse the log that was replayed: it may lack applied entries, or its vote file. */

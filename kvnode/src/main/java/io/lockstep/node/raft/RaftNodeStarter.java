@@ -14,6 +14,7 @@ import io.lockstep.node.raft.transport.PeerTransport;
 import io.lockstep.node.raft.transport.RaftNodeOptions;
 import io.lockstep.node.raft.transport.RaftRequestDispatcher;
 import io.lockstep.proto.failure.ExceptionMessages;
+import io.lockstep.proto.file.PosixFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -92,9 +93,9 @@ final class RaftNodeStarter implements GroupLifecycle.Starter {
         GuardedLogStorage log = null;
         boolean accepted = false;
         try {
-            Files.createDirectories(config.logDirectory());
-            Files.createDirectories(config.voteDirectory());
-            Files.createDirectories(config.snapshotDirectory());
+            StartupLogChecks.requireNotLost(
+                    config.logDirectory(), Math.max(context.state().appliedIndex(), newestSnapshot()));
+            PosixFiles.createRestrictedDirectories(config.logDirectory());
             log = GuardedLogStorage.open(
                     config.logDirectory(),
                     config.groupId(),
@@ -106,6 +107,8 @@ final class RaftNodeStarter implements GroupLifecycle.Starter {
             log.useSegments(context.state()::excludesOldReleases, context.state()::spareDiskBytes);
             log.limitLag(config.limits().truncationLagBytes());
             checkAndReplay(log);
+            Files.createDirectories(config.voteDirectory());
+            PosixFiles.createRestrictedDirectories(config.snapshotDirectory());
             accepted = true;
             return log;
         } catch (IOException e) {

@@ -139,12 +139,14 @@ public final class OfflineMemberState implements AutoCloseable {
         committed = history();
         if (log.exists()) {
             log.replay(covered, state.appliedTerm(), scratch, () -> committed = history());
-        } else {
+        }
+        boolean isWhole = log.exists() && !log.endsBeforeState();
+        if (!isWhole) {
             log.salvage(covered, state.appliedTerm());
         }
         logEnd = log.end();
         refusesToStart = log.refusesToStart();
-        return log.exists() || (covered == 0 && !log.wasWritten());
+        return isWhole || (covered == 0 && !log.wasWritten());
     }
 
     /** False if the member's log is missing, so that its newest writes may be missing too. */

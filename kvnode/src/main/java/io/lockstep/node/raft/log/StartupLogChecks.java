@@ -1,9 +1,11 @@
 package io.lockstep.node.raft.log;
 
 import com.alipay.sofa.jraft.entity.LogEntry;
+import io.lockstep.node.base.layout.DataDirEntry;
 import io.lockstep.node.raft.RaftStartException;
 import io.lockstep.proto.failure.ExceptionMessages;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.OptionalLong;
 
@@ -19,6 +21,31 @@ public final class StartupLogChecks {
                     + " Otherwise keep the directory, and see docs/operate/recovery.md";
 
     private StartupLogChecks() {}
+
+    /**
+     * Refuses a member whose whole log is lost. Call it before opening the log, which would create an empty one. A
+     * backup or a recovery would take that for the member's own, and it would hide files that are put back.
+     *
+     * @param coveredIndex the last entry in the state or the newest snapshot
+     */
+    public static void requireNotLost(Path directory, long coveredIndex) throws IOException, RaftStartException {
+        if (RocksLog.isIn(directory)
+                || (Files.isDirectory(directory)
+                        && !Segment.numbersIn(directory).isEmpty())) {
+            return;
+        }
+        long last = coveredIndex;
+        Path markFile = directory.resolveSibling(DataDirEntry.LOG_MARK.fileName());
+        if (Files.exists(markFile)) {
+            try (SyncWatermark watermark = SyncWatermark.open(markFile)) {
+                last = Math.max(last, watermark.index());
+            }
+        }
+        if (last > 0) {
+            throw refused("the Raft log can't be opened: " + directory
+                    + " has lost its files, which held entries up to " + last + " or later");
+        }
+    }
 
     public static void check(GuardedLogStorage log, Path voteDirectory, RequiredLogIndexes facts)
             throws RaftStartException {

@@ -4,14 +4,18 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import com.alipay.sofa.jraft.option.RaftOptions;
 import com.google.common.base.Throwables;
 import com.google.common.primitives.Bytes;
 import com.google.protobuf.ByteString;
 import io.lockstep.api.KVGrpc;
 import io.lockstep.api.PutRequest;
 import io.lockstep.node.embedded.EmbeddedCluster;
+import io.lockstep.node.raft.RaftMetrics;
 import io.lockstep.node.raft.RaftStartException;
+import io.lockstep.node.raft.log.GuardedLogStorage;
 import io.lockstep.proto.backup.CopyReport;
+import io.lockstep.proto.file.DurableFiles;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -108,6 +112,31 @@ class DamagedLogTest {
         Files.move(away, log.resolve("1.segment"));
         cluster.restart(0);
         assertThat(cluster.awaitLeader()).isZero();
+    }
+
+    @Test
+    void lostLog_afterARefusedStart_isStillKnownToBeLost() throws Exception {
+        stopOnceThereIs("1.segment");
+        Path mark = log.resolveSibling("log.mark");
+        for (Path lost : List.of(log, mark)) {
+            DurableFiles.delete(lost);
+            assertRefusedForGood("has lost its files");
+            assertThat(log).doesNotExist();
+            assertThat(report().getKind()).isEqualTo(CopyReport.Kind.WITHOUT_LOG);
+        }
+        assertThat(mark).doesNotExist();
+
+        // A refused start of 0.5.0 leaves an empty log.
+        GuardedLogStorage.open(
+                        Files.createDirectory(log),
+                        "old",
+                        new RaftOptions(),
+                        () -> 0,
+                        0,
+                        RaftMetrics.NONE,
+                        broken -> {})
+                .shutdown();
+        assertThat(report().getKind()).isEqualTo(CopyReport.Kind.WITHOUT_LOG);
     }
 
     @Test
