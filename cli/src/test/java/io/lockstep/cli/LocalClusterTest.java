@@ -225,7 +225,7 @@ final class LocalClusterTest {
         succeed("kill 1");
         assertThat(succeed("start 1 --wait 120s")).contains("node1 runs, but is still cut off");
         assertThat(refusal(get)).contains("etcdserver: no leader", "reaches no majority", "--consistency stale");
-        assertThat(refusal(get + " --consistency stale --at 1s")).contains("finding a time needs a majority");
+        assertThat(refusal(get + " --at 1s")).contains("finding a time needs a majority");
         assertThat(succeed("cut leader")).contains("no side has a majority");
         assertThat(refusal("recover --dry-run")).contains("run \"kv heal\" first");
         assertThat(refusal("cut leader")).contains("no node leads");

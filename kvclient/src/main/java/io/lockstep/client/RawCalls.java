@@ -2,6 +2,9 @@ package io.lockstep.client;
 
 import io.lockstep.api.DeleteRangeRequest;
 import io.lockstep.api.DeleteRangeResponse;
+import io.lockstep.api.LeaseGrpc;
+import io.lockstep.api.LeaseTimeToLiveRequest;
+import io.lockstep.api.LeaseTimeToLiveResponse;
 import io.lockstep.api.PutRequest;
 import io.lockstep.api.PutResponse;
 import io.lockstep.api.RangeRequest;
@@ -73,6 +76,11 @@ public final class RawCalls {
     /** Finds a time in the history, as {@link Keyspace#revisionAt} does. The response has a revision, or candidates. */
     public CompletableFuture<RevisionAtResponse> revisionAt(RevisionAtRequest request) {
         return caller.forUser(RevisionAtTimeLookup.send(caller, request));
+    }
+
+    /** Looks up a lease. With {@code min_revision}, any member that has this revision answers. */
+    public CompletableFuture<LeaseTimeToLiveResponse> timeToLive(LeaseTimeToLiveRequest request) {
+        return caller.forUser(caller.read(LeaseGrpc.getLeaseTimeToLiveMethod(), request, request.getMinRevision() > 0));
     }
 
     /** Reads one page of the open conflicts of shared keys. */

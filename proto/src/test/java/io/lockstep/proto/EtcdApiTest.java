@@ -102,6 +102,7 @@ class EtcdApiTest {
                         Map.entry("field etcdserverpb.RangeRequest.min_revision", "1002 int64"),
                         Map.entry("field etcdserverpb.TxnRequest.max_staleness_millis", "1001 optional uint64"),
                         Map.entry("field etcdserverpb.TxnRequest.min_revision", "1002 int64"),
+                        Map.entry("field etcdserverpb.LeaseTimeToLiveRequest.min_revision", "1001 int64"),
                         Map.entry("field etcdserverpb.TxnRequest.ack", "1003 etcdserverpb.Ack"),
                         Map.entry("field etcdserverpb.PutRequest.ttl", "1004 int64"),
                         Map.entry("field etcdserverpb.PutResponse.lease", "1001 int64"),

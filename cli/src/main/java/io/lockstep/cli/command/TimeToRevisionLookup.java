@@ -1,20 +1,19 @@
 package io.lockstep.cli.command;
 
 import io.grpc.Status;
+import io.lockstep.api.RangeRequest;
 import io.lockstep.cli.usage.CommandFailed;
 import io.lockstep.cli.usage.TimeOrRevision;
 import io.lockstep.client.ClientException;
+import io.lockstep.client.Consistency;
 import io.lockstep.client.KvClient;
 import io.lockstep.proto.history.RevisionAtRequest;
 import io.lockstep.proto.history.RevisionAtResponse;
 import io.lockstep.proto.time.TimestampFormat;
 import java.util.Objects;
 
-/**
- * Turns a time into a revision, and tells the user which one it is. The look-up is linearizable, whatever {@code
- * --consistency} says: a member that lags would name a revision that is too old.
- */
-public record TimeToRevisionLookup(KvClient client, Console console) {
+/** Turns a time into a revision, and tells the user which one it is. */
+public record TimeToRevisionLookup(KvClient client, Consistency consistency, Console console) {
     /** Clocks that differ by less count as equal. */
     private static final long CLOCK_ERROR_MILLIS = 5_000;
 
@@ -67,6 +66,9 @@ public record TimeToRevisionLookup(KvClient client, Console console) {
             console.note(
                     "two leaders' clocks differed a little at that time, so kv uses the earliest revision that matches");
         }
+        if (answer.getNextMillis() == 0 && !consistency.equals(Consistency.linearizable())) {
+            console.note("the member that answered has no change after that time, so it may also lack some before it");
+        }
         return answer.getRevision();
     }
 
@@ -94,14 +96,20 @@ public record TimeToRevisionLookup(KvClient client, Console console) {
 
     /** A member answers ABORTED while it reads the times of a long history. Each retry continues that work. */
     private RevisionAtResponse ask(long millis) {
-        RevisionAtRequest request = RevisionAtRequest.newBuilder()
+        RangeRequest.Builder read = RangeRequest.newBuilder();
+        consistency.applyTo(read);
+        RevisionAtRequest.Builder request = RevisionAtRequest.newBuilder()
                 .setTimeMillis(millis)
                 .setNowMillis(System.currentTimeMillis())
                 .setListCandidates(true)
-                .build();
+                .setSerializable(read.getSerializable())
+                .setMinRevision(read.getMinRevision());
+        if (read.hasMaxStalenessMillis()) {
+            request.setMaxStalenessMillis(read.getMaxStalenessMillis());
+        }
         while (true) {
             try {
-                return InterruptibleWait.await(client.raw().revisionAt(request));
+                return InterruptibleWait.await(client.raw().revisionAt(request.build()));
             } catch (ClientException failed) {
                 if (failed.code() != Status.Code.ABORTED) {
                     throw explained(failed);
@@ -110,7 +118,10 @@ public record TimeToRevisionLookup(KvClient client, Console console) {
         }
     }
 
-    private static RuntimeException explained(ClientException failed) {
+    private RuntimeException explained(ClientException failed) {
+        if (consistency.equals(Consistency.stale()) && failed.reason().contains("read with stale consistency")) {
+            return new CommandFailed("a standby before 0.6.0 needs its source to find a time: give a revision");
+        }
         if (ErrorExplainer.isWithoutLeader(failed)) {
             return ErrorExplainer.withAdvice(
                     failed,

@@ -133,7 +133,7 @@ final class ExportCommand extends ClientCommand {
         try (ProgressIndicator progress = ProgressIndicator.of(console(), "exporting")) {
             long done = 0;
             for (List<KeyValue> page = pages.next(); !page.isEmpty(); page = pages.next()) {
-                lines(client, page).writeTo(stream);
+                lines(client, page, pages.revision()).writeTo(stream);
                 done += page.size();
                 progress.count(done, total, "keys");
             }
@@ -150,14 +150,15 @@ final class ExportCommand extends ClientCommand {
         stream.flush();
     }
 
-    private OutputBuffer lines(KvClient client, List<KeyValue> page) {
+    private OutputBuffer lines(KvClient client, List<KeyValue> page, long revision) {
         Map<Long, LeaseTimeToLiveResponse> leases = LeaseLookup.of(
                 client,
                 page.stream()
                         .map(KeyValue::getLease)
                         .filter(id -> id != 0)
                         .distinct()
-                        .toList());
+                        .toList(),
+                revision);
         OutputBuffer lines = console().text();
         for (KeyValue key : page) {
             // A lease that has ended since the exported revision has no TTL, so it is exported with a TTL of one

@@ -194,7 +194,7 @@ final class GetCommand extends ClientCommand {
     @Override
     public int run(KvClient client, OutputBuffer out) {
         if (past != null) {
-            revision = new TimeToRevisionLookup(client, console())
+            revision = new TimeToRevisionLookup(client, consistency, console())
                     .revisionAt(past, "only a backup or an archive has older values");
         }
         RangeResponse answer;
@@ -254,7 +254,14 @@ final class GetCommand extends ClientCommand {
     }
 
     RangeRequest request() {
-        return options().toRequest(RawArgumentBytes.of(key));
+        RangeRequest request = options().toRequest(RawArgumentBytes.of(key));
+        if (past == null || past.time() == null || consistency.equals(Consistency.linearizable())) {
+            return request;
+        }
+        // The read may reach a member that lags behind the one that has found the revision.
+        return request.toBuilder()
+                .setMinRevision(Math.max(revision, request.getMinRevision()))
+                .build();
     }
 
     private GetOptions options() {

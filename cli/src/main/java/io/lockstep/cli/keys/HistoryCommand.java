@@ -117,7 +117,8 @@ final class HistoryCommand extends ClientCommand {
                 .range(read.first(KeyRange.single(keys.of(key, null).key()))
                         .setKeysOnly(true)
                         .build()));
-        long first = start == null ? 0 : new TimeToRevisionLookup(client, console()).firstSince(start);
+        long first =
+                start == null ? 0 : new TimeToRevisionLookup(client, read.consistency, console()).firstSince(start);
         long compacted;
         try {
             compacted = client.keys()

@@ -42,6 +42,10 @@ public final class PagedKeyReader {
         this.next = ask();
     }
 
+    public long revision() {
+        return revision;
+    }
+
     /** Builds a read at a revision that is known to be committed. */
     public static RangeRequest.Builder at(long revision, KeyRange range) {
         return RangeRequest.newBuilder()

@@ -27,6 +27,7 @@ import io.lockstep.cli.usage.RangeOptions;
 import io.lockstep.cli.usage.RawArgumentBytes;
 import io.lockstep.cli.usage.TimeOrRevision;
 import io.lockstep.client.ClientException;
+import io.lockstep.client.Consistency;
 import io.lockstep.client.KeyRange;
 import io.lockstep.client.KvClient;
 import io.lockstep.client.UnknownOutcome;
@@ -151,7 +152,7 @@ final class UndoCommand extends ClientCommand {
     public int run(KvClient client, OutputBuffer out) {
         KeyRange range = key == null ? KeyRange.from(PagedKeyReader.ZERO) : keys.of(key, end);
         if (past != null) {
-            before = new TimeToRevisionLookup(client, console())
+            before = new TimeToRevisionLookup(client, Consistency.linearizable(), console())
                     .revisionAt(past, "nothing was written. If there is an archive, add --archive URL");
         }
         try (SpooledUndoWrites writes = new SpooledUndoWrites(client)) {

@@ -100,6 +100,11 @@ public record RpcCaller(RetryingCall.ClientContext calls, CallbackExecutors call
         return call(method, request, RetryingCall.Kind.READ);
     }
 
+    /** @param isNear whether the request lets any member answer by itself, so that the nearest one is asked */
+    public <Q, A> CompletableFuture<A> read(MethodDescriptor<Q, A> method, Q request, boolean isNear) {
+        return call(method, request, isNear ? RetryingCall.Kind.NEAR_READ : RetryingCall.Kind.READ);
+    }
+
     /** Sends a read that any member answers from its own state. */
     public <Q, A> CompletableFuture<A> localRead(MethodDescriptor<Q, A> method, Q request) {
         return call(method, request, RetryingCall.Kind.LOCAL_READ);

@@ -25,7 +25,8 @@ public final class RevisionAtTimeLookup {
 
     /** Completes with a response that has a revision or candidates. Fails if the history does not reach back so far. */
     public static CompletableFuture<RevisionAtResponse> send(RpcCaller caller, RevisionAtRequest request) {
-        return Futures.map(caller.read(HistoryGrpc.getRevisionAtMethod(), request), answer -> {
+        boolean isNear = request.getSerializable() || request.hasMaxStalenessMillis() || request.getMinRevision() > 0;
+        return Futures.map(caller.read(HistoryGrpc.getRevisionAtMethod(), request, isNear), answer -> {
             if (answer.getRevision() == 0 && answer.getCandidatesCount() == 0) {
                 throw caller.refusal(
                         Status.Code.OUT_OF_RANGE,

@@ -5,6 +5,7 @@ import io.grpc.Metadata;
 import io.grpc.health.v1.HealthCheckRequest;
 import io.grpc.health.v1.HealthGrpc;
 import io.lockstep.api.KVGrpc;
+import io.lockstep.api.LeaseTimeToLiveRequest;
 import io.lockstep.api.MaintenanceGrpc;
 import io.lockstep.api.RangeRequest;
 import io.lockstep.api.StatusRequest;
@@ -14,6 +15,7 @@ import io.lockstep.node.rpc.ConsistencyHeaders;
 import io.lockstep.node.rpc.NodeStatus;
 import io.lockstep.node.rpc.RpcCall;
 import io.lockstep.node.rpc.StreamCall;
+import io.lockstep.proto.history.RevisionAtRequest;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.regex.Pattern;
@@ -118,13 +120,20 @@ public final class CallAdmissionChecks {
 
     /**
      * Whether a learner serves the request. It serves the same requests as in etcd, and also reads with a staleness
-     * bound.
+     * bound. It also serves the other calls of a command that reads in this way: those at the revision of its first
+     * read, and the look-up of a time.
      */
     private static boolean learnerAnswers(Message request, OptionalLong bound) {
         return request instanceof StatusRequest
                 || request instanceof HealthCheckRequest
                 || (request instanceof RangeRequest range
-                        && (range.getSerializable() || range.hasMaxStalenessMillis() || bound.isPresent()));
+                        && (range.getSerializable()
+                                || range.hasMaxStalenessMillis()
+                                || bound.isPresent()
+                                || (range.getRevision() > 0 && range.getMinRevision() > 0)))
+                || (request instanceof LeaseTimeToLiveRequest lease && lease.getMinRevision() > 0)
+                || (request instanceof RevisionAtRequest time
+                        && (time.getSerializable() || time.hasMaxStalenessMillis()));
     }
 
     private static @Nullable String firstOf(Metadata metadata, Metadata.Key<String> key) {

@@ -127,6 +127,13 @@ public final class LeaseService {
 
     private CompletableFuture<LeaseTimeToLiveResponse> timeToLive(LeaseTimeToLiveRequest request, RpcCall call) {
         ReadExecutor.Cost cost = request.getKeys() ? ReadExecutor.Cost.SCAN : ReadExecutor.Cost.POINT;
+        if (request.getMinRevision() > 0) {
+            return reads.read(
+                    call,
+                    ReadConsistency.atLeast(request.getMinRevision()),
+                    cost,
+                    (view, header) -> timeToLive(request, view, header));
+        }
         // Read only this cluster's state, without asking the source. During a switch, the new leading site sends this
         // request to the old one, whose source is now the caller itself.
         return reads.ofCluster(call, cost, (view, header) -> timeToLive(request, view, header));

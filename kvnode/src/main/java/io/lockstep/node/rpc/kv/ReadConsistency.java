@@ -7,6 +7,7 @@ import io.lockstep.node.error.KvError;
 import io.lockstep.node.error.KvException;
 import io.lockstep.node.rpc.ConsistencyHeaders;
 import io.lockstep.node.serve.read.StalenessProvider;
+import io.lockstep.proto.history.RevisionAtRequest;
 import io.lockstep.proto.site.SiteRecord;
 import io.lockstep.proto.site.Timeline;
 import java.util.OptionalLong;
@@ -29,6 +30,19 @@ record ReadConsistency(boolean local, OptionalLong maxStalenessMillis, long minR
                 request.getMaxStalenessMillis(),
                 request.getMinRevision(),
                 fromMetadata);
+    }
+
+    static ReadConsistency of(RevisionAtRequest request, ConsistencyHeaders fromMetadata) {
+        return of(
+                request.getSerializable(),
+                request.hasMaxStalenessMillis(),
+                request.getMaxStalenessMillis(),
+                request.getMinRevision(),
+                fromMetadata);
+    }
+
+    static ReadConsistency atLeast(long revision) {
+        return new ReadConsistency(false, OptionalLong.empty(), revision);
     }
 
     /** Returns the consistency of a read-only transaction. */

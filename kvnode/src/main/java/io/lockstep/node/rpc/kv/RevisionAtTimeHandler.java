@@ -25,8 +25,10 @@ record RevisionAtTimeHandler(ReadExecutor reads, LongSupplier wallMillis) {
         RevisionAtRequest dated = request.getNowMillis() != 0
                 ? request
                 : request.toBuilder().setNowMillis(nowMillis).build();
-        return reads.ofKeys(
+        return reads.read(
                 call,
+                ReadConsistency.of(request, call.consistency()),
+                ReadExecutor.Cost.SCAN,
                 (view, header) -> find(view, dated, call)
                         .setHeader(header)
                         .setClusterMillis(nowMillis)

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.common.util.concurrent.ListenableFuture;
 import com.google.protobuf.ByteString;
+import com.google.protobuf.Message;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
@@ -15,12 +16,15 @@ import io.grpc.health.v1.HealthGrpc;
 import io.grpc.stub.ClientCalls;
 import io.grpc.stub.MetadataUtils;
 import io.lockstep.api.KVGrpc;
+import io.lockstep.api.LeaseTimeToLiveRequest;
 import io.lockstep.api.MaintenanceGrpc;
 import io.lockstep.api.PutRequest;
 import io.lockstep.api.PutResponse;
 import io.lockstep.api.RangeRequest;
 import io.lockstep.api.StatusRequest;
 import io.lockstep.node.error.KvError;
+import io.lockstep.node.rpc.intake.CallAdmissionChecks;
+import io.lockstep.proto.history.RevisionAtRequest;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -158,6 +162,20 @@ class CallsTest {
         assertThat(kv.range(local).getCount()).isZero();
         port.node.leader = 5;
         assertThat(with("hasleader", "true").range(local).getCount()).isZero();
+    }
+
+    @Test
+    void learner_admitsTheLaterCallsOfAStaleCommand() {
+        port.node.learner = true;
+        CallAdmissionChecks checks = new CallAdmissionChecks(port.node, 1);
+        for (Message request : List.of(
+                GET.toBuilder().setRevision(1).setMinRevision(1).build(),
+                LeaseTimeToLiveRequest.newBuilder().setMinRevision(1).build(),
+                RevisionAtRequest.newBuilder().setSerializable(true).build())) {
+            checks.check(request);
+            assertThatThrownBy(() -> checks.check(request.getDefaultInstanceForType()))
+                    .hasMessageContaining("learner");
+        }
     }
 
     @Test
