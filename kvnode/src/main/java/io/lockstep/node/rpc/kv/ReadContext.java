@@ -1,6 +1,5 @@
 package io.lockstep.node.rpc.kv;
 
-import io.lockstep.node.base.admission.Budget;
 import io.lockstep.node.rpc.FairExecutor;
 import io.lockstep.node.rpc.NodeServices;
 import io.lockstep.node.rpc.access.Authorization;
@@ -9,7 +8,6 @@ import io.lockstep.node.rpc.access.Authorization;
  * The parts that all reads share.
  *
  * @param scans the turns on the read pool
- * @param requests the memory for large requests, while their reads wait
  */
 record ReadContext(
         NodeServices services,
@@ -17,5 +15,5 @@ record ReadContext(
         Authorization authorization,
         ReadMetrics metrics,
         FairExecutor scans,
-        Budget requests,
+
         SharedReads shared) {}

@@ -1,10 +1,8 @@
 package io.lockstep.node.rpc.kv;
 
-import com.google.protobuf.Message;
 import io.lockstep.api.ResponseHeader;
-import io.lockstep.node.base.admission.Budget;
-import io.lockstep.node.base.admission.BudgetLimits;
 import io.lockstep.node.rpc.FairExecutor;
+import io.lockstep.node.rpc.LargeRequestLimiter;
 import io.lockstep.node.rpc.NodeServices;
 import io.lockstep.node.rpc.RpcCall;
 import io.lockstep.node.rpc.access.Authorization;
@@ -62,32 +60,20 @@ public final class ReadExecutor {
         R withHeader(R answer, ResponseHeader header);
     }
 
-    /** The limit on open calls bounds the memory of requests up to this size. */
-    private static final int SMALL_REQUEST_BYTES = 1 << 10;
-
+    private final LargeRequestLimiter requests;
     private final ReadContext context;
 
     public ReadExecutor(
             NodeServices services, ResponseHeaderFactory headers, Authorization authorization, FairExecutor scans) {
-        Budget requests = services.admission()
-                .newBudget(
-                        "read_requests",
-                        BudgetLimits.withoutQueue(Runtime.getRuntime().maxMemory() / 16));
-        this.context = new ReadContext(
-                services, headers, authorization, new ReadMetrics(services), scans, requests, new SharedReads());
+        this.requests = new LargeRequestLimiter(services.admission(), "read_requests");
+        this.context =
+                new ReadContext(services, headers, authorization, new ReadMetrics(services), scans, new SharedReads());
     }
 
     /** Reads keys with the given consistency. Fails with CORRUPT if this member's state is known to be corrupt. */
     <R> CompletableFuture<R> read(RpcCall call, ReadConsistency consistency, Cost cost, Body<R> body) {
         ReadTask<R> task = new ReadTask<>(context, call, cost, body).unlessCorrupt();
-        Message request = call.request();
-        if (request == null || request.getSerializedSize() <= SMALL_REQUEST_BYTES) {
-            return start(task, consistency);
-        }
-        Budget.Permit memory = context.requests().tryAcquire(call.clientId(), request.getSerializedSize());
-        return memory == null
-                ? CompletableFuture.failedFuture(context.requests().refuse(call.clientId()))
-                : ReadTask.always(() -> start(task, consistency), memory::release);
+        return requests.during(call, () -> start(task, consistency));
     }
 
     private <R> CompletableFuture<R> start(ReadTask<R> task, ReadConsistency consistency) {

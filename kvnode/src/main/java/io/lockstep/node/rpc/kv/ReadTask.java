@@ -103,14 +103,10 @@ final class ReadTask<R> {
         }
         SharedReads.Member member = context.shared().join(List.of(body, consistency, call.supportsChunkedResponse()));
         sharing = member;
-        return always(rest, member::leave);
-    }
-
-    /** Runs {@code last} when the work ends, even if the caller has cancelled the returned future. */
-    static <R> CompletableFuture<R> always(Supplier<CompletableFuture<R>> work, Runnable last) {
-        return CompletableFuture.completedFuture(work)
+        // The caller gets a copy, because cancelling the stage itself would skip its action.
+        return CompletableFuture.completedFuture(rest)
                 .thenCompose(Supplier::get)
-                .whenComplete((answer, failure) -> last.run())
+                .whenComplete((answer, failure) -> member.leave())
                 .copy();
     }
 

@@ -35,6 +35,8 @@ final class ElectionObserveStream implements StreamListener<LeaderRequest> {
     /** Whether the stream waits for its client. Set by the thread that sends, and cleared by the one that resumes. */
     private final AtomicBoolean paused = new AtomicBoolean();
 
+    private final CompletableFuture<Void> ended = new CompletableFuture<>();
+
     private ByteString prefix = ByteString.EMPTY;
     private ElectionObservations.@Nullable Known known;
 
@@ -57,7 +59,15 @@ final class ElectionObserveStream implements StreamListener<LeaderRequest> {
     @Override
     public CompletableFuture<?> onRequest(LeaderRequest request) {
         prefix = LockWaitQueue.prefix(request.getName());
-        awaitChange();
+        var unused = queues.admit(call.opened(), () -> {
+                    awaitChange();
+                    return ended;
+                })
+                .whenComplete((done, refusal) -> {
+                    if (refusal != null) {
+                        call.fail(refusal);
+                    }
+                });
         return StreamRpc.DONE;
     }
 
@@ -119,5 +129,6 @@ final class ElectionObserveStream implements StreamListener<LeaderRequest> {
     @Override
     public void onEnd() {
         work.cancel();
+        ended.complete(null);
     }
 }

@@ -61,7 +61,9 @@ public final class ElectionService {
     }
 
     private CompletableFuture<CampaignResponse> campaign(CampaignRequest request, RpcCall call) {
-        return queues.lease(request.getLease(), call).thenCompose(lease -> campaign(request, lease, call));
+        return queues.admit(
+                call,
+                () -> queues.lease(request.getLease(), call).thenCompose(lease -> campaign(request, lease, call)));
     }
 
     private CompletableFuture<CampaignResponse> campaign(CampaignRequest request, long lease, RpcCall call) {

@@ -25,7 +25,11 @@ public final class LockService {
 
     public List<RpcDefinition> rpcs() {
         return List.of(
-                new UnaryRpc<>(LockGrpc.getLockMethod(), KEYS, json("lock/lock"), this::lock),
+                new UnaryRpc<>(
+                        LockGrpc.getLockMethod(),
+                        KEYS,
+                        json("lock/lock"),
+                        (request, call) -> queues.admit(call, () -> lock(request, call))),
                 new UnaryRpc<>(LockGrpc.getUnlockMethod(), KEYS, json("lock/unlock"), this::unlock));
     }
 

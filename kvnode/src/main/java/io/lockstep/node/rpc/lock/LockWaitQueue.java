@@ -15,6 +15,7 @@ import io.lockstep.api.mvcc.KeyValue;
 import io.lockstep.node.error.KvError;
 import io.lockstep.node.error.KvException;
 import io.lockstep.node.rpc.AccessRule;
+import io.lockstep.node.rpc.LargeRequestLimiter;
 import io.lockstep.node.rpc.RpcCall;
 import io.lockstep.node.rpc.SizedResponse;
 import io.lockstep.node.rpc.kv.AckLevelWriter;
@@ -30,6 +31,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 
 /**
  * The queue behind locks and elections. It follows etcd's recipe, so that etcd's clients and ours can queue for the
@@ -52,6 +54,7 @@ public final class LockWaitQueue {
     private final ReadExecutor reads;
     private final LeaseService leases;
     private final WatchHub watches;
+    private final LargeRequestLimiter requests;
     private final long limitNanos;
     private final LockCleanupRetrier cleanups = new LockCleanupRetrier(
             millis -> CompletableFuture.delayedExecutor(millis, TimeUnit.MILLISECONDS, Runnable::run));
@@ -66,6 +69,7 @@ public final class LockWaitQueue {
         this.reads = reads;
         this.leases = leases;
         this.watches = bounds.watches();
+        this.requests = bounds.requests();
         this.limitNanos = bounds.stepTimeout().toNanos();
     }
 
@@ -74,7 +78,12 @@ public final class LockWaitQueue {
      * @param stepTimeout the time limit of each single read and write. Only the client's deadline limits the wait for a
      *     turn
      */
-    public record Bounds(WatchHub watches, Duration stepTimeout) {}
+    public record Bounds(WatchHub watches, Duration stepTimeout, LargeRequestLimiter requests) {}
+
+    /** Runs a call that has no time limit, if there is memory for its request. */
+    <R> CompletableFuture<R> admit(RpcCall call, Supplier<CompletableFuture<R>> work) {
+        return requests.during(call, work);
+    }
 
     /** Starts one read or write of the call, with a time limit of its own. */
     RpcCall step(RpcCall call) {

@@ -1,6 +1,7 @@
 package io.lockstep.node.rpc.port;
 
 import io.lockstep.node.rpc.FairExecutor;
+import io.lockstep.node.rpc.LargeRequestLimiter;
 import io.lockstep.node.rpc.NodeServices;
 import io.lockstep.node.rpc.RpcDefinition;
 import io.lockstep.node.rpc.RpcLimits;
@@ -60,7 +61,10 @@ public final class ClientServicesFactory {
                 writes,
                 reads,
                 leases,
-                new LockWaitQueue.Bounds(node.watches(), limits.requests().timeout()));
+                new LockWaitQueue.Bounds(
+                        node.watches(),
+                        limits.requests().timeout(),
+                        new LargeRequestLimiter(node.admission(), "lock_requests")));
         var resources =
                 new RangeStreamService.Resources(scans, limits.requests().maxBytes());
         List<RpcDefinition> rpcs = Stream.of(

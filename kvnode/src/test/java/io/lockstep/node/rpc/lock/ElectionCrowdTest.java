@@ -58,8 +58,12 @@ class ElectionCrowdTest {
         final StreamListener<LeaderRequest> listener;
         volatile int allowed = Integer.MAX_VALUE;
 
-        @SuppressWarnings("unchecked")
         Observer() {
+            this(NAME);
+        }
+
+        @SuppressWarnings("unchecked")
+        Observer(ByteString name) {
             var rpc = (StreamRpc<LeaderRequest, LeaderResponse>)
                     table.findStream(ElectionGrpc.getObserveMethod().getFullMethodName());
             listener = rpc.handler()
@@ -71,7 +75,7 @@ class ElectionCrowdTest {
                             false,
                             TimeUnit.HOURS.toNanos(1)));
             var unused =
-                    listener.onRequest(LeaderRequest.newBuilder().setName(NAME).build());
+                    listener.onRequest(LeaderRequest.newBuilder().setName(name).build());
         }
 
         /** Makes the watches read the history, and waits for the outcome. */
@@ -95,6 +99,17 @@ class ElectionCrowdTest {
         public void close(Status status) {
             seen.add(status.getDescription());
         }
+    }
+
+    @Test
+    void observersOfALongName_beyondTheirMemory_areRefusedUntilOthersLeave() {
+        ByteString name = ByteString.copyFrom(new byte[1 << 20]);
+        List<Observer> all = Stream.generate(() -> new Observer(name))
+                .limit(Runtime.getRuntime().maxMemory() >> 24)
+                .toList();
+        assertThat(all.get(all.size() - 1).seen).containsExactly(KvError.TOO_MANY_REQUESTS.text());
+        all.get(0).listener.onEnd();
+        assertThat(new Observer(name).seen).isEmpty();
     }
 
     @Test
