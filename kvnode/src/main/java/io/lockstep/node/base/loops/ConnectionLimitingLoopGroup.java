@@ -13,20 +13,25 @@ import io.netty.util.concurrent.GlobalEventExecutor;
 import java.util.Iterator;
 import java.util.concurrent.TimeUnit;
 
-/** The worker group of a listening port. It closes connections beyond the {@link FileDescriptorLimit} before any handler runs. */
+/** The worker group of a listening port. It closes connections beyond the limits before any handler runs. */
 final class ConnectionLimitingLoopGroup extends AbstractEventExecutorGroup implements EventLoopGroup {
     private final EventLoopGroup loops;
     private final FileDescriptorLimit files;
+    private final ConnectionMemoryLimit memory;
 
-    ConnectionLimitingLoopGroup(EventLoopGroup loops, FileDescriptorLimit files) {
+    ConnectionLimitingLoopGroup(EventLoopGroup loops, FileDescriptorLimit files, ConnectionMemoryLimit memory) {
         this.loops = loops;
         this.files = files;
+        this.memory = memory;
     }
 
     @Override
     public ChannelFuture register(Channel accepted) {
-        if (files.admit(System.nanoTime())) {
-            return loops.register(accepted);
+        long nowNanos = System.nanoTime();
+        if (files.admit(nowNanos) && memory.admit(nowNanos)) {
+            ChannelFuture registered = loops.register(accepted);
+            accepted.closeFuture().addListener(closed -> memory.release());
+            return registered;
         }
         accepted.unsafe().closeForcibly();
         return new DefaultChannelPromise(accepted, GlobalEventExecutor.INSTANCE).setSuccess();

@@ -41,6 +41,7 @@ public final class EventLoops implements AutoCloseable {
 
     private final boolean epoll = Epoll.isAvailable();
     private final FileDescriptorLimit files;
+    private final ConnectionMemoryLimit memory;
     private final EventLoopGroup group;
 
     public EventLoops(int threads, String name) {
@@ -49,6 +50,7 @@ public final class EventLoops implements AutoCloseable {
 
     private EventLoops(int threads, String name, int reservedFilesShare) {
         this.files = FileDescriptorLimit.ofProcess(name, reservedFilesShare);
+        this.memory = new ConnectionMemoryLimit(name, Runtime.getRuntime().maxMemory());
         this.group = group(threads, new DefaultThreadFactory(name, true));
     }
 
@@ -60,9 +62,9 @@ public final class EventLoops implements AutoCloseable {
         return epoll ? new EpollEventLoopGroup(threads, factory) : new NioEventLoopGroup(threads, factory);
     }
 
-    /** Returns how many connections were closed on arrival because the process had too many open files. */
+    /** Returns how many connections were closed on arrival for lack of file descriptors or heap. */
     public long refusedConnections() {
-        return files.refused();
+        return files.refused() + memory.refused();
     }
 
     /**
@@ -76,7 +78,7 @@ public final class EventLoops implements AutoCloseable {
 
     public void configure(NettyServerBuilder builder) {
         builder.bossEventLoopGroup(group)
-                .workerEventLoopGroup(new ConnectionLimitingLoopGroup(group, files))
+                .workerEventLoopGroup(new ConnectionLimitingLoopGroup(group, files, memory))
                 .channelType(epoll ? EpollServerSocketChannel.class : NioServerSocketChannel.class)
                 .withOption(ChannelOption.SO_REUSEADDR, true)
                 .withChildOption(ChannelOption.TCP_NODELAY, true);
@@ -92,7 +94,7 @@ public final class EventLoops implements AutoCloseable {
         return NettyServerBuilder.forAddress(
                         epoll ? new DomainSocketAddress(unix.getPath().toString()) : unix, credentials)
                 .bossEventLoopGroup(group)
-                .workerEventLoopGroup(new ConnectionLimitingLoopGroup(group, files))
+                .workerEventLoopGroup(new ConnectionLimitingLoopGroup(group, files, memory))
                 .channelType(epoll ? EpollServerDomainSocketChannel.class : NioServerDomainSocketChannel.class)
                 // Unset this TCP option. gRPC sets it, and netty would warn about it for every Unix socket connection.
                 .withChildOption(ChannelOption.SO_KEEPALIVE, null);

@@ -87,7 +87,7 @@ final class ClientPortStage {
         WatchMetrics.register(metrics, storage.watches);
         metrics.counter(
                 "lockstep_client_connections_refused_total",
-                "Connections of clients that were closed at once, since the process has too many files open.",
+                "Connections of clients that were closed at once, for lack of file descriptors or heap.",
                 replication.clientLoops::refusedConnections);
         RefusalMetrics.register(registry, setup.admission());
         CertificateMetrics.register(registry, setup.config());

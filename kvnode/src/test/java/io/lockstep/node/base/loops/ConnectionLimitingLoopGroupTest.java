@@ -14,16 +14,19 @@ class ConnectionLimitingLoopGroupTest {
     private static final EventLoopGroup LOOPS = new MultiThreadIoEventLoopGroup(1, LocalIoHandler.newFactory());
     private static final long MAX_FILES = 512;
 
+    private final ConnectionMemoryLimit memory =
+            new ConnectionMemoryLimit("clients", ConnectionMemoryLimit.HEAP_BYTES_PER_CONNECTION);
+
     @AfterAll
     static void close() {
         LOOPS.shutdownGracefully(0, 1, TimeUnit.SECONDS);
     }
 
-    private static LocalChannel accept(long openFiles) throws InterruptedException {
+    private LocalChannel accept(long openFiles) throws InterruptedException {
         LocalChannel accepted = new LocalChannel();
         FileDescriptorLimit files =
                 new FileDescriptorLimit("clients", 4, () -> openFiles, MAX_FILES, System.nanoTime());
-        new ConnectionLimitingLoopGroup(LOOPS, files).register(accepted).sync();
+        new ConnectionLimitingLoopGroup(LOOPS, files, memory).register(accepted).sync();
         return accepted;
     }
 
@@ -32,6 +35,16 @@ class ConnectionLimitingLoopGroupTest {
         LocalChannel accepted = accept(0);
         assertThat(accepted.isRegistered()).isTrue();
         assertThat(accepted.isOpen()).isTrue();
+    }
+
+    @Test
+    void connection_beyondTheHeap_isClosedUntilAnotherEnds() throws InterruptedException {
+        LocalChannel first = accept(0);
+        assertThat(accept(0).isOpen()).isFalse();
+        assertThat(memory.refused()).isEqualTo(1);
+
+        first.close().sync();
+        assertThat(accept(0).isOpen()).isTrue();
     }
 
     @Test
