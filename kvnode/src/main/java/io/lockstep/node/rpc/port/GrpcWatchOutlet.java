@@ -19,8 +19,11 @@ import java.util.List;
  * network buffers, once for every watcher. It still writes the headers and the trailers.
  */
 final class GrpcWatchOutlet<R extends Message> extends QueuedOutlet<R> {
-    /** The piece that waits for a client that accepts nothing now. Pieces up to this size also share a flush. */
+    /** The piece that waits for a client that accepts nothing now. */
     private static final int SMALL_PIECE_BYTES = 512;
+
+    /** With more streams on a connection, their small pieces share a flush. */
+    private static final int FEW_STREAMS = 4;
 
     private final GrpcOutlet<R> grpc;
     private final GrpcConnection connection;
@@ -86,7 +89,7 @@ final class GrpcWatchOutlet<R extends Message> extends QueuedOutlet<R> {
         connection
                 .write(streamId, connection.buffer(bytes).writeBytes(unsent, bytes))
                 .addListener(done -> written(bytes, done.isSuccess()));
-        if (bytes <= SMALL_PIECE_BYTES) {
+        if (bytes <= SMALL_PIECE_BYTES && connection.handler().connection().numActiveStreams() > FEW_STREAMS) {
             connection.flushSoon();
         } else {
             connection.flush();
