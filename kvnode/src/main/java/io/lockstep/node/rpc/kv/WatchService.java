@@ -11,7 +11,6 @@ import io.lockstep.api.WatchResponse;
 import io.lockstep.node.base.admission.Budget;
 import io.lockstep.node.base.admission.BudgetLimits;
 import io.lockstep.node.base.admission.ClientId;
-import io.lockstep.node.error.KvException;
 import io.lockstep.node.rpc.ErrorMapping;
 import io.lockstep.node.rpc.NodeServices;
 import io.lockstep.node.rpc.RpcDefinition;

@@ -13,7 +13,6 @@ import io.lockstep.node.rpc.RpcDefinition;
 import io.lockstep.node.rpc.RpcMethodTable;
 import io.lockstep.node.rpc.StreamRpc;
 import io.lockstep.node.rpc.TestLimits;
-import io.lockstep.node.rpc.intake.OpenCallLimiter;
 import io.lockstep.node.rpc.port.ClientServicesFactory;
 import io.lockstep.node.serve.propose.AccessChangeLog;
 import java.io.IOException;
@@ -168,11 +167,8 @@ final class AccessMatrixTest {
     /** Returns the routes of each method and page, from the tables that a node serves from. */
     private Map<String, Map<String, Attempt>> calls() {
         Map<String, Map<String, Attempt>> calls = new HashMap<>();
-        RpcMethodTable table = ClientServicesFactory.table(
-                fake.services(),
-                TestLimits.DEFAULTS,
-                Runnable::run,
-                fake.health());
+        RpcMethodTable table =
+                ClientServicesFactory.table(fake.services(), TestLimits.DEFAULTS, Runnable::run, fake.health());
         table.services().stream()
                 .flatMap(service -> service.getMethods().stream())
                 .forEach(method -> {
