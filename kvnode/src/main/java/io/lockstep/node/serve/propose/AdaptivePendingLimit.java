@@ -28,8 +28,10 @@ final class AdaptivePendingLimit {
     private long delayedBefore;
     private long sinceNanos;
     private long term;
+    /** A moving average over about {@link #TARGET_NANOS}. */
+    private double resultsPerNano;
 
-    /** The number of results since the node started, and the total time that their callers waited. */
+    /** The number of results since the start, and the time that their callers waited. A large write counts as several. */
     record Results(long count, long waitedNanos) {
         static final Results NONE = new Results(0, 0);
 
@@ -65,10 +67,14 @@ final class AdaptivePendingLimit {
             return;
         }
         long meanNanos = (results.waitedNanos - before.waitedNanos) / count - delayNanos;
+        long elapsedNanos = nowNanos - sinceNanos;
+        resultsPerNano += (count - resultsPerNano * elapsedNanos) / Math.max(elapsedNanos, TARGET_NANOS);
         if (meanNanos > TARGET_NANOS) {
             limit = Math.max(Math.min(MIN, max), limit * 4 / 5);
         } else if (delayed > delayedBefore && meanNanos < TARGET_NANOS / 2) {
-            limit = Math.min(max, limit * 5 / 4);
+            // The wait shows a higher limit only later. Without the bound by throughput, the limit would overshoot.
+            int sustained = (int) (resultsPerNano * (TARGET_NANOS / 2 + delayNanos));
+            limit = Math.min(max, Math.max(limit, Math.min(sustained, limit * 5 / 4)));
         } else if (limit < START && meanNanos < TARGET_NANOS / 2) {
             limit = Math.min(Math.min(START, max), limit * 5 / 4);
         }

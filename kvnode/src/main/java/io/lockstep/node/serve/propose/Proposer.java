@@ -256,8 +256,9 @@ public final class Proposer implements AutoCloseable {
             if (call == null) {
                 result.delivered().run();
             } else {
-                count++;
-                waitedNanos += nowNanos - call.admittedNanos;
+                int weight = (int) admission.weight(call.bytes);
+                count += weight;
+                waitedNanos += weight * (nowNanos - call.admittedNanos);
                 answers.computeIfAbsent(call.caller.executor(), executor -> new ArrayList<>())
                         .add(() -> answer(call, result));
             }

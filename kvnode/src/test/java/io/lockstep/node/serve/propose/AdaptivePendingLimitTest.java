@@ -12,12 +12,13 @@ class AdaptivePendingLimitTest {
     private long delayed;
     private long delayNanos;
     private long nowNanos;
+    private int resultsPerWindow = MAX;
 
     private void windows(int count, long waitedNanos, boolean delaying) {
         for (int i = 0; i < count; i++) {
             nowNanos += AdaptivePendingLimit.WINDOW_NANOS;
             delayed += delaying ? 1 : 0;
-            results = results.plus(10, 10 * waitedNanos);
+            results = results.plus(resultsPerWindow, resultsPerWindow * waitedNanos);
             limit.onTick(results, delayed, delayNanos, nowNanos);
         }
     }
@@ -42,6 +43,14 @@ class AdaptivePendingLimitTest {
         int before = limit.limit();
         windows(50, AdaptivePendingLimit.TARGET_NANOS / 10, false);
         assertThat(limit.limit()).isEqualTo(before);
+    }
+
+    @Test
+    void limit_fewQuickResultsWhileCallsWait_growsOnlyAsFarAsTheThroughputAllows() {
+        resultsPerWindow = 20;
+        windows(50, 2 * AdaptivePendingLimit.TARGET_NANOS, true);
+        windows(50, AdaptivePendingLimit.TARGET_NANOS / 10, true);
+        assertThat(limit.limit()).isBetween(90, 100);
     }
 
     @Test
