@@ -107,12 +107,6 @@
       <artifactId>grpc-inprocess</artifactId>
       <scope>test</scope>
     </dependency>
-    <!-- Real clusters, in the tests' own JVM. -->
-    <dependency>
-      <groupId>io.lockstep</groupId>
-      <artifactId>lockstep-kvnode</artifactId>
-      <scope>test</scope>
-    </dependency>
     <dependency>
       <groupId>ch.qos.logback</groupId>
       <artifactId>logback-classic</artifactId>
@@ -151,6 +145,23 @@
   </build>
 
   <profiles>
+    <!-- Real clusters, in the tests' own JVM. Without tests, a build of the client does not build the server. -->
+    <profile>
+      <id>server-for-tests</id>
+      <activation>
+        <property>
+          <name>maven.test.skip</name>
+          <value>!true</value>
+        </property>
+      </activation>
+      <dependencies>
+        <dependency>
+          <groupId>io.lockstep</groupId>
+          <artifactId>lockstep-kvnode</artifactId>
+          <scope>test</scope>
+        </dependency>
+      </dependencies>
+    </profile>
     <profile>
       <id>checks</id>
       <build>

@@ -284,4 +284,19 @@ final class LauncherTest {
     void tools_notInstalled_isSaid() throws Exception {
         assertThat(run(Map.of(), "bench")).containsExactly("kv: \"kv bench\" is not installed here");
     }
+
+    @Test
+    void checkout_firstCommandThatNeedsTheTools_saysWhyItBuildsAgain() throws Exception {
+        Path built = home.resolve("dist/target/lockstep");
+        write(home.resolve("kv"), Files.readString(Path.of("../kv")));
+        write(home.resolve("pom.xml"), "");
+        for (String file : List.of("bin/kv", "bin/mvn", "lib/client.jar", "runtime")) {
+            write(built.resolve(file), "#!/bin/sh\n");
+        }
+        Map<String, String> variables =
+                Map.of("PATH", built + "/bin:/usr/bin:/bin", "JAVA_HOME", System.getProperty("java.home"));
+
+        assertThat(run(home.resolve("kv"), variables, "up").get(0)).contains("building Lockstep");
+        assertThat(run(home.resolve("kv"), variables, "jepsen").get(0)).contains("which the first build left out");
+    }
 }
