@@ -14,4 +14,8 @@ public final class Busy extends DefiniteFailure {
     public Busy(AttemptFailure failure, Attempts made) {
         super(failure, made, null);
     }
+
+    Busy(Busy original) {
+        super(original);
+    }
 }

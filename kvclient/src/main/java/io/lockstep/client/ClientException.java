@@ -50,6 +50,24 @@ public abstract sealed class ClientException extends RuntimeException permits De
         this.asked = asked;
     }
 
+    ClientException(ClientException original) {
+        super(original.getMessage(), original.getCause());
+        this.code = original.code;
+        this.made = original.made;
+        this.reason = original.reason;
+        this.asked = original.asked;
+    }
+
+    /** Internal: returns a copy of the same type, with the current thread's stack. */
+    public final ClientException withCurrentStack() {
+        if (this instanceof Busy busy) {
+            return new Busy(busy);
+        }
+        return this instanceof UnknownOutcome unknown
+                ? new UnknownOutcome(unknown)
+                : new DefiniteFailure((DefiniteFailure) this);
+    }
+
     /** Returns the gRPC code of the attempt at {@link #endpoint}. */
     public Status.Code code() {
         return code;

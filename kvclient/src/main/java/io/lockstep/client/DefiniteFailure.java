@@ -12,4 +12,8 @@ public sealed class DefiniteFailure extends ClientException permits Busy {
     public DefiniteFailure(AttemptFailure failure, Attempts made, @Nullable Asked asked) {
         super(failure, made, asked);
     }
+
+    DefiniteFailure(DefiniteFailure original) {
+        super(original);
+    }
 }

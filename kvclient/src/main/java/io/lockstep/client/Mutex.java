@@ -5,7 +5,6 @@ import io.lockstep.client.internal.backend.KeyspaceBackend;
 import io.lockstep.client.internal.call.ApiMisuseWarning;
 import io.lockstep.client.internal.call.BlockingCallAdapter;
 import io.lockstep.client.internal.call.DurationClamp;
-import io.lockstep.client.internal.call.Futures;
 import io.lockstep.client.internal.lock.InProcessMutexTable;
 import io.lockstep.client.internal.lock.LockQueueEntry;
 import io.lockstep.client.internal.lock.ManagedLockAcquisition;
@@ -153,8 +152,8 @@ public final class Mutex implements java.util.concurrent.locks.Lock {
     private void confirmBusy() {
         if (!parts.gates().isHeld(stored)) {
             ByteString key = stored.concat(ByteString.copyFromUtf8("/"));
-            var unused =
-                    join(parts.caller().range(GetOptions.DEFAULT.countOnly().toRequest(key)));
+            var unused = BlockingCallAdapter.outcome(
+                    parts.caller().range(GetOptions.DEFAULT.countOnly().toRequest(key)));
         }
     }
 
@@ -170,18 +169,10 @@ public final class Mutex implements java.util.concurrent.locks.Lock {
                 claim.thenAccept(LockQueueEntry::leave);
                 throw interrupted;
             } catch (ExecutionException failed) {
-                // join() below rethrows the failure with its own type.
+                // outcome() below rethrows the failure with its own type.
             }
         }
-        return join(claim);
-    }
-
-    private static <A> A join(CompletableFuture<A> call) {
-        try {
-            return call.join();
-        } catch (RuntimeException failed) {
-            throw Futures.cause(failed) instanceof ClientException known ? known : failed;
-        }
+        return BlockingCallAdapter.outcome(claim);
     }
 
     /**

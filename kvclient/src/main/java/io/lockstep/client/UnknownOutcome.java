@@ -16,4 +16,8 @@ public final class UnknownOutcome extends ClientException {
     public UnknownOutcome(AttemptFailure failure, Attempts made, @Nullable Asked asked) {
         super(failure, made, asked);
     }
+
+    UnknownOutcome(UnknownOutcome original) {
+        super(original);
+    }
 }

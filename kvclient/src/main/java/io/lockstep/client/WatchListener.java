@@ -15,6 +15,7 @@ public interface WatchListener {
 
     /**
      * The watch has ended, since its next revision was compacted. A new one may start at the answer's compact revision.
+     * If the history is gone because the cluster is a new or a restored one, the answer's cancel reason says so.
      */
     void onCompacted(WatchResponse answer);
 

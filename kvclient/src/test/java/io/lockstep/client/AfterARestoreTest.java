@@ -3,6 +3,7 @@ package io.lockstep.client;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.grpc.Status;
 import io.lockstep.node.KvNode;
 import io.lockstep.node.boot.ports.TestPortAllocator;
 import io.lockstep.node.config.HostPort;
@@ -155,6 +156,22 @@ final class AfterARestoreTest {
         await().atMost(TIMEOUT).until(() -> keys.get("handled").isPresent());
         try (KvClient other = KvClient.builder().endpoints(url).timeout(TIMEOUT).build()) {
             assertThat(other.keys().mutex("m").tryLock(TIMEOUT)).isTrue();
+        }
+    }
+
+    @Test
+    void watch_ofAClusterThatWasWiped_reportsANewClusterAndNoCompaction() {
+        keys.put("k", "v");
+        CompletableFuture<ClientException> ended = new CompletableFuture<>();
+        try (Watch unused = keys.watch(WatchOptions.prefix("k"), event -> {}, ended::complete)) {
+            node.close();
+            startNode("after");
+
+            assertThat(ended).succeedsWithin(TIMEOUT);
+            assertThat(ended.join())
+                    .hasMessageContainingAll("a new cluster", "its revision is 1", "has seen revision 2")
+                    .hasMessageNotContaining("compact");
+            assertThat(ended.join().code()).isEqualTo(Status.Code.OUT_OF_RANGE);
         }
     }
 }

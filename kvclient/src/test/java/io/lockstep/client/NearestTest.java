@@ -8,6 +8,8 @@ import static org.awaitility.Awaitility.await;
 
 import com.google.protobuf.ByteString;
 import io.grpc.Status;
+import io.lockstep.api.ReadPath;
+import io.lockstep.api.ResponseHeader;
 import io.lockstep.node.boot.ports.TestPortAllocator;
 import java.io.IOException;
 import java.time.Duration;
@@ -175,5 +177,29 @@ final class NearestTest {
             assertThat(one.reads).hasValue(1);
             assertThat(two.probes).hasValue(0);
         }
+    }
+
+    @Test
+    void read_theNearestHasAnOldProof_staysOnlyIfNoOtherIsFresh() {
+        try (FakeMember near = new FakeMember();
+                FakeMember far = new FakeMember();
+                KvClient client = client(near.endpoint(), far.endpoint())) {
+            far.delayMillis = 60;
+            awaitReadsAt(near, client, Consistency.stale());
+
+            near.header = staleBy(60_000);
+            far.header = staleBy(900);
+            awaitReadsAt(far, client, Consistency.stale());
+
+            far.header = staleBy(60_000);
+            await().atMost(Duration.ofSeconds(30)).untilAsserted(() -> awaitReadsAt(near, client, Consistency.stale()));
+        }
+    }
+
+    private static ResponseHeader staleBy(int millis) {
+        return ResponseHeader.newBuilder()
+                .setServed(ReadPath.READ_PATH_STALE)
+                .setStalenessMillis(millis)
+                .build();
     }
 }

@@ -181,7 +181,7 @@ class RealClusterTest {
         try (KvClient own = clientOf(leader, anotherThan(leader))) {
             KvClient client = own.withTimeout(Duration.ofSeconds(20));
             client.sync().put("moved", "before");
-            cluster.cut(leader);
+            cluster.isolate(leader);
             client.sync().put("moved", "after");
             cluster.recover();
             assertThat(client.sync().get("moved").getKvs(0).getVersion()).isEqualTo(2);

@@ -163,8 +163,11 @@ public final class WatchCommand extends ClientCommand {
             if (output.format == Format.json) {
                 print(answer);
             }
-            ended.complete("etcdserver: mvcc: required revision has been compacted; the oldest that is left is "
-                    + answer.getCompactRevision());
+            ended.complete(
+                    !answer.getCancelReason().isEmpty()
+                            ? answer.getCancelReason()
+                            : "etcdserver: mvcc: required revision has been compacted; the oldest that is left is "
+                                    + answer.getCompactRevision());
         }
 
         @Override

@@ -1,5 +1,6 @@
 package io.lockstep.client.internal.call;
 
+import io.lockstep.client.ClientException;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
@@ -10,6 +11,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /**
  * Turns an asynchronous call into a blocking call. While it waits, the caller's thread runs the tasks of the call's
@@ -101,17 +103,40 @@ public final class BlockingCallAdapter {
         return outcome(result);
     }
 
-    private static <A> A outcome(CompletableFuture<A> done) {
+    /** Waits without regard to interrupts, and returns the result or throws the failure with this thread's stack. */
+    public static <A> A outcome(CompletableFuture<A> done) {
         try {
             return done.join();
         } catch (CompletionException failed) {
             if (failed.getCause() instanceof RuntimeException unchecked) {
-                throw unchecked;
+                throw withCaller(unchecked);
             }
             if (failed.getCause() instanceof Error error) {
                 throw error;
             }
             throw failed;
         }
+    }
+
+    /**
+     * Makes a failure show the caller. Several callers may share one failure, as in a batch, so each gets a copy. An
+     * exception of another type can't be copied; if the event loop has made it, it gets the caller as a suppressed one.
+     */
+    private static RuntimeException withCaller(RuntimeException failure) {
+        if (hasFrame(failure, BlockingCallAdapter.class.getName())) {
+            return failure; // thrown in a blocking call, such as one that the user's function has made
+        }
+        if (failure instanceof ClientException known) {
+            return known.withCurrentStack();
+        }
+        if (hasFrame(failure, "io.netty.") && failure.getSuppressed().length == 0) {
+            failure.addSuppressed(new Exception("the blocking call was made here"));
+        }
+        return failure;
+    }
+
+    private static boolean hasFrame(Throwable failure, String classPrefix) {
+        return Stream.of(failure.getStackTrace())
+                .anyMatch(frame -> frame.getClassName().startsWith(classPrefix));
     }
 }

@@ -164,7 +164,7 @@ public final class CallAttempt<Q, A> extends ClientCall.Listener<A> {
         } else {
             if (call.spec().kind() == RetryingCall.Kind.NEAR_READ) {
                 long now = System.nanoTime();
-                slot.latency().answered(mark.nanosUntil(now), now);
+                slot.latency().answered(mark.nanosUntil(now), StandbyEndpointTracker.header(message), now);
             }
             call.answered(slot, message);
         }

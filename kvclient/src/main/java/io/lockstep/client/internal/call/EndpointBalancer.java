@@ -134,7 +134,7 @@ public final class EndpointBalancer {
 
     /**
      * Returns the nearest endpoint. An endpoint that the call has tried, or that has failed recently, is chosen only if
-     * there is no other.
+     * there is no other. One with an outdated proof is chosen only if no other is known to answer with a fresh one.
      *
      * @param asked the endpoints that the call has tried
      */
@@ -171,9 +171,10 @@ public final class EndpointBalancer {
 
     /** Ranks an endpoint for a read that goes to the nearest member. The lowest rank wins. */
     private static int rank(EndpointChannel slot, List<Endpoint> asked, long nowNanos) {
-        int known = slot.latency().roundTripNanos() == EndpointLatency.UNKNOWN ? 1 : 0;
-        int left = slot.latency().isAvoided(nowNanos) ? 2 : 0;
-        return (asked.contains(slot.endpoint()) ? 4 : 0) + left + known;
+        int outdated = slot.latency().isOutdated(nowNanos) ? 1 : 0;
+        int unknown = slot.latency().roundTripNanos() == EndpointLatency.UNKNOWN ? 2 : 0;
+        int avoided = slot.latency().isAvoided(nowNanos) ? 4 : 0;
+        return (asked.contains(slot.endpoint()) ? 8 : 0) + avoided + unknown + outdated;
     }
 
     private void probe() {

@@ -7,9 +7,11 @@ import io.grpc.Metadata;
 import io.grpc.Status;
 import io.lockstep.api.KVGrpc;
 import io.lockstep.api.RangeRequest;
+import io.lockstep.api.RangeResponse;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Measures an endpoint's round-trip time in the background, with a stale count of one key. At most one probe per
@@ -23,6 +25,8 @@ final class LatencyProbe {
             .build();
     private static final long TIMEOUT_SECONDS = 1;
 
+    private record Reply<A>(Status status, @Nullable A answer) {}
+
     private LatencyProbe() {}
 
     static void send(EndpointChannel slot) {
@@ -30,16 +34,18 @@ final class LatencyProbe {
         CallOptions options = CallOptions.DEFAULT
                 .withDeadlineAfter(TIMEOUT_SECONDS, TimeUnit.SECONDS)
                 .withStreamTracerFactory(mark);
-        var unused = status(() -> slot.channel().newCall(KVGrpc.getRangeMethod(), options), new Metadata(), REQUEST)
-                .thenAccept(status -> measured(slot, mark, status));
+        var unused = call(() -> slot.channel().newCall(KVGrpc.getRangeMethod(), options), new Metadata(), REQUEST)
+                .thenAccept(reply -> measured(slot, mark, reply));
     }
 
-    private static void measured(EndpointChannel slot, RequestSentTracer mark, Status status) {
+    private static void measured(EndpointChannel slot, RequestSentTracer mark, Reply<RangeResponse> reply) {
+        Status status = reply.status();
+        RangeResponse answer = reply.answer();
         long now = System.nanoTime();
         boolean reached = AttemptFailure.of(status, false, mark.isSet()).evidence() == AttemptFailure.Evidence.SERVER;
         if (status.isOk() || reached) {
             // An error response measures the round trip just as well as a successful one.
-            slot.latency().answered(mark.nanosUntil(now), now);
+            slot.latency().answered(mark.nanosUntil(now), answer == null ? null : answer.getHeader(), now);
         } else {
             slot.latency().failed(now);
         }
@@ -47,14 +53,26 @@ final class LatencyProbe {
 
     /** Sends one request, and returns only its status. The future never fails. */
     static <Q, A> CompletableFuture<Status> status(Supplier<ClientCall<Q, A>> newCall, Metadata headers, Q request) {
-        CompletableFuture<Status> ended = new CompletableFuture<>();
+        return call(newCall, headers, request).thenApply(Reply::status);
+    }
+
+    private static <Q, A> CompletableFuture<Reply<A>> call(
+            Supplier<ClientCall<Q, A>> newCall, Metadata headers, Q request) {
+        CompletableFuture<Reply<A>> ended = new CompletableFuture<>();
         try {
             ClientCall<Q, A> call = newCall.get();
             call.start(
-                    new ClientCall.Listener<>() {
+                    new ClientCall.Listener<A>() {
+                        private @Nullable A answer;
+
+                        @Override
+                        public void onMessage(A message) {
+                            answer = message;
+                        }
+
                         @Override
                         public void onClose(Status status, Metadata trailers) {
-                            ended.complete(status);
+                            ended.complete(new Reply<>(status, answer));
                         }
                     },
                     headers);
@@ -62,8 +80,8 @@ final class LatencyProbe {
             call.sendMessage(request);
             call.halfClose();
         } catch (RuntimeException ofAnInterceptor) {
-            ended.complete(
-                    Status.UNAVAILABLE.withDescription(AttemptFailure.NOT_SENT).withCause(ofAnInterceptor));
+            ended.complete(new Reply<>(
+                    Status.UNAVAILABLE.withDescription(AttemptFailure.NOT_SENT).withCause(ofAnInterceptor), null));
         }
         return ended;
     }

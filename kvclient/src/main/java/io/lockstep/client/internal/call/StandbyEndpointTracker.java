@@ -82,7 +82,7 @@ final class StandbyEndpointTracker {
     }
 
     /** Returns the answer's header, or null for types of answers whose header does not show the site's role. */
-    private static @Nullable ResponseHeader header(Object answer) {
+    static @Nullable ResponseHeader header(Object answer) {
         if (answer instanceof BatchResponse batch) {
             return batch.getHeader();
         }

@@ -24,6 +24,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -41,7 +42,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>If a member creates the watch at a lower revision than the watch has already seen, the member may just be lagging.
  * But if a linearizable read returns a lower revision too, the cluster was restored or wiped. The watch would then
- * silently miss changes, so it ends as it would after a compaction.
+ * silently miss changes, so it ends as it would after a compaction, but with a reason of its own.
  *
  * <p>One answer is processed at a time. The lock is shared by the event loop, the listener's thread and the user's
  * threads.
@@ -356,7 +357,7 @@ public final class ResumableWatch implements AutoCloseable {
                         doubted = revision;
                     }
                 } else if (answer.getHeader().getRevision() < revision) {
-                    caller.listenerExecutor().execute(() -> wentBack(answer.getHeader()));
+                    caller.listenerExecutor().execute(() -> wentBack(revision, answer.getHeader()));
                 }
             });
         }
@@ -365,7 +366,7 @@ public final class ResumableWatch implements AutoCloseable {
          * Ends the watch, because the cluster's revision has gone back. If the listener is busy, the next tick tries
          * again.
          */
-        private void wentBack(ResponseHeader now) {
+        private void wentBack(long seen, ResponseHeader now) {
             synchronized (ResumableWatch.this) {
                 if (busy || left) {
                     doubted = newest;
@@ -377,6 +378,9 @@ public final class ResumableWatch implements AutoCloseable {
                     .setHeader(now)
                     .setCanceled(true)
                     .setCompactRevision(now.getRevision())
+                    .setCancelReason("lockstep: this is a new cluster, or one that was restored: its revision is "
+                            + now.getRevision() + ", but the watch has seen revision " + seen
+                            + "; read the keys again, and start a new watch")
                     .build());
         }
 
@@ -515,7 +519,7 @@ public final class ResumableWatch implements AutoCloseable {
 
     private void canceled(Stream by, WatchResponse answer) {
         if (answer.getCompactRevision() > 0) {
-            if (end(Status.Code.OUT_OF_RANGE, WatchEventDispatcher.COMPACTED)) {
+            if (end(Status.Code.OUT_OF_RANGE, WatchEventDispatcher.whyHistoryIsGone(answer))) {
                 listener.onCompacted(answer);
             }
         } else if (mayLogInAgain(answer.getCancelReason())) {

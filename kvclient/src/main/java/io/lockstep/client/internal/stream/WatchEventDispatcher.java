@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class WatchEventDispatcher implements WatchListener {
     /** etcd's error text for a compacted revision. */
-    static final String COMPACTED = "etcdserver: mvcc: required revision has been compacted";
+    private static final String COMPACTED = "etcdserver: mvcc: required revision has been compacted";
 
     private final RpcCaller caller;
     private final Consumer<WatchEvent> listener;
@@ -79,7 +79,11 @@ public final class WatchEventDispatcher implements WatchListener {
 
     @Override
     public void onCompacted(WatchResponse answer) {
-        ended.accept(caller.refusal(Status.Code.OUT_OF_RANGE, COMPACTED));
+        ended.accept(caller.refusal(Status.Code.OUT_OF_RANGE, whyHistoryIsGone(answer)));
+    }
+
+    static String whyHistoryIsGone(WatchResponse last) {
+        return last.getCancelReason().isEmpty() ? COMPACTED : last.getCancelReason();
     }
 
     @Override

@@ -2,6 +2,8 @@ package io.lockstep.client.internal.call;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.lockstep.api.ReadPath;
+import io.lockstep.api.ResponseHeader;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
@@ -29,7 +31,7 @@ final class EndpointLatencyTest {
         assertThat(latency.takeProbe(SECOND)).isTrue();
         assertThat(latency.takeProbe(SECOND)).as("one is under way").isFalse();
         assertThat(latency.roundTripNanos()).isEqualTo(EndpointLatency.UNKNOWN);
-        latency.answered(7, SECOND);
+        latency.answered(7, null, SECOND);
         assertThat(latency.roundTripNanos()).isEqualTo(7);
         assertThat(latency.takeProbe(6 * SECOND)).as("measured lately").isFalse();
         assertThat(latency.takeProbe(7 * SECOND)).isTrue();
@@ -37,10 +39,28 @@ final class EndpointLatencyTest {
 
     @Test
     void answered_quickerCountsMoreThanSlower() {
-        latency.answered(1600, 0);
-        latency.answered(3200, 0);
+        latency.answered(1600, null, 0);
+        latency.answered(3200, null, 0);
         assertThat(latency.roundTripNanos()).isEqualTo(1700);
-        latency.answered(700, 0);
+        latency.answered(700, null, 0);
         assertThat(latency.roundTripNanos()).isEqualTo(1200);
+    }
+
+    @Test
+    void isOutdated_afterAnOldOrMissingProof_untilAFreshOneOrForHalfAMinute() {
+        ResponseHeader.Builder header = ResponseHeader.newBuilder();
+        latency.answered(1, header.build(), 0);
+        assertThat(latency.isOutdated(0)).as("etcd").isFalse();
+        latency.answered(1, header.setServed(ReadPath.READ_PATH_STALE).build(), 0);
+        assertThat(latency.isOutdated(0)).as("no proof").isTrue();
+        latency.answered(1, header.setStalenessMillis(3000).build(), 0);
+        assertThat(latency.isOutdated(0)).isFalse();
+
+        latency.answered(1, header.setStalenessMillis(3001).build(), 0);
+        latency.answered(1, null, 29 * SECOND);
+        assertThat(latency.isOutdated(29 * SECOND))
+                .as("a refused probe proves nothing")
+                .isTrue();
+        assertThat(latency.isOutdated(30 * SECOND)).isFalse();
     }
 }
