@@ -8,6 +8,8 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 
 /** Three members in this process, for running without root. Partitions are simulated by dropping messages. */
 final class InProcessLabCluster implements LabCluster {
@@ -80,7 +82,8 @@ final class InProcessLabCluster implements LabCluster {
 
     @Override
     public void heal() {
-        cluster.heal();
+        // Unlike heal(), this does not wait for the nodes: the lab measures how they catch up.
+        cluster.partition(IntStream.range(0, NODES).boxed().collect(Collectors.toSet()));
     }
 
     @Override

@@ -34,7 +34,8 @@ final class ConsistencyTradeoffTable {
             """
             "Took" and "failed after" are medians; clients give up after %s.
             "Stalest" is the age of the oldest acknowledged write that an answer missed.
-            A bounded read allows %d ms. A revision read must include a recent write.
+            A bounded read allows %d ms, and asks the leader if it must; a local one never asks.
+            A revision read must include a recent write.
             """.formatted(time(NodeClient.DEFAULT_DEADLINE_MILLIS * 1e6), Consistency.BOUND_MILLIS);
 
     private static final String NONE = "-";
@@ -43,6 +44,7 @@ final class ConsistencyTradeoffTable {
     private enum Kind {
         STALE("stale read"),
         BOUNDED("bounded read"),
+        BOUNDED_HERE("bounded, local"),
         REVISION("revision read"),
         SESSION("session read"),
         LINEARIZABLE("linearizable read"),
@@ -185,7 +187,8 @@ final class ConsistencyTradeoffTable {
     private static Kind kindOfRead(Consistency consistency) {
         return switch (consistency) {
             case STALE -> Kind.STALE;
-            case BOUNDED, BOUNDED_HERE -> Kind.BOUNDED;
+            case BOUNDED -> Kind.BOUNDED;
+            case BOUNDED_HERE -> Kind.BOUNDED_HERE;
             case SESSION -> Kind.SESSION;
             case LINEARIZABLE -> Kind.LINEARIZABLE;
         };

@@ -4,6 +4,7 @@ import com.google.gson.Gson;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonNull;
 import com.google.gson.JsonObject;
+import com.google.gson.JsonParseException;
 import com.google.gson.JsonParser;
 import io.lockstep.harness.cluster.ProcessLifetime;
 import io.lockstep.jepsen.check.EventLog;
@@ -26,6 +27,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -67,7 +69,7 @@ public final class HistoryFile {
     /** Reads the promotions of a run. A missing file means that there were none. */
     static PromotionHistoryRewriter readPromotions(Path file) throws IOException {
         return new PromotionHistoryRewriter(
-                Files.exists(file) ? List.of(GSON.fromJson(Files.readString(file), Promotion[].class)) : List.of());
+                Files.exists(file) ? List.of(readWhole(file, Promotion[].class)) : List.of());
     }
 
     static void writeEnding(Path file, FinalSiteState ending) throws IOException {
@@ -78,7 +80,15 @@ public final class HistoryFile {
         if (!Files.exists(file)) {
             throw new IOException(file + " is needed to judge sites that share prefixes");
         }
-        return GSON.fromJson(Files.readString(file), FinalSiteState.class);
+        return readWhole(file, FinalSiteState.class);
+    }
+
+    private static <T> T readWhole(Path file, Class<T> type) throws IOException {
+        try {
+            return Objects.requireNonNull(GSON.fromJson(Files.readString(file), type));
+        } catch (RuntimeException e) {
+            throw new IOException(file + " is damaged: use the file that the run has written", e);
+        }
     }
 
     /** @param lives the processes of each node, by node */
@@ -156,13 +166,14 @@ public final class HistoryFile {
             for (String text = in.readLine(); text != null; text = in.readLine()) {
                 number++;
                 try {
-                    history.readLine(JsonParser.parseString(text).getAsJsonObject());
+                    if (!text.isBlank()) {
+                        history.readLine(parse(text));
+                    }
                 } catch (RuntimeException e) {
                     if (history.unfinished && in.readLine() == null) {
                         break; // the test was killed while it wrote its last line
                     }
-                    throw new IOException(
-                            "line " + number + " of " + file + " is not a valid history line: " + e.getMessage(), e);
+                    throw invalid(file, number, e);
                 }
             }
         }
@@ -170,6 +181,21 @@ public final class HistoryFile {
         history.open.values().forEach(line -> history.operations.add(OperationJson.operation(line, null)));
         history.operations.sort(Comparator.comparingInt(Operation::index));
         return history;
+    }
+
+    private static JsonObject parse(String line) {
+        try {
+            return JsonParser.parseString(line).getAsJsonObject();
+        } catch (JsonParseException | IllegalStateException e) {
+            throw new IllegalArgumentException("it is not a JSON object", e);
+        }
+    }
+
+    private static IOException invalid(Path file, int line, RuntimeException why) {
+        return new IOException(
+                "line " + line + " of " + file + " is not a valid history line: " + why.getMessage()
+                        + "; the files of a run of \"kv jepsen test\" show the format",
+                why);
     }
 
     /** Returns the name of the workload, or empty if the file does not name one. */
@@ -199,25 +225,28 @@ public final class HistoryFile {
     }
 
     private void readLine(JsonObject json) {
-        if (json.has("index")) {
+        if (json.has("index") || json.has("key")) {
             readOperation(json);
         } else if (json.has(WORKLOAD)) {
-            workload = json.get(WORKLOAD).getAsString();
+            workload = OperationJson.text(json, WORKLOAD);
             unfinished = json.has(UNFINISHED);
             faultLabels.addAll(OperationJson.listOf(json.get(UNFINISHED), String[].class));
         } else if (json.has("recoveryMillis")) {
-            faultLabels.add(json.get("f").getAsString());
-        } else if (json.has("type") && json.get("type").getAsString().equals(PROCESS_START)) {
-            long removed = json.has("removed") ? json.get("removed").getAsLong() : ProcessLifetime.NEVER;
-            lives.computeIfAbsent(json.get("node").getAsInt(), node -> new ArrayList<>())
-                    .add(new ProcessLifetime(json.get("time").getAsLong(), removed));
+            faultLabels.add(OperationJson.text(json, "f"));
+        } else if (json.has("type") && OperationJson.text(json, "type").equals(PROCESS_START)) {
+            long removed = json.has("removed") ? OperationJson.number(json, "removed") : ProcessLifetime.NEVER;
+            lives.computeIfAbsent(OperationJson.integer(json, "node"), node -> new ArrayList<>())
+                    .add(new ProcessLifetime(OperationJson.number(json, "time"), removed));
         }
     }
 
     private void readOperation(JsonObject json) {
-        int index = json.get("index").getAsInt();
-        if (json.get("type").getAsString().equals("invoke")) {
-            open.put(index, json);
+        int index = OperationJson.integer(json, "index");
+        if (OperationJson.text(json, "type").equals("invoke")) {
+            var unused = OperationJson.operation(json, null); // so that a mistake is reported at its own line
+            if (open.put(index, json) != null) {
+                throw new IllegalArgumentException("operation " + index + " begins twice");
+            }
             return;
         }
         JsonObject invocation = open.remove(index);
@@ -245,15 +274,19 @@ public final class HistoryFile {
     public static EventLog readLog(Path file) throws IOException {
         List<EventLog.Change> changes = new ArrayList<>();
         for (String text : Files.readAllLines(file)) {
-            JsonObject json = JsonParser.parseString(text).getAsJsonObject();
-            if (json.has(END_OF_LOG)) {
-                return new EventLog(changes, json.get(END_OF_LOG).getAsLong());
+            try {
+                JsonObject json = parse(text);
+                if (json.has(END_OF_LOG)) {
+                    return new EventLog(changes, OperationJson.number(json, END_OF_LOG));
+                }
+                JsonElement after = OperationJson.field(json, "after");
+                changes.add(new EventLog.Change(
+                        OperationJson.number(json, "revision"),
+                        OperationJson.text(json, "key"),
+                        after.isJsonNull() ? null : OperationJson.versionOf(after)));
+            } catch (RuntimeException e) {
+                throw invalid(file, changes.size() + 1, e);
             }
-            JsonElement after = json.get("after");
-            changes.add(new EventLog.Change(
-                    json.get("revision").getAsLong(),
-                    json.get("key").getAsString(),
-                    after.isJsonNull() ? null : OperationJson.versionOf(after)));
         }
         throw new IOException(file + " ends too early: its last line is missing");
     }

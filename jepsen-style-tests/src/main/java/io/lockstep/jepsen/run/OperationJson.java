@@ -3,6 +3,7 @@ package io.lockstep.jepsen.run;
 import com.google.gson.Gson;
 import com.google.gson.JsonArray;
 import com.google.gson.JsonElement;
+import com.google.gson.JsonNull;
 import com.google.gson.JsonObject;
 import com.google.gson.reflect.TypeToken;
 import io.lockstep.jepsen.history.Ack;
@@ -19,6 +20,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** Converts between an operation and its two lines in a {@link HistoryFile}. */
@@ -66,9 +68,9 @@ final class OperationJson {
     private static Action transact(JsonObject json) {
         TypeToken<Map<String, String>> texts = new TypeToken<>() {};
         Map<String, Optional<String>> conditions = new HashMap<>();
-        GSON.fromJson(json.get("conditions"), texts)
+        GSON.fromJson(object(json, "conditions"), texts)
                 .forEach((key, value) -> conditions.put(key, Optional.ofNullable(value)));
-        return new Action.Transact(conditions, GSON.fromJson(json.get("puts"), texts));
+        return new Action.Transact(conditions, GSON.fromJson(object(json, "puts"), texts));
     }
 
     static JsonObject end(Operation operation) {
@@ -111,7 +113,9 @@ final class OperationJson {
     }
 
     static KeyVersion versionOf(JsonElement json) {
-        JsonArray array = json.getAsJsonArray();
+        if (!(json instanceof JsonArray array) || array.size() != 5 || array.contains(JsonNull.INSTANCE)) {
+            throw new IllegalArgumentException("a version must be [key, value, createRevision, modRevision, version]");
+        }
         return new KeyVersion(
                 array.get(0).getAsString(),
                 array.get(1).getAsString(),
@@ -121,53 +125,51 @@ final class OperationJson {
     }
 
     static Operation operation(JsonObject invocation, @Nullable JsonObject end) {
-        long invoked = invocation.get("time").getAsLong();
+        long invoked = number(invocation, "time");
         Outcome outcome = end == null
                 ? Outcome.UNKNOWN
-                : Outcome.valueOf(end.get("type").getAsString().toUpperCase(Locale.ROOT));
+                : field(
+                        end,
+                        "type",
+                        "invoke, ok, fail or unknown",
+                        type -> Outcome.valueOf(type.getAsString().toUpperCase(Locale.ROOT)));
         return new Operation(
-                invocation.get("index").getAsInt(),
-                invocation.get("process").getAsInt(),
-                invocation.get("node").getAsInt(),
+                integer(invocation, "index"),
+                integer(invocation, "process"),
+                integer(invocation, "node"),
                 action(invocation),
                 invoked,
-                end == null ? invoked : end.get("time").getAsLong(),
+                end == null ? invoked : number(end, "time"),
                 outcome,
                 end != null && outcome == Outcome.OK ? answer(end) : null,
-                outcome == Outcome.OK
-                        ? null
-                        : end == null ? "no end" : end.get("error").getAsString());
+                outcome == Outcome.OK ? null : end == null ? "no end" : text(end, "error"));
     }
 
     private static Action action(JsonObject json) {
-        String key = json.get("key").getAsString();
-        String f = json.get("f").getAsString();
+        String key = text(json, "key");
+        String f = text(json, "f");
         return switch (f) {
             case "read" -> new Action.Read(key, Consistency.LINEARIZABLE);
             case "stale-read" -> new Action.Read(key, Consistency.STALE);
             case "bounded-read" -> new Action.Read(key, Consistency.BOUNDED);
             case "bounded-here-read" -> new Action.Read(key, Consistency.BOUNDED_HERE);
             case "session-read" -> new Action.Read(key, Consistency.SESSION);
-            case "read-at" -> new Action.ReadAt(key, json.get("at").getAsLong());
-            case "compact" -> new Action.Compact(json.get("at").getAsLong());
-            case "revision-read" -> new Action.ReadSince(key, json.get("since").getAsLong());
+            case "read-at" -> new Action.ReadAt(key, number(json, "at"));
+            case "compact" -> new Action.Compact(number(json, "at"));
+            case "revision-read" -> new Action.ReadSince(key, number(json, "since"));
             case "scan" -> new Action.Scan(key, Consistency.LINEARIZABLE);
             case "stale-scan" -> new Action.Scan(key, Consistency.STALE);
-            case "write" -> new Action.Write(key, json.get("value").getAsString());
-            case "write-all" -> new Action.Write(key, json.get("value").getAsString(), Ack.ALL);
-            case "write-accepted" -> new Action.Write(key, json.get("value").getAsString(), Ack.ACCEPTED);
+            case "write" -> new Action.Write(key, text(json, "value"));
+            case "write-all" -> new Action.Write(key, text(json, "value"), Ack.ALL);
+            case "write-accepted" -> new Action.Write(key, text(json, "value"), Ack.ACCEPTED);
             case "txn" -> transact(json);
             case "cas" ->
                 new Action.CompareAndSet(
-                        key,
-                        json.get("expected").isJsonNull()
-                                ? null
-                                : json.get("expected").getAsString(),
-                        json.get("value").getAsString());
+                        key, field(json, "expected").isJsonNull() ? null : text(json, "expected"), text(json, "value"));
             case "delete" -> new Action.Delete(key);
             case "shared-put", "shared-delete", "shared-txn", "shared-sites" ->
-                GSON.fromJson(json.get("write"), Action.Replace.class);
-            case "resolve" -> GSON.fromJson(json.get("write"), Action.Resolve.class);
+                GSON.fromJson(object(json, "write", "puts", "deletes"), Action.Replace.class);
+            case "resolve" -> GSON.fromJson(object(json, "write", "key", "replaces"), Action.Resolve.class);
             case "conflicts" -> new Action.ListConflicts(key);
             case "lag" -> new Action.AskLag(key);
             default -> throw new IllegalArgumentException("no operation " + f);
@@ -176,18 +178,52 @@ final class OperationJson {
 
     private static Answer answer(JsonObject json) {
         List<KeyVersion> versions = new ArrayList<>();
-        json.getAsJsonArray("versions").forEach(each -> versions.add(versionOf(each)));
+        field(json, "versions", "a list", JsonElement::getAsJsonArray).forEach(each -> versions.add(versionOf(each)));
         return new Answer(
-                json.get("revision").getAsLong(),
-                json.get("succeeded").getAsBoolean(),
+                number(json, "revision"),
+                field(json, "succeeded", "true or false", JsonElement::getAsBoolean),
                 versions,
-                json.has("staleness") ? json.get("staleness").getAsLong() : Answer.UNPROVEN,
+                json.has("staleness") ? number(json, "staleness") : Answer.UNPROVEN,
                 new Answer.Acknowledged(!json.has("committed"), listOf(json.get("missing"), Long[].class)),
                 listOf(json.get("rivals"), ConflictingVersion[].class));
     }
 
+    static String text(JsonObject json, String name) {
+        return field(json, name, "a text", JsonElement::getAsString);
+    }
+
+    static long number(JsonObject json, String name) {
+        return field(json, name, "a number", JsonElement::getAsLong);
+    }
+
+    static int integer(JsonObject json, String name) {
+        return field(json, name, "a number", JsonElement::getAsInt);
+    }
+
+    private static JsonObject object(JsonObject json, String name, String... required) {
+        JsonObject object = field(json, name, "an object", JsonElement::getAsJsonObject);
+        List.of(required).forEach(inner -> field(object, inner));
+        return object;
+    }
+
+    private static <T> T field(JsonObject json, String name, String expected, Function<JsonElement, T> convert) {
+        JsonElement value = field(json, name);
+        try {
+            return convert.apply(value);
+        } catch (RuntimeException wrong) {
+            throw new IllegalArgumentException("\"" + name + "\" is " + value + "; it must be " + expected, wrong);
+        }
+    }
+
+    static JsonElement field(JsonObject json, String name) {
+        if (!json.has(name)) {
+            throw new IllegalArgumentException("the field \"" + name + "\" is missing");
+        }
+        return json.get(name);
+    }
+
     /** Reads a list that the file omits if it is empty. */
     static <T> List<T> listOf(@Nullable JsonElement json, Class<T[]> type) {
-        return json == null ? List.of() : List.of(GSON.fromJson(json, type));
+        return json == null || json.isJsonNull() ? List.of() : List.of(GSON.fromJson(json, type));
     }
 }

@@ -26,6 +26,7 @@ public final class StalenessWorkload implements Workload {
         WRITE,
         STALE,
         BOUNDED,
+        BOUNDED_HERE,
         REVISION,
         LINEARIZABLE
     }
@@ -37,7 +38,7 @@ public final class StalenessWorkload implements Workload {
             Kind.WRITE,
             Kind.LINEARIZABLE,
             Kind.STALE,
-            Kind.BOUNDED,
+            Kind.BOUNDED_HERE,
             Kind.WRITE,
             Kind.REVISION);
 
@@ -62,7 +63,8 @@ public final class StalenessWorkload implements Workload {
             case WRITE -> write(key);
             case STALE ->
                 percent < 80 ? new Action.Read(key, Consistency.STALE) : new Action.Scan(PREFIX, Consistency.STALE);
-            case BOUNDED -> new Action.Read(key, percent < 65 ? Consistency.BOUNDED : Consistency.BOUNDED_HERE);
+            case BOUNDED -> new Action.Read(key, Consistency.BOUNDED);
+            case BOUNDED_HERE -> new Action.Read(key, Consistency.BOUNDED_HERE);
             case REVISION -> new Action.ReadSince(key, revision(random));
             case LINEARIZABLE ->
                 percent < 60

@@ -62,6 +62,19 @@ final class ConsistencyTradeoffTableTest {
                 .containsSubsequence("Majority side", "Cut-off side", "<td>2.5 s", "operations in", "What happened");
     }
 
+    @Test
+    void sides_boundedReadThatMayNotAskTheLeader_hasARowOfItsOwn() {
+        List<Operation> history = List.of(
+                answered(call(2, new Action.Read("k", Consistency.BOUNDED), 2_000, 1), 1),
+                call(2, new Action.Read("k", Consistency.BOUNDED_HERE), 2_000, 1));
+
+        assertThat(new ConsistencyTradeoffTable(outcomes(FaultKind.PARTITION_LEADER, true, history))
+                        .sides()
+                        .get("Majority side"))
+                .extracting(row -> row.get(0) + ": " + row.get(1))
+                .containsExactly("bounded read: 1 of 1", "bounded, local: 0 of 1");
+    }
+
     @ParameterizedTest
     @CsvSource({"PARTITION_BRIDGE, true", "PARTITION_RING, true", "KILL_ONE, true", "PARTITION_LEADER, false"})
     void sides_noNodeWasCutOff_areOneForTheWholeRun(FaultKind kind, boolean effective) {
@@ -84,7 +97,7 @@ final class ConsistencyTradeoffTableTest {
             assertThat(new ConsistencyTradeoffTable(outcomes(FaultKind.PARTITION_LEADER, true, history))
                             .sides()
                             .get("Cut-off side"))
-                    .hasSize(5);
+                    .hasSize(6);
         }
     }
 

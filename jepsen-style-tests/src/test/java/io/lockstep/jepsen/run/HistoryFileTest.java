@@ -3,6 +3,9 @@ package io.lockstep.jepsen.run;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.google.gson.JsonElement;
+import com.google.gson.JsonNull;
+import com.google.gson.JsonObject;
 import io.lockstep.harness.cluster.ProcessLifetime;
 import io.lockstep.jepsen.check.EventLog;
 import io.lockstep.jepsen.history.Ack;
@@ -127,5 +130,42 @@ final class HistoryFileTest {
         Path file = folder.resolve("log.jsonl");
         HistoryFile.writeLog(file, log);
         assertThat(EventLog.difference(log, HistoryFile.readLog(file))).isEmpty();
+    }
+
+    @Test
+    void history_anyFieldIsMissingOrNull_isReadOrNamesTheFieldAndItsLine() throws IOException {
+        for (Operation operation : everyKind()) {
+            List<JsonObject> lines = List.of(OperationJson.invocation(operation), OperationJson.end(operation));
+            for (int line = 0; line < lines.size(); line++) {
+                JsonObject json = lines.get(line);
+                for (String field : List.copyOf(json.keySet())) {
+                    JsonElement value = json.remove(field);
+                    assertReadOrBlames(lines.subList(0, line + 1), field);
+                    json.add(field, JsonNull.INSTANCE);
+                    assertReadOrBlames(lines.subList(0, line + 1), field);
+                    json.add(field, value);
+                }
+            }
+        }
+    }
+
+    private void assertReadOrBlames(List<JsonObject> lines, String field) throws IOException {
+        Path file = folder.resolve("h.jsonl");
+        Files.deleteIfExists(file);
+        Files.write(file, lines.stream().map(JsonObject::toString).toList());
+        try {
+            assertThat(HistoryFile.read(file).operations()).hasSize(1);
+        } catch (IOException refused) {
+            assertThat(refused).hasMessageContainingAll("line " + lines.size() + " of", '"' + field + "\" is ");
+        }
+    }
+
+    @Test
+    void filesNextToTheHistory_handwritten_sayWhatIsWrong() throws IOException {
+        Path log = Files.writeString(folder.resolve("log.jsonl"), "{\"revision\":2}");
+        Path empty = Files.createFile(folder.resolve("promotions.json"));
+
+        assertThatThrownBy(() -> HistoryFile.readLog(log)).hasMessageContainingAll("line 1 of", "\"after\" is missing");
+        assertThatThrownBy(() -> HistoryFile.readPromotions(empty)).hasMessageContaining("is damaged");
     }
 }
