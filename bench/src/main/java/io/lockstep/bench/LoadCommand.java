@@ -33,7 +33,8 @@ final class LoadCommand extends MeasurementCommand {
             split = ",",
             defaultValue = "127.0.0.1:2379",
             paramLabel = "HOST:PORT",
-            description = "Client addresses of the servers; the load is spread over all of them.")
+            description =
+                    "Client addresses of the servers; the load is spread over all of them. Or name a node of \"kv up\" with --node.")
     List<String> endpoints = List.of();
 
     @Option(

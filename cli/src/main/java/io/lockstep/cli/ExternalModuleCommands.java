@@ -55,6 +55,7 @@ public final class ExternalModuleCommands {
             case "snapshot restore" -> backup(command, "restore", words, console);
             case "console", "tour" -> line(command, console).execute(arguments.toArray(String[]::new));
             case "example" -> example(command, words, console);
+            case "bench" -> bench(command, words, console);
             default -> line(command, console).execute(words);
         };
     }
@@ -83,18 +84,47 @@ public final class ExternalModuleCommands {
 
     /** Runs an example. It takes the cluster and the user from the same variables as every other command. */
     private static int example(CommandTable.Row command, String[] words, Console console) {
-        ConnectionOptions connection = new ConnectionOptions();
         List<String> rest = new ArrayList<>(List.of(words));
-        int site = rest.indexOf("--site");
-        if (site >= 0 && site + 1 < rest.size()) {
-            connection.site = rest.remove(site + 1);
-            rest.remove(site);
-        }
-        String endpoints = String.join(",", connection.endpoints(console).keySet());
+        String endpoints = takeLocalEndpoints(rest, console)
+                .orElseGet(() -> String.join(
+                        ",", new ConnectionOptions().endpoints(console).keySet()));
         return line(command, console)
                 .setCaseInsensitiveEnumValuesAllowed(true)
                 .setDefaultValueProvider(option -> ofEnvironment(option, endpoints, console))
                 .execute(rest.toArray(String[]::new));
+    }
+
+    private static int bench(CommandTable.Row command, String[] words, Console console) {
+        List<String> rest = new ArrayList<>(List.of(words));
+        if (rest.contains("load")) { // the other benchmarks start clusters of their own
+            takeLocalEndpoints(rest, console).ifPresent(endpoints -> rest.add("--endpoints=" + endpoints));
+        }
+        return line(command, console).execute(rest.toArray(String[]::new));
+    }
+
+    /** Removes {@code --site} and {@code --node}, which other modules don't know, and returns the endpoints they mean. */
+    static Optional<String> takeLocalEndpoints(List<String> words, Console console) {
+        ConnectionOptions connection = new ConnectionOptions();
+        connection.site = take("--site", words);
+        connection.node = take("--node", words);
+        if (!connection.isLocal()) {
+            return Optional.empty();
+        }
+        connection.endpoints = take("--endpoints", words);
+        return Optional.of(String.join(",", connection.endpoints(console).keySet()));
+    }
+
+    private static @Nullable String take(String option, List<String> words) {
+        for (int at = 0; at < words.size(); at++) {
+            if (words.get(at).startsWith(option + "=")) {
+                return RawArgumentBytes.ofText(words.remove(at).substring(option.length() + 1));
+            }
+            if (words.get(at).equals(option) && at + 1 < words.size()) {
+                words.remove(at);
+                return RawArgumentBytes.ofText(words.remove(at));
+            }
+        }
+        return null;
     }
 
     private static @Nullable String ofEnvironment(CommandLine.Model.ArgSpec option, String endpoints, Console console) {

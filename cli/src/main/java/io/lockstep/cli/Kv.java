@@ -102,8 +102,9 @@ public final class Kv {
         if (command.name().equals("version")
                 || (command.isDelegated() && named.get(0).equals("snapshot"))) {
             if (command.name().equals("snapshot restore") && arguments.namesCluster()) {
-                console.note("kv: --endpoints and --site have no effect here: a restore creates a data directory for a"
-                        + " new cluster, and changes no running one (docs/operate/backups.md)");
+                console.note(
+                        "kv: --endpoints, --site and --node have no effect here: a restore creates a data directory for a"
+                                + " new cluster, and changes no running one (docs/operate/backups.md)");
             }
             arguments = arguments.withoutConnection();
         }

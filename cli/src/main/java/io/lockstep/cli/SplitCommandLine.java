@@ -16,6 +16,7 @@ record SplitCommandLine(List<String> command, List<String> rest) {
     private static final Set<String> WITH_VALUE = Set.of(
             "--endpoints",
             "--site",
+            "--node",
             "--command-timeout",
             "--cacert",
             "--cert",
@@ -59,7 +60,7 @@ record SplitCommandLine(List<String> command, List<String> rest) {
 
     /** Whether an option says which cluster to call. */
     boolean namesCluster() {
-        return rest.stream().anyMatch(word -> word.matches("--(endpoints|site)(=.*)?"));
+        return rest.stream().anyMatch(word -> word.matches("--(endpoints|site|node)(=.*)?"));
     }
 
     /** Drops the connection options, for a command that needs no server. Scripts pass them to every call. */

@@ -32,6 +32,10 @@ final class SubprocessCommandRunner {
         for (String word : words) {
             command.add(RawArgumentBytes.text(word));
         }
+        if (options.site != null && has(command, "--node") && !has(command, "--site")) {
+            // --node ignores the variable below, and would mean a node of the first site.
+            command.add("--site=" + RawArgumentBytes.text(options.site));
+        }
         ProcessBuilder builder =
                 new ProcessBuilder(command).directory(console.folder().toFile()).inheritIO();
         if (System.console() == null) {
@@ -42,7 +46,7 @@ final class SubprocessCommandRunner {
         put(
                 environment,
                 "LOCKSTEP_ENDPOINTS",
-                options.site == null
+                !options.isLocal()
                         ? options.endpoints
                         : String.join(",", options.endpoints(console).keySet()));
         put(environment, "LOCKSTEP_CACERT", options.ca);
@@ -55,6 +59,10 @@ final class SubprocessCommandRunner {
         } catch (IOException notThere) {
             throw new CommandFailed("cannot run \"" + LAUNCHER + "\": " + notThere.getMessage());
         }
+    }
+
+    private static boolean has(List<String> words, String option) {
+        return words.stream().takeWhile(word -> !word.equals("--")).anyMatch(word -> word.matches(option + "(=.*)?"));
     }
 
     private static void put(Map<String, String> environment, String name, @Nullable String value) {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.lockstep.node.boot.ports.TestPortAllocator;
+import io.lockstep.proto.fault.LinkFaultFiles;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -205,7 +206,7 @@ final class LocalClusterTest {
     @Test
     void cut_showsTheTrade_addsUp_andLastsUntilHealOrDown() throws IOException {
         assertDone(up());
-        String get = "get greeting --endpoints 127.0.0.1:" + ports.get(0);
+        String get = "get greeting --node 1";
         String patiently = " --command-timeout 30s";
         impossibleCutsChangeNothing();
 
@@ -248,6 +249,8 @@ final class LocalClusterTest {
         assertThat(succeed("cut 2 --delay 10s")).contains("may time out");
         assertThat(succeed("cut 3")).contains("may time out").doesNotContain("a leader");
         succeed("heal");
+        replacedNodeIsToBeStarted();
+
         succeed("cut 2");
         String second =
                 succeed("member list" + patiently).replaceAll("(?s).*\\b(\\p{XDigit}+), started, node2.*", "$1");
@@ -257,6 +260,25 @@ final class LocalClusterTest {
         succeed("down");
         assertThat(succeed("heal")).startsWith("nothing to heal");
         assertThat(refusal("cut 1")).contains("no node runs");
+    }
+
+    private void replacedNodeIsToBeStarted() {
+        succeed("kill node3");
+        assertThat(succeed("recover --command-timeout 30s"))
+                .contains("start it with \"kv start node3\", or", "--lost node3");
+        await().atMost(Duration.ofSeconds(60))
+                .untilAsserted(() -> succeed("recover --lost 3 --yes --command-timeout 30s"));
+        LinkFaultFiles files = new LinkFaultFiles(folder.resolve(".lockstep"), 3);
+        await().atMost(Duration.ofSeconds(60))
+                .until(() -> files.receipt(0).orElseThrow().hasOtherVoters());
+
+        assertThat(refusal("cut 2")).contains("run \"kv start 3\"").doesNotContain("--wipe");
+        assertThat(succeed("recover --command-timeout 30s"))
+                .contains("has not joined yet: start it with \"kv start node3\"")
+                .doesNotContain("--lost");
+        succeed("start 3 --wait 120s");
+        await().atMost(Duration.ofSeconds(60))
+                .until(() -> !files.receipt(0).orElseThrow().hasOtherVoters());
     }
 
     private void impossibleCutsChangeNothing() throws IOException {
@@ -278,7 +300,8 @@ final class LocalClusterTest {
         await().atMost(Duration.ofSeconds(30))
                 .until(() -> kv.run("status").out().contains("paused: kv start 3"));
         assertThat(succeed("cut 3 --delay 20ms"))
-                .contains("node3 is on slow links to node1 and node2 (20 ms each way)", "node3 is paused");
+                .contains("node3 is on slow links to node1 and node2 (20 ms each way)", "node3 is paused")
+                .contains("wait for these links at node3, and elsewhere only while the leader is there");
         assertThat(succeed("start 3")).contains("node3 serves");
     }
 

@@ -6,7 +6,6 @@ import io.lockstep.cli.command.EnvironmentVariables;
 import io.lockstep.cli.command.ErrorExplainer;
 import io.lockstep.cli.command.InterruptibleWait;
 import io.lockstep.cli.command.LocalClusterFile;
-import io.lockstep.cli.command.LocalSite;
 import io.lockstep.cli.command.OtherSiteLogInOptions;
 import io.lockstep.cli.command.ProgressIndicator;
 import io.lockstep.cli.usage.CommandFailed;
@@ -75,9 +74,8 @@ final class ConsoleCommand implements Callable<Integer> {
         EnvironmentVariables.check(console);
         Path root = console.resolve(directory == null ? LocalClusterFile.FOLDER : RawArgumentBytes.text(directory));
         if (directory != null && connection.endpoints == null) {
-            String site = connection.site == null ? LocalSite.FIRST : RawArgumentBytes.text(connection.site);
-            connection.endpoints =
-                    String.join(",", LocalSite.named(root, site).cluster().endpoints());
+            connection.endpoints = String.join(",", connection.localEndpoints(root));
+            connection.node = null;
             connection.site = null;
         }
         LocalFaultInjector faults = new LocalFaultInjector(root, console);

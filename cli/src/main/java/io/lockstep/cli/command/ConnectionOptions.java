@@ -11,6 +11,7 @@ import io.lockstep.client.KvClientBuilder;
 import io.lockstep.client.RetryPolicy;
 import io.lockstep.proto.failure.ExceptionMessages;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -41,6 +42,12 @@ public final class ConnectionOptions {
             paramLabel = "NAME",
             description = "Connect to the local cluster that \"kv up --site NAME\" started, instead of --endpoints.")
     public @Nullable String site;
+
+    @Option(
+            names = "--node",
+            paramLabel = "NODE",
+            description = "Connect only to this node of \"kv up\", such as 3 or node3, instead of --endpoints.")
+    public @Nullable String node;
 
     @Option(
             names = "--command-timeout",
@@ -79,14 +86,15 @@ public final class ConnectionOptions {
 
     /** Returns the endpoints in the given order, keyed by the text that the user wrote. */
     public Map<String, Endpoint> endpoints(Console console) {
-        if (site != null && endpoints != null) {
-            throw CommandFailed.usage("--site and --endpoints both select a cluster: give one of them");
+        if (isLocal() && endpoints != null) {
+            throw CommandFailed.usage(
+                    (site != null ? "--site" : "--node") + " and --endpoints both select a cluster: give one of them");
         }
-        if (site == null && endpoints == null && !EnvironmentVariables.has(console, "ENDPOINTS")) {
+        if (!isLocal() && endpoints == null && !EnvironmentVariables.has(console, "ENDPOINTS")) {
             etcdctl.requireNoDomain(console);
         }
-        List<String> texts = site != null
-                ? endpointsOf(site, console)
+        List<String> texts = isLocal()
+                ? localEndpoints(console.resolve(LocalClusterFile.FOLDER))
                 : endpoints != null
                         ? List.of(RawArgumentBytes.text(endpoints).split(","))
                         : console.environment("LOCKSTEP_ENDPOINTS", "ETCDCTL_ENDPOINTS")
@@ -104,11 +112,19 @@ public final class ConnectionOptions {
         return parsed;
     }
 
-    private static List<String> endpointsOf(String site, Console console) {
+    /** Whether {@code --site} or {@code --node} selects a cluster of {@code kv up}. */
+    public boolean isLocal() {
+        return site != null || node != null;
+    }
+
+    /** Returns the endpoints that {@code --site} and {@code --node} select among the local sites in this folder. */
+    public List<String> localEndpoints(Path root) {
+        LocalSite local = LocalSite.named(root, site == null ? LocalSite.FIRST : RawArgumentBytes.text(site));
         try {
-            return LocalSite.named(console.resolve(LocalClusterFile.FOLDER), RawArgumentBytes.text(site))
-                    .cluster()
-                    .endpoints();
+            LocalClusterFile cluster = local.cluster("--endpoints");
+            return node == null
+                    ? cluster.endpoints()
+                    : List.of(cluster.endpoints().get(cluster.indexOf(node)));
         } catch (IOException unreadable) {
             throw new CommandFailed(ExceptionMessages.of(unreadable));
         }
@@ -124,8 +140,11 @@ public final class ConnectionOptions {
     /** Fills in missing options from the shell. A command that names its own user does not inherit the password. */
     void inherit(ConnectionOptions shell) {
         if (endpoints == null && site == null) {
-            endpoints = shell.endpoints;
             site = shell.site;
+            if (node == null) {
+                endpoints = shell.endpoints;
+                node = shell.node;
+            }
         }
         etcdctl.inherit(shell.etcdctl);
         timeout = timeout == null ? shell.timeout : timeout;
@@ -150,7 +169,7 @@ public final class ConnectionOptions {
 
     /** Returns the options that make another command reach the same cluster, each after a space. Omits the password. */
     public String typed() {
-        return typed("--endpoints", endpoints) + typed("--site", site) + typedLogIn();
+        return typed("--endpoints", endpoints) + typed("--site", site) + typed("--node", node) + typedLogIn();
     }
 
     /** As {@link #typed}, but only the certificates and the user. */

@@ -1,5 +1,8 @@
 package io.lockstep.cli.command;
 
+import io.lockstep.cli.usage.CommandFailed;
+import io.lockstep.cli.usage.RawArgumentBytes;
+import io.lockstep.proto.fault.LinkFaultFiles;
 import io.lockstep.proto.file.DurableFiles;
 import java.io.IOException;
 import java.io.Reader;
@@ -11,6 +14,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.Properties;
+import java.util.stream.IntStream;
 
 /**
  * The description of a local cluster, stored as {@code cluster.properties} in its folder. It never changes after the
@@ -77,6 +81,13 @@ public record LocalClusterFile(String token, List<Integer> clientPorts) {
         return clientPorts.size();
     }
 
+    /** Returns the index, from 0, of the node that an argument names as {@code 3}, {@code n3} or {@code node3}. */
+    public int indexOf(String name) {
+        return LinkFaultFiles.indexOf(name, size())
+                .orElseThrow(() -> CommandFailed.usage("there is no node " + RawArgumentBytes.quoted(name)
+                        + ": the cluster has nodes 1 to " + size()));
+    }
+
     public int clientPort(int node) {
         return clientPorts.get(node - 1);
     }
@@ -85,11 +96,23 @@ public record LocalClusterFile(String token, List<Integer> clientPorts) {
         return clientPort(node) + 1;
     }
 
+    private String peerUrl(int node) {
+        return "http://127.0.0.1:" + peerPort(node);
+    }
+
+    /** Returns the name of the node that has this peer address. */
+    public Optional<String> nameAt(String peerUrl) {
+        return IntStream.range(0, size())
+                .filter(index -> peerUrl(index + 1).equals(peerUrl))
+                .mapToObj(LinkFaultFiles::name)
+                .findAny();
+    }
+
     /** Returns the value for {@code --initial-cluster}. */
     public String initialCluster() {
         List<String> members = new ArrayList<>();
         for (int node = 1; node <= size(); node++) {
-            members.add("node" + node + "=http://127.0.0.1:" + peerPort(node));
+            members.add("node" + node + "=" + peerUrl(node));
         }
         return String.join(",", members);
     }

@@ -70,9 +70,14 @@ public record LocalSite(Path root, String name, String folder) {
 
     /** Reads the site's cluster file, and fails if there is none. */
     public LocalClusterFile cluster() throws IOException {
+        return cluster("--dir");
+    }
+
+    /** @param option the option with which the command finds a cluster that is elsewhere */
+    LocalClusterFile cluster(String option) throws IOException {
         return LocalClusterFile.read(directory())
                 .orElseThrow(() -> new CommandFailed("there is no local cluster in " + directory() + ": make one with "
-                        + command("up") + ", or say where with --dir"));
+                        + command("up") + ", or say where with " + option));
     }
 
     /** Returns a command such as {@code kv down}, with the options that select this site. */

@@ -191,7 +191,7 @@ final class TxnParser {
         } catch (ParameterException bad) {
             throw new IllegalArgumentException(RawArgumentBytes.text(UsageErrorMessages.of(bad)), bad);
         }
-        if (command.connection.endpoints != null || command.connection.site != null) {
+        if (command.connection.endpoints != null || command.connection.isLocal()) {
             throw new IllegalArgumentException("a request can't name a cluster; give the option to \"kv txn\" itself");
         }
         command.check();

@@ -6,7 +6,7 @@ import io.lockstep.cli.command.ProgressIndicator;
 import io.lockstep.cli.usage.CommandFailed;
 import io.lockstep.cli.usage.DurationConverter;
 import io.lockstep.proto.fault.LinkFaultFiles;
-import io.lockstep.proto.fault.LinkFaultFiles.Receipt;
+import io.lockstep.proto.fault.LinkFaultFormatter;
 import io.lockstep.proto.fault.LinkFaults;
 import java.io.IOException;
 import java.time.Duration;
@@ -40,7 +40,7 @@ final class CutCommand implements Callable<Integer> {
     @Mixin
     ClusterOptions cluster = new ClusterOptions();
 
-    @Parameters(arity = "1..*", paramLabel = "NODE", description = "The number of a node, or \"leader\".")
+    @Parameters(arity = "1..*", paramLabel = "NODE", description = "A node, such as 3 or node3, or \"leader\".")
     List<String> nodes = new ArrayList<>();
 
     @Option(
@@ -63,6 +63,11 @@ final class CutCommand implements Callable<Integer> {
                 LinkFaultController links =
                         new LinkFaultController(local, LinkFaultController.CHANGE_TIMEOUT, console)) {
             requireCuttable(local);
+            if (!links.awaitOwnVoters()) {
+                throw new CommandFailed(
+                        "voters were added or removed, and only those of \"kv up\" can be cut, so nothing was cut: "
+                                + howToRestoreVoters(local));
+            }
             Set<Integer> named = new TreeSet<>();
             for (String word : nodes) {
                 named.add(ClusterOptions.node(word, local, console).index());
@@ -96,17 +101,19 @@ final class CutCommand implements Callable<Integer> {
                 throw new CommandFailed("a process that \"kv up\" did not start has the peer port of " + node.name()
                         + ", so nothing was cut: stop it, and run " + site.command("start " + node.number()));
             }
-            if (node.isUp()
-                    && local.faults()
-                            .receipt(node.index())
-                            .filter(Receipt::hasOtherVoters)
-                            .isPresent()) {
-                throw new CommandFailed(
-                        "voters were added or removed, and only those of \"kv up\" can be cut, so nothing"
-                                + " was cut: " + site.command("down --wipe")
-                                + " deletes this cluster and its data, and " + site.command("up") + " makes a new one");
-            }
         }
+    }
+
+    private static String howToRestoreVoters(LocalCluster local) throws IOException {
+        LocalSite site = local.site();
+        return local.nodes().stream()
+                .filter(node -> node.pid().isEmpty())
+                .findFirst()
+                .map(node -> "run " + site.command("start " + node.number()) + "; if " + node.name()
+                        + " was removed and not replaced, " + site.command("recover --lost " + node.number())
+                        + " adds it again")
+                .orElse("undo that with \"kv member\"; as a last resort, " + site.removal()
+                        + " deletes this cluster and all its data");
     }
 
     private LinkFaults add(Set<Integer> named, LinkFaults before, LocalSite site) {
@@ -132,8 +139,15 @@ final class CutCommand implements Callable<Integer> {
             return "links slower than " + LinkFaultController.RELIABLE_DELAY.toMillis()
                     + " ms may time out, and then act like a cut";
         }
-        return delay == null
-                ? LinkFaultFormatter.names(majority) + " have the majority and a leader"
-                : "writes and linearizable reads wait for these links, stale reads do not";
+        LinkFaults withoutSlowLinks = faults.cuttingDelaysAbove(Duration.ZERO);
+        List<Integer> far = new ArrayList<>(faults.majority(any -> true));
+        far.removeAll(withoutSlowLinks.majority(any -> true));
+        if (delay == null || far.isEmpty()) {
+            return LinkFaultFormatter.names(majority) + " have the majority and a leader";
+        }
+        String where = local.majority(withoutSlowLinks).isEmpty()
+                ? "every node"
+                : LinkFaultFormatter.names(far) + ", and elsewhere only while the leader is there";
+        return "writes and linearizable reads wait for these links at " + where + "; stale reads do not";
     }
 }

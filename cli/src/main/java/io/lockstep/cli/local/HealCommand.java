@@ -4,6 +4,7 @@ import io.lockstep.cli.command.Console;
 import io.lockstep.cli.command.LocalSite;
 import io.lockstep.cli.command.ProgressIndicator;
 import io.lockstep.cli.usage.CommandFailed;
+import io.lockstep.proto.fault.LinkFaultFormatter;
 import io.lockstep.proto.fault.LinkFaults;
 import java.io.IOException;
 import java.util.List;

@@ -23,7 +23,7 @@ final class KillCommand implements Callable<Integer> {
     @Mixin
     ClusterOptions cluster = new ClusterOptions();
 
-    @Parameters(index = "0", paramLabel = "NODE", description = "The number of the node, or \"leader\".")
+    @Parameters(index = "0", paramLabel = "NODE", description = "A node, such as 3 or node3, or \"leader\".")
     String node = "";
 
     private final Console console;

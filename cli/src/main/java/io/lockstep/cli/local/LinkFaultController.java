@@ -3,6 +3,7 @@ package io.lockstep.cli.local;
 import io.lockstep.cli.command.Console;
 import io.lockstep.cli.usage.CommandFailed;
 import io.lockstep.proto.fault.LinkFaultFiles.Receipt;
+import io.lockstep.proto.fault.LinkFaultFormatter;
 import io.lockstep.proto.fault.LinkFaults;
 import java.io.IOException;
 import java.time.Duration;
@@ -22,6 +23,9 @@ final class LinkFaultController implements AutoCloseable {
     /** How long {@code kv cut} and {@code kv heal} wait for a node, which may be starting or far behind. */
     static final Duration CHANGE_TIMEOUT = Duration.ofSeconds(60);
 
+    /** A replaced member serves a moment before it votes. */
+    private static final Duration VOTERS_TIMEOUT = Duration.ofSeconds(5);
+
     private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(25);
 
     private final LocalCluster cluster;
@@ -39,6 +43,22 @@ final class LinkFaultController implements AutoCloseable {
     private List<LocalNode> serving(List<LocalNode> nodes, LinkFaults faults) {
         List<Integer> majority = cluster.majority(faults.cuttingDelaysAbove(RELIABLE_DELAY));
         return nodes.stream().filter(node -> majority.contains(node.index())).toList();
+    }
+
+    /** Returns whether the voters are the nodes of {@code kv up}, now or in a moment. */
+    boolean awaitOwnVoters() {
+        long begunNanos = System.nanoTime();
+        while (cluster.nodes().stream()
+                .filter(LocalNode::isUp)
+                .flatMap(node -> cluster.faults().receipt(node.index()).stream())
+                .anyMatch(Receipt::hasOtherVoters)) {
+            if (!cluster.nodes().stream().allMatch(LocalNode::isUp)
+                    || System.nanoTime() - begunNanos > VOTERS_TIMEOUT.toNanos()) {
+                return false;
+            }
+            LockSupport.parkNanos(POLL_NANOS);
+        }
+        return true;
     }
 
     /** Lets the nodes apply the writes so far, so that a node that is cut off next has them. */

@@ -4,7 +4,6 @@ import io.lockstep.cli.command.Console;
 import io.lockstep.cli.command.LocalClusterFile;
 import io.lockstep.cli.command.LocalSite;
 import io.lockstep.cli.usage.CommandFailed;
-import io.lockstep.cli.usage.RawArgumentBytes;
 import io.lockstep.proto.failure.ExceptionMessages;
 import io.lockstep.proto.fault.LinkFaultFiles;
 import io.lockstep.proto.fault.LinkFaults;
@@ -89,8 +88,9 @@ public final class LocalCluster implements AutoCloseable {
                     + (found.get().size() == 1
                             ? "1 node on client port "
                             : found.get().size() + " nodes on client ports ")
-                    + found.get().clientPorts() + ": remove it with " + site.removal()
-                    + " to make another");
+                    + found.get().clientPorts() + ": " + site.command("up")
+                    + " starts it as it is; to make another, give a new --dir, or delete this one and its data with "
+                    + site.removal());
         }
         if (found.isEmpty()) {
             LocalClusterFile made = new LocalClusterFile(newToken(), clientPorts.orElse(defaultPorts));
@@ -177,14 +177,7 @@ public final class LocalCluster implements AutoCloseable {
 
     /** @param text {@code 2}, {@code n2} or {@code node2} */
     public LocalNode node(String text) {
-        String digits = text.replaceFirst("^(node|n)", "");
-        for (LocalNode node : nodes()) {
-            if (digits.equals(Integer.toString(node.number()))) {
-                return node;
-            }
-        }
-        throw CommandFailed.usage(
-                "there is no node " + RawArgumentBytes.quoted(text) + ": the cluster has nodes 1 to " + file.size());
+        return nodes().get(file.indexOf(text));
     }
 
     /** Starts the given nodes that are not running, lets the paused ones continue, and returns both. */

@@ -39,7 +39,7 @@ final class LogsCommand implements Callable<Integer> {
             index = "0",
             arity = "0..1",
             paramLabel = "NODE",
-            description = "The number of the node. Default: all nodes.")
+            description = "A node, such as 3 or node3. Default: all nodes.")
     @Nullable
     String node;
 

@@ -22,7 +22,7 @@ final class StartCommand implements Callable<Integer> {
     @Mixin
     ClusterOptions cluster = new ClusterOptions();
 
-    @Parameters(index = "0", paramLabel = "NODE", description = "The number of the node, or \"all\".")
+    @Parameters(index = "0", paramLabel = "NODE", description = "A node, such as 3 or node3, or \"all\".")
     String node = "";
 
     @Option(

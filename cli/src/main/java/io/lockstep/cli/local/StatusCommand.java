@@ -10,6 +10,7 @@ import io.lockstep.cli.command.LocalSite;
 import io.lockstep.cli.command.ProgressIndicator;
 import io.lockstep.cli.output.ControlCharEscaper;
 import io.lockstep.cli.usage.CommandFailed;
+import io.lockstep.proto.fault.LinkFaultFormatter;
 import io.lockstep.proto.fault.LinkFaults;
 import io.lockstep.text.TextTable;
 import java.io.IOException;

@@ -7,7 +7,6 @@ import io.lockstep.cli.command.InterruptibleWait;
 import io.lockstep.cli.command.LocalSite;
 import io.lockstep.cli.output.ControlCharEscaper;
 import io.lockstep.cli.usage.CommandFailed;
-import io.lockstep.cli.usage.RawArgumentBytes;
 import io.lockstep.client.ClientException;
 import io.lockstep.client.KvClient;
 import io.lockstep.node.base.layout.DataDirState;
@@ -64,16 +63,12 @@ record MemberReplacement(RecoverCommand command, KvClient client, RunningCluster
         LocalSite site = command.localSite().orElseThrow();
         List<LocalMemberDirectory> nodes =
                 LocalDataDirectories.in(site.directory(), site.cluster().clientPorts());
-        String name = lost().get(0);
+        String name = command.lostNames().get(0);
         return nodes.stream()
                 .filter(place -> place.name().equals(name))
                 .findAny()
                 .orElseThrow(() -> CommandFailed.usage(
                         "--lost names " + name + ", but the nodes are node1 to node" + nodes.size()));
-    }
-
-    private List<String> lost() {
-        return command.lost.stream().map(RawArgumentBytes::text).toList();
     }
 
     private MemberReplacementPlan plan(MemberListResponse cluster, LocalMemberDirectory place) {
@@ -84,7 +79,7 @@ record MemberReplacement(RecoverCommand command, KvClient client, RunningCluster
         long id = isForeign ? 0 : owner.map(DataDirIdentity.Owner::memberId).orElse(0L);
         String name = place.name().isEmpty() && isForeign ? place.directory().toString() : place.name();
         List<Member> members = cluster.getMembersList();
-        for (String each : lost()) {
+        for (String each : command.lostNames()) {
             if (!each.equals(name)
                     && members.stream().map(MemberReplacementPlan::nameOf).noneMatch(each::equals)) {
                 say("--lost names " + each + ", but the cluster has no such member any more, or never had.");
@@ -96,7 +91,7 @@ record MemberReplacement(RecoverCommand command, KvClient client, RunningCluster
         return MemberReplacementPlan.of(
                 members,
                 new MemberReplacementPlan.Lost(id, name, place.peerUrl(), isForeign),
-                Set.copyOf(lost()),
+                Set.copyOf(command.lostNames()),
                 answers);
     }
 

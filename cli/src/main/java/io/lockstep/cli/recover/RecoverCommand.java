@@ -14,6 +14,7 @@ import io.lockstep.cli.output.OutputBuffer;
 import io.lockstep.cli.usage.CommandFailed;
 import io.lockstep.cli.usage.RawArgumentBytes;
 import io.lockstep.client.KvClient;
+import io.lockstep.proto.fault.LinkFaultFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -150,7 +151,7 @@ final class RecoverCommand extends ClientCommand {
         }
         return settings().isEmpty()
                 ? !lost.isEmpty() && localSite().isPresent() && !isLocalAndDown()
-                : typed().anyOf("--endpoints", "--site").isPresent();
+                : typed().anyOf("--endpoints", "--site", "--node").isPresent();
     }
 
     private void refuseOtherSite(String purpose) {
@@ -171,14 +172,14 @@ final class RecoverCommand extends ClientCommand {
                     "can't be combined with --report, which only describes this member: give it in the next step",
                     CHOOSING);
         }
-        boolean hasDirectories = sources.stream().map(this::path).anyMatch(Files::isDirectory);
-        if (hasDirectories || !settings().isEmpty()) {
+        if (hasDirectories() || !settings().isEmpty()) {
             typed.refuse(
                     "selects a running cluster, and the other arguments recover a stopped one: give one of them",
                     "--endpoints",
-                    "--site");
+                    "--site",
+                    "--node");
         }
-        if (hasDirectories && settingsFile == null && dataDirectory == null) {
+        if (hasDirectories() && settingsFile == null && dataDirectory == null) {
             typed.refuse("is for one member: name its directory with --data-dir", "--initial-advertise-peer-urls");
         }
     }
@@ -228,6 +229,22 @@ final class RecoverCommand extends ClientCommand {
     Optional<LocalSite> localSite() {
         return LocalSite.nameOf(List.copyOf(connection.endpoints(console()).values()), console())
                 .map(name -> LocalSite.named(console().resolve(LocalClusterFile.FOLDER), name));
+    }
+
+    /** Returns the names of {@code --lost}. In a cluster of {@code kv up}, {@code 3} and {@code n3} mean {@code node3}. */
+    List<String> lostNames() {
+        boolean isLocal = !lost.isEmpty()
+                && settings().isEmpty()
+                && !hasDirectories()
+                && localSite().isPresent();
+        return lost.stream()
+                .map(RawArgumentBytes::text)
+                .map(name -> isLocal ? LinkFaultFiles.fullName(name) : name)
+                .toList();
+    }
+
+    private boolean hasDirectories() {
+        return sources.stream().map(this::path).anyMatch(Files::isDirectory);
     }
 
     private boolean isLocalAndDown() throws IOException {

@@ -84,13 +84,31 @@ record RunningClusterDiagnosis(RecoverCommand command, KvClient client) {
         List<Member> silent =
                 members.stream().filter(member -> !answers(member)).toList();
         console.printLine("The cluster has a majority, so there is nothing to recover.");
-        for (Member member : silent) {
-            console.printLine(named(member) + " does not answer: start it, or if its disk is lost, run "
-                    + command.localSite()
-                            .map(site -> site.command("recover --lost " + ControlCharEscaper.line(member.getName())))
-                            .orElse("\"kv recover --config-file FILE --endpoints HOST:PORT\" on its machine"));
-        }
+        silent.forEach(member -> console.printLine(adviceFor(member)));
         return CommandFailed.DONE;
+    }
+
+    /** A member has no name until its first start, so a node of {@code kv up} is found by its address. */
+    private String adviceFor(Member silent) {
+        String start = "start it"
+                + localCommand("start", silent).map(words -> " with " + words).orElse("");
+        if (silent.getName().isEmpty()) {
+            return "The new member at " + ControlCharEscaper.line(silent.getPeerURLs(0)) + " has not joined yet: "
+                    + start;
+        }
+        return named(silent) + " does not answer: " + start + ", or if its disk is lost, run "
+                + localCommand("recover --lost", silent)
+                        .orElse("\"kv recover --config-file FILE --endpoints HOST:PORT\" on its machine");
+    }
+
+    private Optional<String> localCommand(String words, Member member) {
+        return command.localSite().flatMap(site -> {
+            try {
+                return site.cluster().nameAt(member.getPeerURLs(0)).map(name -> site.command(words + " " + name));
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
+            }
+        });
     }
 
     private void refuseIfCut(LocalSite site) {

@@ -26,7 +26,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -66,8 +65,7 @@ final class StoppedClusterRecovery implements ClusterRecovery.Operator {
     }
 
     private void recover(List<LocalMemberDirectory> places, List<Path> files) throws IOException {
-        Set<String> lost =
-                command.lost.stream().map(RawArgumentBytes::text).collect(Collectors.toCollection(TreeSet::new));
+        Set<String> lost = new TreeSet<>(command.lostNames());
         Optional<ArchiveRestoreMode> use = chooseArchive(places, files);
         String options = archiveWords() + (lost.isEmpty() ? "" : " --lost " + ShellQuoting.of(String.join(",", lost)));
         if (places.isEmpty()
@@ -123,7 +121,7 @@ final class StoppedClusterRecovery implements ClusterRecovery.Operator {
     /** If all of {@code .lockstep} is gone, the archive says which nodes it had. */
     private List<LocalMemberDirectory> newLocalPlaces(ClusterRecovery recovery) throws IOException {
         if (Files.exists(firstSite().directory().resolve(LocalClusterFile.FILE))
-                || command.typed().anyOf("--endpoints", "--site").isPresent()) {
+                || command.typed().anyOf("--endpoints", "--site", "--node").isPresent()) {
             throw noMember();
         }
         newPorts =

@@ -102,7 +102,8 @@ final class SnapshotSaveCommand extends ClientCommand {
                 .refuse(
                         "and " + (archive.isGiven() ? "--archive" : "--data-dir") + " both name the data: choose one",
                         "--endpoints",
-                        "--site");
+                        "--site",
+                        "--node");
         OutputFile target = OutputFile.named(RawArgumentBytes.text(file), console());
         try {
             if (dataDirectory == null) {

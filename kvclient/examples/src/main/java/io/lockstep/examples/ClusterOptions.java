@@ -22,7 +22,7 @@ final class ClusterOptions {
             paramLabel = "HOST:PORT[,...]",
             defaultValue = "127.0.0.1:2379",
             description = "Client addresses of the members. Default: LOCKSTEP_ENDPOINTS, ETCDCTL_ENDPOINTS, the local"
-                    + " cluster in ./.lockstep, or 127.0.0.1:2379.")
+                    + " cluster in ./.lockstep, or 127.0.0.1:2379. Or name a node of \"kv up\" with --node.")
     String endpoints = "127.0.0.1:2379";
 
     @Option(

@@ -13,10 +13,12 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
@@ -46,6 +48,18 @@ public record LinkFaultFiles(Path folder, int size) {
     /** Returns the name of a node's member, and of its folder. */
     public static String name(int node) {
         return "node" + (node + 1);
+    }
+
+    /** Returns {@code node3} for {@code 3} or {@code n3}, and any other name as it is. */
+    public static String fullName(String name) {
+        return name.replaceFirst("^n?([1-9])$", "node$1");
+    }
+
+    /** Returns 2 for {@code 3}, {@code n3} or {@code node3}, and empty if a cluster of this size has no such node. */
+    public static OptionalInt indexOf(String name, int size) {
+        return IntStream.range(0, size)
+                .filter(node -> name(node).equals(fullName(name)))
+                .findAny();
     }
 
     public LinkFaults read() throws IOException {

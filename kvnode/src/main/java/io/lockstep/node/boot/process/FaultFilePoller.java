@@ -120,7 +120,8 @@ final class FaultFilePoller {
         return !members.isEmpty()
                 && !members.stream()
                         .filter(member -> !member.getLearner() && member.getStage() != MemberRecord.Stage.LEAVING)
-                        .map(MemberRecord::getName)
+                        // A replaced member counts only once it votes: a cut relies on its vote.
+                        .map(member -> member.getStage() == MemberRecord.Stage.JOINING ? "" : member.getName())
                         .collect(Collectors.toSet())
                         .equals(memberIds.keySet());
     }

@@ -1,7 +1,5 @@
-package io.lockstep.cli.local;
+package io.lockstep.proto.fault;
 
-import io.lockstep.proto.fault.LinkFaultFiles;
-import io.lockstep.proto.fault.LinkFaults;
 import java.math.BigDecimal;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -10,11 +8,11 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /** Describes cut and slow links for a person. */
-final class LinkFaultFormatter {
+public final class LinkFaultFormatter {
     private LinkFaultFormatter() {}
 
     /** Returns a text like {@code cut off from node1 and node2}, which is empty if the node's links are healthy. */
-    static String of(LinkFaults faults, int node) {
+    public static String of(LinkFaults faults, int node) {
         List<String> parts = new ArrayList<>();
         if (!faults.cutFrom(node).isEmpty()) {
             parts.add("cut off from " + names(faults.cutFrom(node)));
@@ -30,7 +28,7 @@ final class LinkFaultFormatter {
         return BigDecimal.valueOf(delay.toNanos(), 6).stripTrailingZeros().toPlainString();
     }
 
-    static String names(List<Integer> nodes) {
+    public static String names(List<Integer> nodes) {
         return nodes.stream()
                 .map(LinkFaultFiles::name)
                 .collect(Collectors.joining(", "))

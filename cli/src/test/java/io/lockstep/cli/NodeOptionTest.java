@@ -1,0 +1,85 @@
+package io.lockstep.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.lockstep.cli.command.Console;
+import io.lockstep.cli.command.LocalClusterFile;
+import io.lockstep.node.boot.ports.TestPortAllocator;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Which endpoint {@code --node} selects. No node runs, so the error names it. */
+final class NodeOptionTest {
+    private static final List<Integer> PORTS =
+            Stream.generate(TestPortAllocator::take).limit(4).toList();
+
+    @TempDir
+    Path folder;
+
+    private KvRun kv;
+
+    @BeforeEach
+    void describeTwoSites() throws IOException {
+        new LocalClusterFile("b", PORTS.subList(3, 4))
+                .write(Files.createDirectories(folder.resolve(".lockstep/sites/b")));
+        new LocalClusterFile("a", PORTS.subList(0, 3)).write(folder.resolve(".lockstep"));
+        kv = new KvRun(Map.of("LOCKSTEP_ENDPOINTS", endpoint(1)), folder);
+    }
+
+    private static String endpoint(int index) {
+        return "127.0.0.1:" + PORTS.get(index);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "get k --node 3, '', 2",
+        "--node node3 member list, '', 2",
+        "put k v --node=n1, '', 0",
+        "get k --node 1 --site b, '', 3",
+        "shell --node 3, get k, 2",
+        "shell --node 3, get k --node 1, 0",
+        "shell --node 3, get k --site b, 3",
+        "shell --site b, get k --node 1, 3"
+    })
+    void node_byAnyName_isTheOnlyEndpoint(String line, String input, int index) {
+        String error = kv.runWithInput(input + "\n", line.split(" ")).err();
+
+        assertThat(IntStream.range(0, PORTS.size()).filter(each -> error.contains(endpoint(each))))
+                .as(error)
+                .containsExactly(index);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "get k --node 4, the cluster has nodes 1 to 3",
+        "get k --node 0, the cluster has nodes 1 to 3",
+        "get k --node 1 --endpoints a:1, --node and --endpoints both",
+        "get k --node 1 --site c, say where with --endpoints",
+        "snapshot save b.db --data-dir . --node 1, --node and --data-dir both",
+        "recover . --node 1, --node selects a running cluster"
+    })
+    void node_unknownOrContradicted_isRefused(String line, String advice) {
+        assertThat(kv.run(line.split(" ")).err()).contains(advice).hasLineCount(1);
+    }
+
+    @Test
+    void node_ofAnotherModulesCommand_becomesItsEndpoint() {
+        Console console = new Console(InputStream.nullInputStream(), System.out, System.err, Map.of(), folder, false);
+        List<String> words = new ArrayList<>(List.of("--site=b", "load", "--node", "1", "--mix", "get"));
+
+        assertThat(ExternalModuleCommands.takeLocalEndpoints(words, console)).contains(endpoint(3));
+        assertThat(words).containsExactly("load", "--mix", "get");
+    }
+}
