@@ -1,7 +1,6 @@
 package io.lockstep.examples;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import io.lockstep.client.KvClient;
 import io.lockstep.node.embedded.EmbeddedCluster;
@@ -74,7 +73,6 @@ final class ReadmeTest {
         cluster.cut(2);
         try (KvClient near = clientOf(cluster.awaitLeader())) {
             near.keys().put("greeting", "goodbye");
-            await().atMost(TIMEOUT).until(() -> cluster.node(2).leaderId() == 0);
 
             assertThat(run(blockOfTheClientsPage(1)))
                     .matches("hello, at most \\d+ ms stale .*\n.*the member reaches no majority.*\n");

@@ -4,6 +4,7 @@ import io.grpc.Channel;
 import io.lockstep.node.KvNode;
 import io.lockstep.node.NodeFaults;
 import io.lockstep.node.boot.ports.TestPortAllocator;
+import io.lockstep.proto.fault.LinkFaultFiles;
 import io.lockstep.proto.fault.LinkFaults;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -17,12 +18,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.OptionalInt;
 import java.util.Set;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /**
  * A real cluster of one, three or five nodes in this JVM. It listens on 127.0.0.1, keeps its data on disk, and injects
  * faults on demand. Nodes are numbered from 0; any other number causes an {@link IllegalArgumentException}.
+ * {@link #indexOf} finds a node by the name that {@code kv} gives it.
  *
  * <pre>{@code
  * try (EmbeddedCluster cluster = EmbeddedCluster.start(3)) {
@@ -34,8 +37,9 @@ import java.util.stream.IntStream;
  * }
  * }</pre>
  *
- * <p>Thread safe: concurrent faults are applied one at a time. A method blocks until its fault is in effect, but does
- * not wait for the cluster to react. Use {@link #awaitReady} or {@link #awaitLeader} to wait for that.
+ * <p>Thread safe: concurrent faults are applied one at a time. A method blocks until its fault is in effect. Only
+ * {@code cut}, {@link #heal} and {@link #recover} also wait for the cluster to react. After the others, use
+ * {@link #awaitReady} or {@link #awaitLeader}.
  *
  * <p>If Logback is in use, the nodes of this JVM log only real problems once a cluster has started. To see more, set a
  * level for {@code io.lockstep} or {@code com.alipay.sofa.jraft}.
@@ -51,6 +55,7 @@ public final class EmbeddedCluster implements AutoCloseable {
     private final StoredClusterPorts plan;
     private final List<RestartableNode> slots;
     private final ReadinessWaiter readiness;
+    private final LinkChangeWaiter linkChanges;
     private final Duration startupTime;
 
     /** Guarded by this. */
@@ -67,7 +72,8 @@ public final class EmbeddedCluster implements AutoCloseable {
         this.directory = directory;
         this.temporary = temporary;
         this.slots = List.copyOf(slots);
-        this.readiness = new ReadinessWaiter(this.slots);
+        this.readiness = new ReadinessWaiter(this.slots, this::faults);
+        this.linkChanges = new LinkChangeWaiter(this.slots, this::faults);
         this.faults = LinkFaults.none(slots.size());
         try {
             awaitReady(READY_TIMEOUT);
@@ -96,6 +102,20 @@ public final class EmbeddedCluster implements AutoCloseable {
     /** Returns the number of nodes, including stopped nodes. */
     public int size() {
         return slots.size();
+    }
+
+    /**
+     * Returns the number that the other methods take for a node's name. Names count from 1, as in {@code kv}: so
+     * {@code "node3"}, {@code "n3"} and {@code "3"} give 2. {@code "leader"} is the same as {@link #awaitLeader()}.
+     *
+     * @throws IllegalArgumentException if no node has this name
+     */
+    public int indexOf(String name) {
+        return name.equals("leader")
+                ? awaitLeader()
+                : LinkFaultFiles.indexOf(name, size())
+                        .orElseThrow(() -> new IllegalArgumentException(
+                                "there is no node \"" + name + "\": the names are node1 to node" + size()));
     }
 
     /** Returns the client URLs of all nodes, including stopped nodes, like {@code http://127.0.0.1:23456}. */
@@ -169,7 +189,11 @@ public final class EmbeddedCluster implements AutoCloseable {
      * @throws ClusterStartException if there is no leader within 30 s
      */
     public int awaitLeader() {
-        return readiness.awaitLeader(this::inMajority, LEADER_TIMEOUT);
+        return awaitLeader(LEADER_TIMEOUT);
+    }
+
+    int awaitLeader(Duration timeout) {
+        return readiness.awaitLeader(this::inMajority, timeout);
     }
 
     /**
@@ -207,10 +231,13 @@ public final class EmbeddedCluster implements AutoCloseable {
      * Cuts these nodes off from the others, as {@code kv cut} does. They still reach each other, and clients still
      * reach every node. Cuts add up, and last until {@link #heal}, also across a node's restart.
      *
+     * <p>The nodes first catch up, for up to 5 s. The call returns when the majority, if any, has a leader and the others
+     * know that they have none, or after 30 s. It does not wait for stopped or paused nodes.
+     *
      * @throws IllegalArgumentException if no node is named, or all are
      */
-    public synchronized void cut(int... nodes) {
-        apply(faults.cut(named(nodes)));
+    public void cut(int... nodes) {
+        add(before -> before.cut(named(nodes)));
     }
 
     /**
@@ -220,8 +247,16 @@ public final class EmbeddedCluster implements AutoCloseable {
      * @param delay from 1 ms to 10 s. From a quarter of the {@linkplain EmbeddedClusterBuilder#timing election timeout}
      *     on, the nodes begin to give up on each other's answers.
      */
-    public synchronized void cut(Duration delay, int... nodes) {
-        apply(faults.slow(named(nodes), delay));
+    public void cut(Duration delay, int... nodes) {
+        add(before -> before.slow(named(nodes), delay));
+    }
+
+    private void add(UnaryOperator<LinkFaults> fault) {
+        linkChanges.catchUp();
+        synchronized (this) {
+            apply(fault.apply(faults));
+        }
+        linkChanges.awaitChange();
     }
 
     private Set<Integer> named(int... nodes) {
@@ -231,7 +266,7 @@ public final class EmbeddedCluster implements AutoCloseable {
     /**
      * Partitions the network: each node reaches only the nodes of its own set, and a node that is in no set reaches no
      * other node. Messages between the sets are dropped. Clients still reach every node. This replaces all earlier
-     * partitions, cuts and delays.
+     * partitions, cuts and delays, and returns at once.
      */
     @SafeVarargs
     public final synchronized void partition(Set<Integer>... sets) {
@@ -253,8 +288,20 @@ public final class EmbeddedCluster implements AutoCloseable {
         partition(Set.of(node), others);
     }
 
-    /** Ends all partitions, cuts and delays between the nodes, and heals every {@linkplain #link client link}. */
-    public synchronized void heal() {
+    /**
+     * Ends all partitions, cuts and delays between the nodes, and heals every {@linkplain #link client link}. As
+     * {@code kv heal} does, it returns when the nodes have caught up, or after 30 s. It does not wait for stopped or
+     * paused nodes, nor if the others are no majority or no link between nodes had a fault.
+     */
+    public void heal() {
+        boolean hadFaults = !faults().isEmpty();
+        reconnect();
+        if (hadFaults) {
+            linkChanges.awaitChange();
+        }
+    }
+
+    private synchronized void reconnect() {
         apply(LinkFaults.none(size()));
         links.values().forEach(ClientLink::heal);
     }
@@ -279,7 +326,7 @@ public final class EmbeddedCluster implements AutoCloseable {
     }
 
     private synchronized void undoFaults() {
-        heal();
+        reconnect();
         for (RestartableNode slot : slots) {
             slot.resume();
             if (!slot.isRunning()) {
@@ -289,9 +336,7 @@ public final class EmbeddedCluster implements AutoCloseable {
     }
 
     private Set<Integer> everybody() {
-        Set<Integer> all = new HashSet<>();
-        IntStream.range(0, size()).forEach(all::add);
-        return all;
+        return IntStream.range(0, size()).boxed().collect(Collectors.toCollection(HashSet::new));
     }
 
     /** A stopped node gets its faults too, and passes them on when it restarts. */
@@ -308,6 +353,10 @@ public final class EmbeddedCluster implements AutoCloseable {
 
     private long memberId(int node) {
         return node(node).memberId();
+    }
+
+    private synchronized LinkFaults faults() {
+        return faults;
     }
 
     private synchronized List<Integer> inMajority() {

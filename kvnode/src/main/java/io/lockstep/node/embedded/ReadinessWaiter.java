@@ -7,6 +7,7 @@ import io.lockstep.api.KVGrpc;
 import io.lockstep.api.RangeRequest;
 import io.lockstep.node.KvNode;
 import io.lockstep.node.error.KvError;
+import io.lockstep.proto.fault.LinkFaults;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
@@ -14,6 +15,7 @@ import java.util.OptionalInt;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -26,15 +28,17 @@ final class ReadinessWaiter {
     private static final ByteString NO_KEY = ByteString.copyFromUtf8("\0lockstep/ready");
 
     private final List<RestartableNode> slots;
+    private final Supplier<LinkFaults> faults;
 
-    ReadinessWaiter(List<RestartableNode> slots) {
+    ReadinessWaiter(List<RestartableNode> slots, Supplier<LinkFaults> faults) {
         this.slots = slots;
+        this.faults = faults;
     }
 
     void await(List<Integer> nodes, Duration timeout) {
         long deadlineNanos = System.nanoTime() + timeout.toNanos();
         if (nodes.isEmpty()) {
-            throw new ClusterStartException("none of the running nodes can reach a majority");
+            throw new ClusterStartException("none of the running nodes can reach a majority: " + advice());
         }
         String problem = "no leader";
         while (problem != null) {
@@ -57,11 +61,11 @@ final class ReadinessWaiter {
         StringBuilder text = new StringBuilder("the nodes do not agree on a leader:");
         for (int node : nodes) {
             long leader = node(node).leaderId();
-            text.append(" node ")
-                    .append(node)
+            text.append(" ")
+                    .append(slots.get(node).name())
                     .append(leader == 0 ? " knows none;" : " follows " + Long.toHexString(leader) + ";");
         }
-        return text.append(" see the log").toString();
+        return text.append(" ").append(advice()).toString();
     }
 
     private @Nullable String ask(List<Integer> nodes, long deadlineNanos) {
@@ -70,7 +74,7 @@ final class ReadinessWaiter {
                     .deleteRange(DeleteRangeRequest.newBuilder().setKey(NO_KEY).build());
         } catch (StatusRuntimeException e) {
             if (!isReadyAnyway(e)) {
-                return "node " + nodes.get(0) + " refuses a write: " + e.getStatus();
+                return slots.get(nodes.get(0)).name() + " refuses a write: " + e.getStatus();
             }
         }
         for (int node : nodes) {
@@ -79,7 +83,7 @@ final class ReadinessWaiter {
                         .range(RangeRequest.newBuilder().setKey(NO_KEY).build());
             } catch (StatusRuntimeException e) {
                 if (!isReadyAnyway(e)) {
-                    return "node " + node + " refuses a read: " + e.getStatus();
+                    return slots.get(node).name() + " refuses a read: " + e.getStatus();
                 }
             }
         }
@@ -120,12 +124,23 @@ final class ReadinessWaiter {
         OptionalInt leader = leader(nodes.get());
         while (leader.isEmpty()) {
             if (System.nanoTime() - deadlineNanos > 0) {
-                throw new ClusterStartException("no node leads after " + timeout + ": see the log");
+                throw new ClusterStartException("no node leads after " + timeout + ": " + advice());
             }
             LockSupport.parkNanos(POLL_NANOS);
             leader = leader(nodes.get());
         }
         return leader.getAsInt();
+    }
+
+    /** Names the test's own faults, which are the likeliest cause and leave nothing in the log. */
+    private String advice() {
+        LinkFaults links = faults.get();
+        String injected = slots.stream()
+                .flatMap(slot -> slot.describeFault(links).stream())
+                .collect(Collectors.joining("; "));
+        return injected.isEmpty()
+                ? "see the log"
+                : injected + "; heal() ends cuts and delays, and recover() all faults";
     }
 
     private KvNode node(int number) {

@@ -1,11 +1,17 @@
 package io.lockstep.node.embedded;
 
 import io.grpc.Channel;
+import io.grpc.ManagedChannel;
 import io.lockstep.node.KvNode;
 import io.lockstep.node.base.loops.DaemonThreads;
 import io.lockstep.node.config.NodeConfig;
+import io.lockstep.proto.fault.LinkFaultFiles;
+import io.lockstep.proto.fault.LinkFaultFormatter;
+import io.lockstep.proto.fault.LinkFaults;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.function.Consumer;
@@ -58,6 +64,26 @@ final class RestartableNode {
     /** Whether the node is running and not paused. */
     boolean isUp() {
         return running && !paused;
+    }
+
+    /** Like {@link #isUp}, but also false for a node that has ended by itself, as a removed member does. */
+    boolean canAnswer() {
+        return isUp() && !(node().channel() instanceof ManagedChannel own && own.isShutdown());
+    }
+
+    /** Over a slower link, the answers to heartbeats may come too late. */
+    Duration reliableDelay() {
+        return config.electionTimeout().dividedBy(5);
+    }
+
+    /** Returns a text like {@code node3 (index 2) is paused}, or empty if the node has no fault. */
+    Optional<String> describeFault(LinkFaults links) {
+        String fault = !running ? "stopped" : paused ? "paused" : LinkFaultFormatter.of(links, number);
+        return fault.isEmpty() ? Optional.empty() : Optional.of(name() + " is " + fault);
+    }
+
+    String name() {
+        return LinkFaultFiles.name(number) + " (index " + number + ")";
     }
 
     void start() {

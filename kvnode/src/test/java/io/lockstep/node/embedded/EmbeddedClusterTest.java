@@ -31,11 +31,13 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 
 /** Faults on three real nodes. */
 @Tag("cluster")
@@ -326,5 +328,63 @@ class EmbeddedClusterTest {
         cluster.awaitReady(TIMEOUT);
         assertThat(cluster.endpoints()).isEqualTo(before);
         assertThat(get(1, "stop")).isEqualTo("2");
+    }
+
+    @Test
+    void cutAndHeal_returnWhenTheNodesHaveReacted() {
+        int old = cluster.indexOf("leader");
+        put(anotherThan(old), "price", "old");
+
+        cluster.cut(old);
+        assertThat(cluster.node(old).leaderId()).isZero();
+        assertThat(Calls.staleGet(cluster.channel(old), "price")).isEqualTo("old");
+        put(anotherThan(old), "price", "new");
+
+        cluster.heal();
+        assertThat(Calls.staleGet(cluster.channel(old), "price")).isEqualTo("new");
+    }
+
+    @Test
+    void cut_ofANodeThatLags_letsItCatchUpFirst() {
+        int leader = cluster.awaitLeader();
+        int far = anotherThan(leader);
+        cluster.cut(Duration.ofMillis(60), far);
+        put(leader, "lagging", "1");
+
+        cluster.cut(far);
+
+        assertThat(Calls.staleGet(cluster.channel(far), "lagging")).isEqualTo("1");
+    }
+
+    /** A wait for such a node would last 30 s. */
+    @Test
+    @Timeout(29)
+    void cutAndHeal_nodesArePausedOrHaveEnded_doNotWaitForThem() {
+        int follower = anotherThan(cluster.awaitLeader());
+        cluster.pause(follower);
+        cluster.cut(follower);
+        cluster.node(anotherThan(follower)).faults().crash();
+        try {
+            cluster.heal();
+        } finally {
+            cluster.kill(anotherThan(follower));
+        }
+
+        assertThatThrownBy(() -> cluster.awaitReady(TIMEOUT))
+                .hasMessageContainingAll("(index " + follower + ") is paused", "is stopped", "recover()");
+    }
+
+    @Test
+    void awaitLeader_theTestHasCutAllLinks_namesTheCuts() {
+        cluster.partition(Set.of(0), Set.of(1), Set.of(2));
+
+        assertThatThrownBy(() -> cluster.awaitLeader(Duration.ZERO))
+                .hasMessageContainingAll("node3 (index 2) is cut off from node1 and node2", "heal()");
+    }
+
+    @Test
+    void indexOf_theNamesOfKv_countFromOne() {
+        assertThat(Stream.of("node1", "n2", "3").map(cluster::indexOf)).containsExactly(0, 1, 2);
+        assertThatThrownBy(() -> cluster.indexOf("0")).hasMessageContaining("node1 to node3");
     }
 }
