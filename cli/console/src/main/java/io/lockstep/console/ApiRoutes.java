@@ -125,7 +125,7 @@ final class ApiRoutes implements ConsoleHttpServer.Handler {
                 readOnly,
                 rows.containsKey("step"),
                 monitor.samplesAfter(after),
-                readOnly ? Map.of() : faultButtons().buttons());
+                readOnly ? faultButtons().activeFaults() : faultButtons().buttons());
     }
 
     private FaultButtonDispatcher faultButtons() {

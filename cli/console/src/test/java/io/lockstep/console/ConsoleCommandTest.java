@@ -162,9 +162,14 @@ final class ConsoleCommandTest {
         try (RunningConsole own = new RunningConsole(folder, "console --dir " + local)) {
             own.site();
             assertThat(own.update().buttons().get(member).offered())
-                    .containsExactly(FaultInjector.Action.KILL, FaultInjector.Action.PAUSE, FaultInjector.Action.HEAL);
+                    .containsExactly(FaultInjector.Action.PAUSE, FaultInjector.Action.KILL, FaultInjector.Action.HEAL);
             assertThat(own.call("fault", Map.of("action", "KILL", "id", member)).toString())
                     .contains("node1 does not run");
+        }
+        try (RunningConsole own = new RunningConsole(folder, "console --read-only --node 1 --dir " + local)) {
+            own.site();
+            assertThat(own.update().buttons())
+                    .isEqualTo(Map.of(member, new FaultInjector.Buttons(List.of(), FaultInjector.Action.KILL)));
         }
     }
 

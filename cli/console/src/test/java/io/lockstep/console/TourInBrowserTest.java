@@ -10,6 +10,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.openqa.selenium.By;
 
 @Tag("cluster")
 @Tag("full")
@@ -100,7 +101,8 @@ final class TourInBrowserTest {
         String availability = ".charts .card:first-child .chart-legend";
         page.seesIn(availability, "linearizable 100", "bounded 100", "revision 100", "stale 100");
 
-        page.click("n1").click("Cut off").seesIn(".node.warn", "n1", "cut off");
+        page.click("n1");
+        fault("Cut off").seesIn(".node.warn", "n1", "cut off");
         page.seesIn(availability, "linearizable 0", "bounded 0", "stale 100");
         page.click("Read").seesIn(".timeline", "Refused", "kv get clock --consistency linearizable");
         page.click("stale")
@@ -108,14 +110,36 @@ final class TourInBrowserTest {
                 .seesIn(".timeline", "s old", "client.keys().read(\"clock\", Consistency.stale());")
                 .photograph("dial");
 
-        page.click("Stop the load").click("Pause").seesIn(".node.bad", "n1", "paused");
-        page.click("Slow down").seesIn(".node:is(.good, .lead)", "slowed");
-        page.click("Kill").seesIn(".node.bad", "n1", "killed").click("Heal").sees("Healthy");
-        page.click("n1")
-                .click("Cut off")
-                .counts(".links .down", 2)
-                .click("Heal")
-                .counts(".links .up", 2)
-                .sees("Healthy");
+        page.click("Stop the load");
+        fault("Slow down").sees("press Heal first");
+        fault("Pause").seesIn(".node.bad", "n1", "paused");
+        fault("Heal").sees("Healthy");
+        fault("Slow down").seesIn(".node:is(.good, .lead)", "slowed");
+        fault("Kill").seesIn(".node.bad", "n1", "killed");
+        fault("Heal").sees("Healthy").counts(".fault", 0);
+        fault("whole site");
+        fault("Cut off").counts(".links .down", 2);
+        fault("Heal").counts(".links .up", 2).sees("Healthy");
+    }
+
+    @Test
+    void firstButton_nothingWasSelected_cutsOffOneMember_andTheAdviceIsToHeal() {
+        page.open(tour.link()).click("Cluster").sees("Healthy");
+
+        page.click(By.cssSelector(".faults > button"))
+                .seesIn(".node.warn", "n3", "cut off")
+                .counts(".fault", 1);
+        page.click(By.cssSelector(".problems a[href*=partition]")).seesIn(".advice", "press Heal");
+        assertThat(page.text(".advice")).doesNotContain("certificates");
+
+        page.click("Cluster");
+        fault("Heal").sees("Healthy");
+    }
+
+    /** Clicks a button of site a, once the previous fault has taken effect. */
+    private static Chromium fault(String button) {
+        return page.click(
+                By.xpath("//*[@aria-label='Faults of site a']//button[not(@aria-disabled='true')][normalize-space()='"
+                        + button + "']"));
     }
 }

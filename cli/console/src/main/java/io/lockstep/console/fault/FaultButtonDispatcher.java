@@ -25,6 +25,14 @@ public record FaultButtonDispatcher(ClusterView picture, FaultInjector faults) {
         return buttons;
     }
 
+    /** Returns the faults that are in effect, without any button to press. */
+    public Map<String, Buttons> activeFaults() {
+        Map<String, Buttons> active = buttons();
+        active.values().removeIf(each -> each.active() == null);
+        active.replaceAll((id, each) -> new Buttons(List.of(), each.active()));
+        return active;
+    }
+
     /** Applies the action to the site or member with this id, and returns the buttons as they are then. */
     public Map<String, Buttons> press(Action action, String id) {
         if (!buttons().getOrDefault(id, Buttons.NONE).offered().contains(action)) {

@@ -1,19 +1,32 @@
 package io.lockstep.console.fault;
 
+import io.lockstep.proto.fault.LinkFaults;
+import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** Injects and ends the faults that the page offers. Members are identified by their addresses. */
 public interface FaultInjector {
 
-    /** A fault, or its end. */
+    /** How late each message of a slow member is. */
+    Duration DELAY = Duration.ofMillis(200);
+
+    /** A fault, or its end, in the order of the buttons. Faults add up. */
     enum Action {
-        KILL,
-        PAUSE,
-        SLOW,
         CUT,
-        /** Ends any fault, and restarts a member that is dead. */
-        HEAL
+        SLOW,
+        PAUSE,
+        KILL,
+        /** Ends all cuts and delays of the site, and brings back the member if it is dead or paused. */
+        HEAL;
+
+        /** A link has two ends, and its fault is shown at the end that it separates from the majority. */
+        public static @Nullable Action ofLinks(LinkFaults links, int node) {
+            if (!links.majority(any -> true).contains(node)) {
+                return CUT;
+            }
+            return links.cuttingDelaysAbove(Duration.ZERO).majority(any -> true).contains(node) ? null : SLOW;
+        }
     }
 
     /**

@@ -17,7 +17,6 @@ import java.io.InputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -28,8 +27,7 @@ import org.jspecify.annotations.Nullable;
  * faults that were caused in a terminal. Other members get no buttons.
  */
 public final class LocalFaultInjector implements FaultInjector {
-    private static final String DELAY = "200ms";
-    private static final List<Action> WITHOUT_LINKS = List.of(Action.KILL, Action.PAUSE, Action.HEAL);
+    private static final List<Action> WITHOUT_LINKS = List.of(Action.PAUSE, Action.KILL, Action.HEAL);
 
     private final Path root;
     private final Console console;
@@ -40,7 +38,7 @@ public final class LocalFaultInjector implements FaultInjector {
             if (!process.isUp()) {
                 return process.pid().isEmpty() ? Action.KILL : Action.PAUSE;
             }
-            return ofLinks(links, process.index());
+            return Action.ofLinks(links, process.index());
         }
     }
 
@@ -64,14 +62,6 @@ public final class LocalFaultInjector implements FaultInjector {
                 .map(node ->
                         new Buttons(node.links().size() == 1 ? WITHOUT_LINKS : List.of(Action.values()), node.fault()))
                 .orElse(Buttons.NONE);
-    }
-
-    /** A link has two ends, and its fault is shown at the end that it separates from the majority. */
-    static @Nullable Action ofLinks(LinkFaults links, int node) {
-        if (!links.majority(any -> true).contains(node)) {
-            return Action.CUT;
-        }
-        return links.cuttingDelaysAbove(Duration.ZERO).majority(any -> true).contains(node) ? null : Action.SLOW;
     }
 
     @Override
@@ -101,9 +91,12 @@ public final class LocalFaultInjector implements FaultInjector {
         switch (action) {
             case KILL -> run(node, "kill " + number);
             case PAUSE -> pause(node.process());
-            case SLOW -> run(node, "cut " + number + " --delay " + DELAY);
+            case SLOW -> run(node, "cut " + number + " --delay " + DELAY.toMillis() + "ms");
             case CUT -> run(node, "cut " + number);
-            case HEAL -> run(node, node.process().isUp() ? "heal" : "start " + number);
+            case HEAL -> {
+                run(node, "heal");
+                run(node, "start " + number);
+            }
         }
     }
 

@@ -19,10 +19,8 @@ import java.util.stream.IntStream;
 public final class TourClusters implements FaultInjector, AutoCloseable {
     static final String SHARED = "carts/";
 
-    /** A slow member alternates between being paused and running for these times, as on an overloaded machine. */
-    private static final long HELD_MILLIS = 200;
-
-    private static final long RUNNING_MILLIS = 30;
+    private static final long TICK_MILLIS = 230;
+    private static final List<Action> OF_A_SITE = List.of(Action.CUT, Action.PAUSE, Action.KILL, Action.HEAL);
 
     /** The command's thread adds the sites; the page's calls and the shutdown hook read them. */
     private final List<TourSite> sites = new CopyOnWriteArrayList<>();
@@ -83,17 +81,13 @@ public final class TourClusters implements FaultInjector, AutoCloseable {
         return sites.get(1);
     }
 
-    /** Slows the slow members down, and writes the time at each site, so that there is always something to lag behind. */
+    /** Writes the time at each site, so that there is always something to lag behind. */
     private void pulse() {
 
         try {
             while (true) {
                 sites.forEach(site -> site.leader().ifPresent(SampleData::tick));
-                sites.forEach(site -> site.holdSlowMembers(true));
-
-                Thread.sleep(HELD_MILLIS);
-                sites.forEach(site -> site.holdSlowMembers(false));
-                Thread.sleep(RUNNING_MILLIS);
+                Thread.sleep(TICK_MILLIS);
             }
         } catch (InterruptedException closed) {
             // The tour has ended.
@@ -103,13 +97,17 @@ public final class TourClusters implements FaultInjector, AutoCloseable {
     @Override
     public Buttons ofMember(String address) {
         return siteOf(List.of(address))
-                .map(site -> buttons(site.fault(site.addresses().indexOf(address))))
+                .map(site -> new Buttons(
+                        List.of(Action.values()),
+                        site.fault(site.addresses().indexOf(address)).orElse(null)))
                 .orElse(Buttons.NONE);
     }
 
     @Override
     public Buttons ofSite(List<String> addresses) {
-        return siteOf(addresses).map(site -> buttons(faultOf(site))).orElse(Buttons.NONE);
+        return siteOf(addresses)
+                .map(site -> new Buttons(OF_A_SITE, faultOf(site).orElse(null)))
+                .orElse(Buttons.NONE);
     }
 
     private Optional<Action> faultOf(TourSite site) {
@@ -119,12 +117,8 @@ public final class TourClusters implements FaultInjector, AutoCloseable {
                         .count()
                 == 1;
         return site.fault(0)
-                .filter(fault -> isCommon)
+                .filter(fault -> isCommon && (fault == Action.KILL || fault == Action.PAUSE))
                 .or(() -> Optional.of(Action.CUT).filter(cut -> cutOff.contains(site)));
-    }
-
-    private static Buttons buttons(Optional<Action> active) {
-        return new Buttons(List.of(Action.values()), active.orElse(null));
     }
 
     @Override
@@ -142,11 +136,9 @@ public final class TourClusters implements FaultInjector, AutoCloseable {
     void apply(Action action, TourSite site) {
         site.applyToAll(action == Action.CUT ? Action.HEAL : action);
         if (action == Action.CUT) {
-            site.awaitLeader();
             cutOff.add(site);
             InterruptibleWait.await(site.client().shares().cut(SHARED));
         } else if (action == Action.HEAL && cutOff.contains(site)) {
-            site.awaitLeader();
             InterruptibleWait.await(site.client().shares().heal(SHARED));
             cutOff.remove(site);
         }
@@ -155,7 +147,6 @@ public final class TourClusters implements FaultInjector, AutoCloseable {
     /** Ends all faults, and waits until both sites serve. */
     void heal() {
         sites.forEach(site -> apply(Action.HEAL, site));
-        sites.forEach(TourSite::awaitLeader);
     }
 
     private Optional<TourSite> siteOf(List<String> addresses) {

@@ -1,19 +1,22 @@
 package io.lockstep.console.tour;
 
 import io.grpc.Channel;
+import io.lockstep.cli.usage.CommandFailed;
 import io.lockstep.client.Endpoint;
 import io.lockstep.client.KvClient;
+import io.lockstep.console.fault.FaultInjector;
 import io.lockstep.console.fault.FaultInjector.Action;
 import io.lockstep.node.embedded.EmbeddedCluster;
+import io.lockstep.proto.fault.LinkFaults;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
-/** One site of the tour: three members, each with at most one fault. Thread safe. */
+/** One site of the tour: three members, whose faults act as those of {@code kv up} do. Thread safe. */
 final class TourSite implements AutoCloseable {
     static final int MEMBERS = 3;
     static final Duration TIMEOUT = Duration.ofSeconds(30);
@@ -21,8 +24,13 @@ final class TourSite implements AutoCloseable {
     private final EmbeddedCluster cluster;
     private final KvClient client;
 
-    /** Changed under this object's lock. The page's polls read it without the lock, since a restart holds that for long. */
-    private final Map<Integer, Action> faults = new ConcurrentHashMap<>();
+    /**
+     * The members that are killed or paused. It and {@code links} change under this object's lock. The page's polls read
+     * them without the lock, since a fault holds that for long.
+     */
+    private final Map<Integer, Action> down = new ConcurrentHashMap<>();
+
+    private volatile LinkFaults links = LinkFaults.none(MEMBERS);
 
     private boolean closed;
 
@@ -55,43 +63,66 @@ final class TourSite implements AutoCloseable {
     }
 
     Optional<Action> fault(int member) {
-        return Optional.ofNullable(faults.get(member));
+        return Optional.ofNullable(down.get(member)).or(() -> Optional.ofNullable(Action.ofLinks(links, member)));
     }
 
-    /** Replaces the member's fault. */
     synchronized void apply(Action action, int member) {
-        if (closed || faults.get(member) == action) {
+        if (closed) {
             return;
         }
-        cluster.resume(member);
-        if (faults.get(member) == Action.KILL) {
-            cluster.restart(member);
-        }
-        faults.put(member, action);
         switch (action) {
-            case KILL -> cluster.kill(member);
-            case PAUSE -> cluster.pause(member);
-            case HEAL -> faults.remove(member);
-            case SLOW, CUT -> {} // holdSlowMembers and the partition below act on the table
-        }
-        cluster.partition(IntStream.range(0, MEMBERS)
-                .filter(each -> faults.get(each) != Action.CUT)
-                .boxed()
-                .collect(Collectors.toSet()));
-    }
-
-    void applyToAll(Action action) {
-        IntStream.range(0, MEMBERS).forEach(member -> apply(action, member));
-    }
-
-    synchronized void holdSlowMembers(boolean held) {
-        faults.forEach((member, fault) -> {
-            if (fault == Action.SLOW && held) {
-                cluster.pause(member);
-            } else if (fault == Action.SLOW) {
-                cluster.resume(member);
+            case CUT -> {
+                links = links.cut(Set.of(member));
+                cluster.cut(member);
             }
-        });
+            case SLOW -> slowDown(member);
+            case PAUSE, KILL -> takeDown(action, member);
+            case HEAL -> heal(List.of(member));
+        }
+    }
+
+    synchronized void applyToAll(Action action) {
+        List<Integer> all = IntStream.range(0, MEMBERS).boxed().toList();
+        if (action != Action.HEAL) {
+            all.stream().filter(member -> down.get(member) != Action.KILL).forEach(member -> apply(action, member));
+        } else if (!closed) {
+            heal(all);
+        }
+    }
+
+    private void slowDown(int member) {
+        if (links.cut(Set.of(member)).equals(links)) {
+            throw new CommandFailed("the links of this member are cut, so they can't be slow: press Heal first");
+        }
+        links = links.slow(Set.of(member), FaultInjector.DELAY);
+        cluster.cut(FaultInjector.DELAY, member);
+    }
+
+    private void takeDown(Action action, int member) {
+        if (down.get(member) == Action.KILL) {
+            throw new CommandFailed("this member does not run: Heal starts it");
+        }
+        down.put(member, action);
+        if (action == Action.KILL) {
+            cluster.kill(member);
+        } else {
+            cluster.pause(member);
+        }
+    }
+
+    private void heal(List<Integer> members) {
+        for (int member : members) {
+            cluster.resume(member);
+            if (down.get(member) == Action.KILL) {
+                cluster.restart(member);
+            }
+            down.remove(member);
+        }
+        links = LinkFaults.none(MEMBERS);
+        cluster.heal();
+        if (down.size() <= MEMBERS / 2) {
+            cluster.awaitReady(TIMEOUT);
+        }
     }
 
     @Override

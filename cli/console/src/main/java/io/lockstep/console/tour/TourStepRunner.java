@@ -26,7 +26,7 @@ public final class TourStepRunner {
     private static final String CART = TourClusters.SHARED + "ada";
     private static final Duration RETRY_PAUSE = Duration.ofMillis(50);
 
-    /** Long enough for a partitioned member to notice that it has lost the leader. */
+    /** Long enough for both sites to notice that their link is cut. */
     private static final Duration CUT_TIME = Duration.ofSeconds(2);
 
     private final TourClusters clusters;
@@ -222,7 +222,6 @@ public final class TourStepRunner {
                         .read(ConsistencyLevel.LINEARIZABLE)
                         .has(value));
         a.apply(Action.CUT, (leader + 1) % TourSite.MEMBERS);
-        sleep(CUT_TIME);
         return split;
     }
 

@@ -2,6 +2,14 @@
 
 /** @type {Record<string, {title: string, steps: {text: string, command?: string}[], manual: string}>} */
 export const ADVICE = {
+  injected: {
+    title: 'A member was cut off, slowed down or paused on purpose',
+    steps: [
+      { text: 'The picture of the cluster marks the member. Select it, and press Heal. It then catches up by itself.' },
+      { text: 'For a cluster of "kv up", "kv heal" also ends cuts and delays, and "kv start all" ends pauses.' },
+    ],
+    manual: 'docs/use/faults.md',
+  },
   member: {
     title: 'A member does not answer',
     steps: [

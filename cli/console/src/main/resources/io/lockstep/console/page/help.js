@@ -24,6 +24,12 @@ const CHOICES = [
   ['Carts and documents in several regions', 'A shared prefix, like carts/', 'Every site writes, even while cut off', 'Conflicts to resolve; no locks'],
 ];
 
+/**
+ * The problems that an injected fault explains.
+ * @type {Partial<Record<Action, string[]>>}
+ */
+const SYMPTOMS = { CUT: ['partition', 'majority'], SLOW: ['partition', 'majority', 'latency', 'slow'], PAUSE: ['member', 'majority', 'site'] };
+
 export const Choices = () => html`
   <${Card} title="What to choose for what">
     <${Table} columns=${['For', 'Choose', 'You get', 'You pay']} rows=${CHOICES.map(([use, choice, ...rest]) => [use, html`<b>${choice}</b>`, ...rest])} />
@@ -34,7 +40,7 @@ export const Terms = ({ names }) => html`<dl class="terms">${names.map((name) =>
 
 /** @param {{advice: (typeof ADVICE)[string], view: View}} props */
 const Advice = ({ advice: { title, steps, manual }, view: { site, tour } }) => html`
-  <${Card} title=${title} hint=${tour && 'In the tour, the button Heal ends any fault. For a real cluster:'}>
+  <${Card} title=${title} hint=${tour && title !== ADVICE.injected.title && 'In the tour, the button Heal ends any fault. For a real cluster:'}>
     <ol class="advice">
       ${steps.map(({ text, command }) => html`
         <li>${text}${command && html`<pre class="value">${command.replace('REVISION', site.revision)}${site.options}</pre>`}</li>`)}
@@ -45,9 +51,10 @@ const Advice = ({ advice: { title, steps, manual }, view: { site, tour } }) => h
 /** @param {{view: View}} props */
 export function Help({ view }) {
   const name = view.params.get('advice') ?? '';
+  const isInjected = view.site.members.some(({ id }) => SYMPTOMS[view.buttons[id]?.active ?? 'HEAL']?.includes(name));
   return html`
     <header class="heading"><h1>Help</h1></header>
-    ${Object.hasOwn(ADVICE, name) && html`<${Advice} advice=${ADVICE[name]} view=${view} />`}
+    ${Object.hasOwn(ADVICE, name) && html`<${Advice} advice=${ADVICE[isInjected ? 'injected' : name]} view=${view} />`}
     <${Card} title="The words"><${Terms} names=${Object.keys(TERMS)} /><//>
     <${Choices} />`;
 }

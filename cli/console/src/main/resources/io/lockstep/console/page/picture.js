@@ -66,12 +66,12 @@ function MemberNode({ member, at, buttons, chosen, choose }) {
     <//>`;
 }
 
-/** @param {{site: Site, member?: Member, view: View}} props */
-function FaultButtons({ site, member, view }) {
+/** @param {{site: Site, member?: Member, view: View, chooseSite: () => void}} props */
+function FaultButtons({ site, member, view, chooseSite }) {
   const action = useAction();
   const { id } = member ?? site;
   const { offered = [], active = undefined } = view.buttons[id] ?? {};
-  const hint = member ? '' : 'or select a member';
+  const hint = member ? html`or select another, or the <button onClick=${chooseSite}>whole site</button>` : 'or select a member';
   return html`
     <div class="row faults" role="group" aria-label="Faults of site ${site.name}">
       <span class="subject">
@@ -102,6 +102,9 @@ function Role({ site, picture }) {
 function SiteCard({ site, view }) {
   const [chosen, setChosen] = useState('');
   const { members } = site;
+  // A fault hits the whole site only if the user has asked for that.
+  const targets = members.filter(({ id }) => view.buttons[id]?.offered.length);
+  const target = chosen === site.id ? undefined : (targets.find(({ id }) => id === chosen) ?? targets[targets.length - 1]);
   const shape = members.length > MAX_RING ? 'rows' : members.length > 4 ? 'large' : members.length > 2 ? '' : 'flat';
   return html`
     <section class="card site" aria-label="Site ${site.name}">
@@ -113,10 +116,10 @@ function SiteCard({ site, view }) {
         ${shape !== 'rows' && html`<${Wires} members=${members} buttons=${view.buttons} />`}
         ${members.map((member, i) => html`
           <${MemberNode} key=${member.id} member=${member} at=${place(i, members.length)} buttons=${view.buttons[member.id]}
-              chosen=${member.id === chosen} choose=${() => setChosen(member.id === chosen ? '' : member.id)} />`)}
+              chosen=${member === target} choose=${() => setChosen(member.id)} />`)}
       </div>
-      ${members.some((member) => view.buttons[member.id]?.offered.length) &&
-        html`<${FaultButtons} site=${site} member=${members.find((member) => member.id === chosen)} view=${view} />`}
+      ${targets.length > 0 &&
+        html`<${FaultButtons} site=${site} member=${target} view=${view} chooseSite=${() => setChosen(site.id)} />`}
     </section>`;
 }
 

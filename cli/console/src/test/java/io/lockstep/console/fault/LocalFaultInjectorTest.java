@@ -23,7 +23,7 @@ final class LocalFaultInjectorTest {
     void faultOfLinks_isShownAtTheMinority() {
         LinkFaults links = LinkFaults.none(5).cut(Set.of(4)).slow(Set.of(3), Duration.ofMillis(200));
 
-        assertThat(IntStream.range(0, 5).mapToObj(node -> LocalFaultInjector.ofLinks(links, node)))
+        assertThat(IntStream.range(0, 5).mapToObj(node -> Action.ofLinks(links, node)))
                 .containsExactly(null, null, null, Action.SLOW, Action.CUT);
     }
 
