@@ -16,6 +16,7 @@ import io.lockstep.client.Consistency;
 import io.lockstep.client.Endpoint;
 import io.lockstep.client.KvClient;
 import io.lockstep.client.UnknownOutcome;
+import io.lockstep.proto.fault.LinkFaultFiles;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -55,7 +56,7 @@ final class MoveLeaderCommand extends ClientCommand {
     private long targetId(KvClient client) {
         List<Member> members = InterruptibleWait.await(client.cluster().members(Consistency.stale()))
                 .getMembersList();
-        for (String name : List.of(RawArgumentBytes.text(member), "node" + member)) {
+        for (String name : List.of(RawArgumentBytes.text(member), LinkFaultFiles.fullName(member))) {
             long[] ids = members.stream()
                     .filter(each -> each.getName().equals(name))
                     .mapToLong(Member::getID)
