@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Parser;
 import io.lockstep.api.AlarmType;
+import io.lockstep.node.base.admission.ClientId;
 import io.lockstep.node.base.clock.MaintenanceClock;
 import io.lockstep.node.config.NodeConfig;
 import io.lockstep.node.error.KvError;
@@ -131,7 +132,7 @@ final class SharedPrefixAdapter implements LocalSharingNode, ShareLinkReporter {
         }
         return replication
                 .writes
-                .propose(command.setByCluster(true), deadlineNanos)
+                .propose(command.setByCluster(true), ClientId.NODE, deadlineNanos)
                 .thenAccept(CommandResult::requireAccepted)
                 .thenCompose(applied -> afterOthers(command));
     }
@@ -143,7 +144,7 @@ final class SharedPrefixAdapter implements LocalSharingNode, ShareLinkReporter {
     private CompletableFuture<List<Long>> afterOthers(Command.Builder command) {
         boolean isBulk = command.hasTendShare() || !command.getMergePage().getComplete();
         return isBulk
-                ? replication.writes.appliedEverywhere(0, System.nanoTime() + OTHERS_NANOS)
+                ? replication.writes.appliedEverywhere(ClientId.NODE, 0, System.nanoTime() + OTHERS_NANOS)
                 : CompletableFuture.completedFuture(List.of());
     }
 
