@@ -71,6 +71,17 @@ class LockQueueOrderTest {
     }
 
     @Test
+    void lastWaiter_isNotFirstWhenTheRememberedKeysAreGone() {
+        for (int i = 0; i < 40; i++) {
+            enqueue("q/" + i);
+        }
+        while (!queue.isEmpty()) {
+            check(queue.lastKey());
+            state.delete(queue.pollFirstEntry().getValue());
+        }
+    }
+
+    @Test
     void keysThatLeaveAndReturn_inAQueueLongerThanAScan_onlyTheOldestIsFirst() {
         Random random = new Random(1);
         for (int step = 0; step < 400; step++) {

@@ -99,6 +99,10 @@ class StalledReaderTest {
 
     private void requireModestClientServed(double stalledShare) throws Exception {
         await().atMost(Duration.ofSeconds(60)).until(() -> port.metric(HELD) > MEMORY_BYTES * stalledShare);
+        for (int look = 0; look < 5; look++) {
+            TimeUnit.MILLISECONDS.sleep(50);
+            assertThat(port.metric(HELD)).isLessThanOrEqualTo(MEMORY_BYTES);
+        }
         KVGrpc.KVBlockingStub kv = KVGrpc.newBlockingStub(port.channel()).withDeadlineAfter(Duration.ofSeconds(40));
         assertThat(kv.range(GET).getKvsCount()).isOne();
         assertThat(kv.put(PutRequest.newBuilder().setKey(GET.getKey()).build()).hasHeader())
@@ -110,7 +114,6 @@ class StalledReaderTest {
                 .flatMap(chunk -> chunk.getRangeResponse().getKvsList())
                 .hasSize(KEYS);
         assertThat(port.post("/v3/kv/range", JSON_LIST).body()).endsWith("\"count\":\"" + KEYS + "\"}");
-        assertThat(port.metric(HELD)).isLessThanOrEqualTo(MEMORY_BYTES);
     }
 
     static Stream<Arguments> reads() {
