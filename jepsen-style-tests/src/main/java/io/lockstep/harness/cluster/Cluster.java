@@ -69,6 +69,7 @@ public final class Cluster implements AutoCloseable {
     private final FaultInjectorSet injectors;
     private final ClusterHealthPoller health;
     private final ReadPauseController readPauses;
+    private final ClientPrograms programs;
     private final OrphanedRunCleaner cleaner;
     private final List<MemberProcess> members = new ArrayList<>();
     private @Nullable StandbySite standby;
@@ -94,6 +95,7 @@ public final class Cluster implements AutoCloseable {
         this.injectors = new FaultInjectorSet(spec.features(), run);
         this.health = new ClusterHealthPoller(addresses, this::isAlive);
         this.readPauses = new ReadPauseController(run.path(), members);
+        this.programs = new ClientPrograms(run.path(), addresses);
         this.cleaner = new OrphanedRunCleaner();
     }
 
@@ -189,6 +191,10 @@ public final class Cluster implements AutoCloseable {
 
     public ClusterHealthPoller health() {
         return health;
+    }
+
+    public ClientPrograms programs() {
+        return programs;
     }
 
     public FaultInjectorSet injectors() {
@@ -489,6 +495,7 @@ public final class Cluster implements AutoCloseable {
 
     /** Removes everything. Both {@link #close} and the shutdown hook may call it, even while a fault is in progress. */
     private synchronized void removeQuietly() {
+        programs.close();
         if (standby != null) {
             standby.close();
         }

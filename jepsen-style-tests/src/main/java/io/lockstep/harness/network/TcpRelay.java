@@ -25,6 +25,9 @@ public final class TcpRelay implements AutoCloseable {
     public interface Gate {
         /** Blocks until this many bytes may pass. */
         void pass(int bytes) throws InterruptedException;
+
+        /** Sees the first {@code count} bytes of the buffer, just before they are forwarded. */
+        default void observe(byte[] buffer, int count) {}
     }
 
     /** The gates for both directions of a connection. */
@@ -91,6 +94,7 @@ public final class TcpRelay implements AutoCloseable {
             OutputStream out = to.getOutputStream();
             for (int count = in.read(buffer); count >= 0; count = in.read(buffer)) {
                 gate.pass(count);
+                gate.observe(buffer, count);
                 out.write(buffer, 0, count);
             }
         } catch (IOException e) {

@@ -171,6 +171,7 @@ public final class RunResources {
 
     /** Kills the run's processes, unmounts its disks, and removes its namespaces and files. */
     public void remove() throws IOException {
+        ProcessTree.killAll(path);
         ProcessHandle.allProcesses().filter(this::isOurs).forEach(ProcessHandle::destroyForcibly);
         for (String namespace : namespaces()) {
             for (String pid :

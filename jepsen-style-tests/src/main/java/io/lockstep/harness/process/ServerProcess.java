@@ -6,7 +6,6 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
@@ -102,10 +101,7 @@ public final class ServerProcess {
 
     /** Sends a signal, such as STOP or CONT, to the process and its descendants. Returns false if that fails. */
     public boolean signal(String name) {
-        // Use the shell's built-in kill, because the program of that name is not installed everywhere.
-        List<String> command = new ArrayList<>(List.of("sh", "-c", "kill -" + name + " \"$@\"", "kill"));
-        pids().forEach(pid -> command.add(String.valueOf(pid)));
-        return isAlive() && Shell.attempt(command.toArray(String[]::new)).ok();
+        return isAlive() && Shell.signal(name, pids());
     }
 
     /** Sends SIGKILL and waits for the process to end. Returns false on timeout. */

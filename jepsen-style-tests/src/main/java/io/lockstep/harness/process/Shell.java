@@ -43,6 +43,14 @@ public final class Shell {
         return tryWithInput("", command);
     }
 
+    /** Sends a signal, such as STOP or CONT. Returns false if one of the processes did not get it. */
+    static boolean signal(String name, List<Long> pids) {
+        // Use the shell's built-in kill, because the program of that name is not installed everywhere.
+        List<String> command = new ArrayList<>(List.of("sh", "-c", "kill -" + name + " \"$@\"", "kill"));
+        pids.forEach(pid -> command.add(String.valueOf(pid)));
+        return attempt(command.toArray(String[]::new)).ok();
+    }
+
     /** Prepares a command, with the system folders such as /usr/sbin added to its PATH. */
     public static ProcessBuilder process(List<String> command) {
         List<String> located = new ArrayList<>(command);

@@ -32,10 +32,7 @@ public final class UserNamespace {
      * @return the exit code of the inner program, or empty if the caller should continue in this process
      */
     public static OptionalInt runAgain() throws IOException {
-        if (!Files.exists(Path.of("/proc/self"))) {
-            throw new IOException("fault tests need Linux, not " + System.getProperty("os.name")
-                    + ": use \"kv tour\" to see a partition here");
-        }
+        requireLinux();
         if (System.getenv(INSIDE) != null) {
             new ThreadPerTaskExecutor().execute(UserNamespace::exitWithOuterProgram);
             // ip needs a writable /run for the names of network namespaces, and the new loopback is still down.
@@ -59,6 +56,13 @@ public final class UserNamespace {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new IOException("interrupted", e);
+        }
+    }
+
+    public static void requireLinux() throws IOException {
+        if (!Files.exists(Path.of("/proc/self"))) {
+            throw new IOException("fault tests need Linux, not " + System.getProperty("os.name")
+                    + ": use \"kv tour\" to see a partition here");
         }
     }
 
