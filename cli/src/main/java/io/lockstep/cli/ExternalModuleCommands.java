@@ -39,7 +39,10 @@ public final class ExternalModuleCommands {
         String[] words = arguments.stream().map(RawArgumentBytes::text).toArray(String[]::new);
         // The help of all these commands offers --version, but only the node implements it, so answer it here for the
         // others.
-        if (!command.name().equals("node") && words.length > 0 && words[words.length - 1].matches("-V|--version")) {
+        if (!command.name().equals("node")
+                && words.length > 0
+                && !arguments.contains("--")
+                && words[words.length - 1].matches("-V|--version")) {
             return new VersionCommand(console).call();
         }
         if (!command.name().equals("node")) { // like etcd, a node accepts -heartbeat-interval

@@ -281,6 +281,13 @@ final class LauncherTest {
     }
 
     @Test
+    void faultTests_getTheUsersOwnValuesOfWhatTheLauncherChanges() throws Exception {
+        write(home.resolve("lib/tools.jar"), "");
+        assertThat(run(Map.of("LC_ALL", "C", "LD_LIBRARY_PATH", "/mine"), "jepsen", "run"))
+                .contains("-Dkv.user.LC_ALL=C", "-Dkv.user.LD_LIBRARY_PATH=/mine");
+    }
+
+    @Test
     void tools_notInstalled_isSaid() throws Exception {
         assertThat(run(Map.of(), "bench")).containsExactly("kv: \"kv bench\" is not installed here");
     }

@@ -42,7 +42,7 @@ import picocli.CommandLine.Spec;
         name = "jepsen",
         description = "Injects faults into a real cluster, and checks the answers that its clients got.",
         mixinStandardHelpOptions = true,
-        subcommands = {MatrixCommand.class, MutantsCommand.class},
+        subcommands = {RunCommand.class, MatrixCommand.class, MutantsCommand.class},
         synopsisSubcommandLabel = "COMMAND")
 public final class JepsenCommand implements Runnable {
     private static final int DONE = 0;
@@ -69,7 +69,7 @@ public final class JepsenCommand implements Runnable {
     public void run() {
         if (spec != null) {
             throw new ParameterException(
-                    spec.commandLine(), "name a command: test, matrix, control, mutants, bulk, probe or check");
+                    spec.commandLine(), "name a command: test, run, matrix, control, mutants, bulk, probe or check");
         }
     }
 

@@ -120,7 +120,7 @@ final class MatrixCommand implements Callable<Integer> {
     /** Returns the groups that {@code --groups} names, or all of them if the flag is absent. */
     Set<Group> groups() {
         if (groupNames == null) {
-            return EnumSet.allOf(Group.class);
+            return EnumSet.copyOf(Group.ofServers());
         }
         Set<Group> groups = EnumSet.noneOf(Group.class);
         for (String name : groupNames.split(",", -1)) {

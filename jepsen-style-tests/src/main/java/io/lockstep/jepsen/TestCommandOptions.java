@@ -127,12 +127,11 @@ final class TestCommandOptions {
             throw new IllegalArgumentException(
                     "--nemesis: faults of two sites that both write need the workload shared");
         }
-        if (servers.server.equals("etcd")) {
-            faults.stream().filter(fault -> !fault.isForAnyServer()).findFirst().ifPresent(fault -> {
-                throw new IllegalArgumentException(
-                        "--nemesis: " + fault.label() + " works only with --server lockstep");
-            });
+        if (faults.stream().anyMatch(FaultKind::hitsCopy)) {
+            throw new IllegalArgumentException(
+                    "--nemesis: pause-copy and cut-copy hit your own program: use \"kv jepsen run\"");
         }
+        requireCompatible(faults, nodes, servers);
         if (WorkloadCatalog.dependsOnTime(workload) && faults.stream().anyMatch(FaultKind::breaksBounds)) {
             throw new IllegalArgumentException(
                     "--nemesis: clock-too-slow exceeds --max-clock-drift, so the leases and staleness bounds"
@@ -151,6 +150,35 @@ final class TestCommandOptions {
             throw new IllegalArgumentException(
                     "--nemesis: a restored cluster refuses the sessions of the old one: leave cluster-restored out");
         }
+        if (seconds < 5 || seconds > 3_600) {
+            throw new IllegalArgumentException("--time must be 5 to 3600 seconds, not " + seconds);
+        }
+        return new TestOptions(
+                workload,
+                faults,
+                Duration.ofSeconds(seconds),
+                orRandom(seed),
+                nodes,
+                rate,
+                client,
+                servers.kind(),
+                staleAsLinearizable,
+                servers.results,
+                relays);
+    }
+
+    static long orRandom(@Nullable Long seed) {
+        return seed != null ? seed : new SplittableRandom().nextInt(1_000_000);
+    }
+
+    /** Checks the rules that hold for every workload. */
+    static void requireCompatible(List<FaultKind> faults, int nodes, ServerOptions servers) {
+        if (servers.server.equals("etcd")) {
+            faults.stream().filter(fault -> !fault.isForAnyServer()).findFirst().ifPresent(fault -> {
+                throw new IllegalArgumentException(
+                        "--nemesis: " + fault.label() + " works only with --server lockstep");
+            });
+        }
         if (faults.stream().anyMatch(FaultKind::replacesLostMembers)
                 && faults.stream().anyMatch(fault -> fault.group() == FaultKind.Group.DAMAGE)) {
             throw new IllegalArgumentException(
@@ -161,21 +189,5 @@ final class TestCommandOptions {
             throw new IllegalArgumentException(
                     "--nemesis: a ring partition needs five nodes to cut any link: add --nodes 5");
         }
-        if (seconds < 5 || seconds > 3_600) {
-            throw new IllegalArgumentException("--time must be 5 to 3600 seconds, not " + seconds);
-        }
-        long chosen = seed != null ? seed : new SplittableRandom().nextInt(1_000_000);
-        return new TestOptions(
-                workload,
-                faults,
-                Duration.ofSeconds(seconds),
-                chosen,
-                nodes,
-                rate,
-                client,
-                servers.kind(),
-                staleAsLinearizable,
-                servers.results,
-                relays);
     }
 }

@@ -30,6 +30,13 @@ final class JepsenCommandTest {
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
             test -n kill --time 5 --results FOLDER  | 2 | --time 5 is too short for a fault
+            test -n pause-copy                      | 2 | use "kv jepsen run"
+            run -- no-such-program                  | 2 | there is no program no-such-program
+            run -- FOLDER/empty.jsonl               | 2 | the path of an executable file
+            run true                                | 2 | write the whole program after --
+            run --check sh check.sh -- true         | 2 | write the whole program after --
+            run -n kill,power-one,packets -- true   | 2 | power-one,packets would need root
+            run --copies 0 -- true                  | 2 | --copies must be 1 to 16, not 0
             matrix --sum --results FOLDER/mistyped  | 2 | mistyped has no results
             check FOLDER/empty.jsonl -w register    | 1 | empty.jsonl has none
             check FOLDER/alone.jsonl                | 1 | log.jsonl is needed

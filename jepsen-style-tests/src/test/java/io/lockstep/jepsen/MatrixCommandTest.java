@@ -19,7 +19,7 @@ final class MatrixCommandTest {
 
     @Test
     void groups_notNamed_areAll() {
-        assertThat(parse("--soak", "1m").groups()).containsExactly(Group.values());
+        assertThat(parse("--soak", "1m").groups()).containsExactlyElementsOf(Group.ofServers());
     }
 
     private static MatrixCommand parse(String... arguments) {

@@ -18,7 +18,7 @@ final class TestCommandOptionsTest {
     @Test
     void help_explainsEveryGroupOfFaults() {
         assertThat(explainedBy("--nemesis"))
-                .containsExactlyInAnyOrderElementsOf(Arrays.stream(FaultKind.Group.values())
+                .containsExactlyInAnyOrderElementsOf(FaultKind.Group.ofServers().stream()
                         .map(FaultKind.Group::label)
                         .toList());
     }

@@ -67,6 +67,20 @@ public final class HtmlPage {
         return element("pre", words);
     }
 
+    /** A line of a log. */
+    public record LogLine(String text, boolean highlighted) {}
+
+    /** Adds preformatted lines. */
+    public HtmlPage log(List<LogLine> lines) {
+        html.append("<pre>");
+        for (LogLine line : lines) {
+            String text = escape(line.text()) + "\n";
+            html.append(line.highlighted() ? "<mark>" + text + "</mark>" : text);
+        }
+        html.append("</pre>\n");
+        return this;
+    }
+
     /** A key figure and its description. */
     public record Tile(String figure, String words) {}
 

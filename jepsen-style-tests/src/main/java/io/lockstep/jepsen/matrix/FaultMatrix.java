@@ -76,7 +76,7 @@ public final class FaultMatrix {
         List<MatrixCell> rest = allPairs(round);
         rest.removeIf(cell -> !labels.contains(cell.faults()));
         List<MatrixCell> ordered = new ArrayList<>();
-        for (Group group : Group.values()) {
+        for (Group group : Group.ofServers()) {
             moveOne(rest, ordered, cell -> cell.faults().equals(group.label()));
         }
         for (String workload : WorkloadCatalog.NAMES) {
@@ -109,7 +109,7 @@ public final class FaultMatrix {
      */
     private static List<MatrixCell> allPairs(int round) {
         List<MatrixCell> cells = new ArrayList<>();
-        List<Group> groups = List.of(Group.values());
+        List<Group> groups = Group.ofServers();
         for (int shift = 0; shift < groups.size(); shift++) {
             for (int row = 0; row < WorkloadCatalog.NAMES.size(); row++) {
                 String workload = WorkloadCatalog.NAMES.get(row);

@@ -193,14 +193,17 @@ public enum FaultKind {
     PEER_CLOCKS_APART(
             Group.SHARED, FaultTarget.NONE, true, CombinedFault.of(PEERS_APART, SharedPrefixFaults::clocksApart)),
     PEER_CLOCKS_FAR_APART(Group.SHARED, FaultTarget.NONE, true, SharedPrefixFaults::clocksFarApart),
-    PEER_RESTORED(Group.SHARED, FaultTarget.NONE, false, SiteRestoreFault::new);
+    PEER_RESTORED(Group.SHARED, FaultTarget.NONE, false, SiteRestoreFault::new),
+
+    PAUSE_COPY(Group.COPIES, FaultTarget.NONE, true, CopyFault::pause),
+    CUT_COPY(Group.COPIES, FaultTarget.NONE, true, CopyFault::cut);
 
     /** The value of {@code --max-clock-drift} for clock faults. A clock that runs at a rate of 0.82 is off by 22 %. */
     public static final int DRIFT_PERCENT = 25;
 
     /**
-     * The name for all faults, except the groups that need a special setup: clock rates, the ring, two sites, and the
-     * operator's actions.
+     * The name for all faults, except the groups that need a special setup: clock rates, the ring, two sites, the
+     * operator's actions, and the copies of a program.
      */
     private static final String ALL = "all";
 
@@ -241,7 +244,9 @@ public enum FaultKind {
         /** Faults of two sites that both write, and of the link between them. */
         SHARED(ClusterFeature.STANDBY, ClusterFeature.SHARING, ClusterFeature.CLOCKS),
         /** Disks and links are slow, but not dead. A {@link ProgressMeter} counts what that costs. */
-        SLOW(ClusterFeature.DISKS, ClusterFeature.SLOW_SYNCS, ClusterFeature.SLOW_LINKS);
+        SLOW(ClusterFeature.DISKS, ClusterFeature.SLOW_SYNCS, ClusterFeature.SLOW_LINKS),
+        /** Faults of one copy of the user's program, in {@code kv jepsen run}. */
+        COPIES;
 
         private final List<ClusterFeature> features;
 
@@ -254,14 +259,19 @@ public enum FaultKind {
             return name().toLowerCase(Locale.ROOT).replace('_', '-');
         }
 
+        /** Returns the groups that need no program of the user. */
+        public static List<Group> ofServers() {
+            return Arrays.stream(values()).filter(group -> group != COPIES).toList();
+        }
+
         /** @throws IllegalArgumentException if no group has this name; the message lists the groups */
         public static Group parse(String label) {
-            return Arrays.stream(values())
+            return ofServers().stream()
                     .filter(group -> group.label().equals(label))
                     .findFirst()
                     .orElseThrow(() -> new IllegalArgumentException("\"" + label
                             + "\" is not a group of faults: choose from "
-                            + Arrays.stream(values()).map(Group::label).collect(Collectors.joining(", "))));
+                            + ofServers().stream().map(Group::label).collect(Collectors.joining(", "))));
         }
 
         /** Returns whether this group needs two sites. */
@@ -270,7 +280,12 @@ public enum FaultKind {
         }
 
         private boolean isSpecial() {
-            return this == CLOCK || this == CLOCK_TOO_SLOW || this == RING || this == OPERATOR || isOfSites();
+            return this == CLOCK
+                    || this == CLOCK_TOO_SLOW
+                    || this == RING
+                    || this == OPERATOR
+                    || this == COPIES
+                    || isOfSites();
         }
     }
 
@@ -346,6 +361,17 @@ public enum FaultKind {
     /** Returns whether this fault needs all members to run with {@code --replace-lost-members}. */
     public boolean replacesLostMembers() {
         return this == LEADER_WIPED || this == MINORITY_WIPED;
+    }
+
+    /** Returns whether this fault hits a copy of the user's program, and no node. */
+    public boolean hitsCopy() {
+        return group == Group.COPIES;
+    }
+
+    /** Returns whether this fault needs root or network namespaces. */
+    public boolean needsPrivileges() {
+        return Stream.of(ClusterFeature.DISKS, ClusterFeature.LINKS, ClusterFeature.SLOW_LINKS, ClusterFeature.STANDBY)
+                .anyMatch(features()::contains);
     }
 
     boolean stopsDisks() {

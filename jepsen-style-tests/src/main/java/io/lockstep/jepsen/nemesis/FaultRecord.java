@@ -5,7 +5,7 @@ import java.util.List;
 /**
  * The record of one injected fault. Times are {@link System#nanoTime}.
  *
- * @param nodes the nodes that it hit
+ * @param nodes the nodes that it hit, or the copy of the user's program
  * @param beganNanos when it was in effect
  * @param endedNanos when the nemesis began to undo it
  * @param effective whether both the fault and its undoing were verified

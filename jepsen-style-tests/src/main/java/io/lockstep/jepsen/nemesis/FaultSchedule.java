@@ -2,6 +2,7 @@ package io.lockstep.jepsen.nemesis;
 
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.SplittableRandom;
 
@@ -28,17 +29,30 @@ public record FaultSchedule(List<Step> steps) {
      */
     public record Step(FaultKind kind, long atMillis, long lastingMillis, int pick) {}
 
-    /** Plans each kind once, in random order, before any kind repeats. The last fault ends within {@code time}. */
+    /**
+     * Plans each kind once, in random order, before any kind repeats. The last fault ends within {@code time}.
+     * Faults of a program's copies take the first step and every second one, so that even a short program meets them.
+     */
     public static FaultSchedule of(long seed, List<FaultKind> kinds, Duration time) {
         SplittableRandom random = new SplittableRandom(seed);
         List<Step> steps = new ArrayList<>();
         List<FaultKind> left = new ArrayList<>();
+        List<FaultKind> ofCopies =
+                new ArrayList<>(kinds.stream().filter(FaultKind::hitsCopy).toList());
+        List<FaultKind> ofServers =
+                kinds.stream().filter(kind -> !kind.hitsCopy()).toList();
         long at = QUIET_BEFORE_MILLIS;
         while (!kinds.isEmpty()) {
-            if (left.isEmpty()) {
-                left.addAll(kinds);
+            FaultKind kind;
+            if (ofServers.isEmpty() || (!ofCopies.isEmpty() && steps.size() % 2 == 0)) {
+                kind = ofCopies.get(0);
+                Collections.rotate(ofCopies, -1);
+            } else {
+                if (left.isEmpty()) {
+                    left.addAll(ofServers);
+                }
+                kind = left.remove(random.nextInt(left.size()));
             }
-            FaultKind kind = left.remove(random.nextInt(left.size()));
             long lasting = random.nextInt(MIN_LASTING_MILLIS, MAX_LASTING_MILLIS) + kind.extraMillis();
             if (at + lasting + MIN_QUIET_MILLIS > time.toMillis()) {
                 break;

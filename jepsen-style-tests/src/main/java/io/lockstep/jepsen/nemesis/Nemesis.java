@@ -9,6 +9,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.LongPredicate;
 import java.util.stream.Collectors;
@@ -32,6 +33,7 @@ public final class Nemesis {
     private static final Duration CLIENT_WRITE = Duration.ofSeconds(15);
 
     private static final long POLL_MILLIS = 100;
+    private static final long QUIET_POLL_MILLIS = 20;
 
     private final Cluster cluster;
     private final FaultSchedule plan;
@@ -59,8 +61,16 @@ public final class Nemesis {
      * nothing.
      */
     public void run(long originNanos) {
+        run(originNanos, () -> false);
+    }
+
+    /** Like {@link #run(long)}, but begins no further fault once the clients have ended. */
+    public void run(long originNanos, BooleanSupplier clientsEnded) {
         for (FaultSchedule.Step step : plan.steps()) {
-            Wait.millis(Math.max(QUIET_MILLIS, step.atMillis() - (System.nanoTime() - originNanos) / 1_000_000));
+            long quietMillis = Math.max(QUIET_MILLIS, step.atMillis() - (System.nanoTime() - originNanos) / 1_000_000);
+            if (Wait.until(Duration.ofMillis(quietMillis), QUIET_POLL_MILLIS, clientsEnded)) {
+                return;
+            }
             FaultRecord fault = carryOut(step);
             done.accept(fault);
             if (fault.recoveryMillis() < 0 || !fault.outage().isEmpty()) {
@@ -127,7 +137,13 @@ public final class Nemesis {
         restores.addAll(fault.restores());
         progress.addAll(fault.progress());
         boolean effective = problems.isEmpty();
-        String detail = effective ? names(nodes) + fault.detail() : problems.describe();
+        String names = names(nodes);
+        if (effective && fault instanceof CopyFault ofCopy) {
+            began = ofCopy.hitNanos();
+            nodes = ofCopy.copies();
+            names = "copy " + nodes.get(0);
+        }
+        String detail = effective ? names + fault.detail() : problems.describe();
         return new FaultRecord(step.kind(), nodes, began, ended, awaitRecovery(ended), effective, detail, outage);
     }
 

@@ -10,7 +10,6 @@ import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.concurrent.locks.LockSupport;
 
 /**
  * Writes the history while the test runs, so that an interrupted test keeps it. Nothing is buffered, and a request is
@@ -22,14 +21,13 @@ final class HistoryJournal implements AutoCloseable {
     /** The lock of this object orders the writes of the client threads and the nemesis. */
     private final OutputStream out;
 
-    private final Thread hook = new Thread(this::interrupt, "jepsen-interrupted");
-    private volatile boolean interrupted; // set by the shutdown hook, read by the test's threads
+    private final InterruptGuard guard;
 
     HistoryJournal(Path file, String workload, List<FaultKind> planned) throws IOException {
         this.file = file;
         this.out = new FileOutputStream(file.toFile());
-        append(HistoryFile.unfinishedHead(workload, planned));
-        Runtime.getRuntime().addShutdownHook(hook);
+        write(HistoryFile.unfinishedHead(workload, planned));
+        this.guard = new InterruptGuard("the history so far is in " + file);
     }
 
     Path file() {
@@ -48,6 +46,10 @@ final class HistoryJournal implements AutoCloseable {
 
     private synchronized void append(JsonObject line) {
         haltIfInterrupted();
+        write(line);
+    }
+
+    private void write(JsonObject line) {
         try {
             out.write((line + "\n").getBytes(StandardCharsets.UTF_8));
         } catch (IOException e) {
@@ -55,30 +57,13 @@ final class HistoryJournal implements AutoCloseable {
         }
     }
 
-    private void interrupt() {
-        interrupted = true;
-        // Use standard error: standard output may be a pipe whose reader was also killed by Ctrl-C.
-        System.err.println("kv jepsen: interrupted, so there is no verdict; the history so far is in " + file);
-    }
-
-    /**
-     * Blocks forever if the JVM is exiting. A shutdown hook is then killing the nodes, which the caller would report as
-     * a failure of the nodes.
-     */
     void haltIfInterrupted() {
-        while (interrupted) {
-            LockSupport.park(this);
-        }
+        guard.haltIfInterrupted();
     }
 
     @Override
     public void close() throws IOException {
-        try {
-            Runtime.getRuntime().removeShutdownHook(hook);
-        } catch (IllegalStateException exiting) {
-            interrupted = true;
-        }
-        haltIfInterrupted();
+        guard.close();
         out.close();
     }
 }

@@ -16,6 +16,7 @@ import io.lockstep.jepsen.check.StalenessChecker;
 import io.lockstep.jepsen.history.Operation;
 import io.lockstep.jepsen.history.Outcome;
 import io.lockstep.jepsen.nemesis.FaultRecord;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -38,9 +39,14 @@ final class ReportCharts {
     private final double seconds;
 
     ReportCharts(RunResult outcomes) {
+        this(outcomes, outcomes.options().time());
+    }
+
+    /** @param shown the least length of the time axis */
+    ReportCharts(RunResult outcomes, Duration shown) {
         this.outcomes = outcomes;
         long lastNanos = Math.max(
-                outcomes.options().time().toNanos(),
+                shown.toNanos(),
                 outcomes.faults().stream()
                         .mapToLong(fault -> fault.endedNanos() - outcomes.originNanos())
                         .max()
@@ -48,11 +54,11 @@ final class ReportCharts {
         this.seconds = Math.ceil(lastNanos / 1e9);
     }
 
-    private double secondsOf(long nanos) {
+    double secondsOf(long nanos) {
         return (nanos - outcomes.originNanos()) / 1e9;
     }
 
-    private BinnedTimeAxis time() {
+    BinnedTimeAxis time() {
         return new BinnedTimeAxis(seconds, BIN_SECONDS, bands());
     }
 
@@ -60,7 +66,8 @@ final class ReportCharts {
         return outcomes.faults().stream()
                 .filter(FaultRecord::effective)
                 .map(fault -> new ShadedBand(
-                        fault.kind().label() + nodes(fault.nodes()),
+                        fault.kind().label()
+                                + (fault.kind().hitsCopy() ? " " + fault.nodes().get(0) : nodes(fault.nodes())),
                         secondsOf(fault.beganNanos()),
                         Math.max(secondsOf(fault.endedNanos()), secondsOf(fault.beganNanos()) + 0.1)))
                 .toList();

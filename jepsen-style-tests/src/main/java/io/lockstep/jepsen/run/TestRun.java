@@ -4,7 +4,6 @@ import io.grpc.StatusRuntimeException;
 import io.lockstep.harness.cluster.Cluster;
 import io.lockstep.harness.cluster.ProcessLifetime;
 import io.lockstep.harness.process.ClusterFeature;
-import io.lockstep.harness.process.ResultFileOwnership;
 import io.lockstep.jepsen.check.CheckResult;
 import io.lockstep.jepsen.check.CheckerInput;
 import io.lockstep.jepsen.check.ConvergenceChecker;
@@ -33,8 +32,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.time.LocalDateTime;
-import java.time.format.DateTimeFormatter;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -45,12 +42,7 @@ import java.util.function.Consumer;
 
 /** Runs one test, from the start of its cluster to its report. */
 public final class TestRun {
-    /** The timeout for the start. It allows for three JVMs that start at once on a busy machine with two cores. */
-    private static final Duration START = Duration.ofMinutes(3);
-
     private static final Duration PROGRESS = Duration.ofSeconds(5);
-    private static final Duration LAST_CHANCE = Duration.ofSeconds(3);
-    private static final DateTimeFormatter FOLDER_TIME = DateTimeFormatter.ofPattern("yyyyMMdd-HHmmss");
 
     private final TestOptions options;
     private final Consumer<Cluster> alongside;
@@ -113,9 +105,7 @@ public final class TestRun {
      */
     static RunResult run(TestOptions options, Consumer<Cluster> alongside, Consumer<String> progress)
             throws IOException {
-        Cluster.requireTools(options.features());
-        Path folder = ResultFileOwnership.folder(options.results()
-                .resolve(options.title() + "-" + LocalDateTime.now().format(FOLDER_TIME)));
+        Path folder = RunSteps.prepare(options);
         try (HistoryJournal journal =
                 new HistoryJournal(folder.resolve("history.jsonl"), options.workload(), options.faults())) {
             return new TestRun(options, alongside, progress, journal).runIn(folder);
@@ -160,12 +150,7 @@ public final class TestRun {
 
     /** Runs clients and faults on a cluster, and reads what the members hold in the end. */
     private Observed observe(FaultSchedule plan, Path folder) throws IOException {
-        Cluster.Spec spec = new Cluster.Spec(options.serverWithFlags(), options.nodes(), folder, options.features());
-        try (Cluster cluster = Cluster.start(spec)) {
-            String missing = cluster.awaitStart(START);
-            if (!missing.isEmpty()) {
-                throw new IOException("the cluster did not start, " + missing + "; logs are in " + folder);
-            }
+        try (Cluster cluster = RunSteps.startCluster(options, folder)) {
             long originNanos = System.nanoTime();
             NodeStatePoller states = new NodeStatePoller(cluster);
             Optional<EventLog> log = Optional.empty();
@@ -345,15 +330,7 @@ public final class TestRun {
     private void faultDone(FaultRecord fault) {
         faults.add(fault);
         journal.add(fault);
-        progress.accept(String.format(
-                "  fault: %s, %s, %.1f s%s, %s",
-                fault.kind().label(),
-                fault.detail(),
-                (fault.endedNanos() - fault.beganNanos()) / 1e9,
-                fault.effective() ? "" : ", WITHOUT EFFECT",
-                fault.recoveryMillis() < 0
-                        ? "NOT RECOVERED"
-                        : String.format("recovered in %.1f s", fault.recoveryMillis() / 1e3)));
+        progress.accept(TextReport.progress(fault));
         if (fault.recoveryMillis() < 0) {
             livenessProblems.add("no recovery from " + fault.kind().label() + ", " + fault.detail());
         }
@@ -368,15 +345,9 @@ public final class TestRun {
     }
 
     private void recover(Cluster cluster) throws IOException {
-        List<String> left = Nemesis.undoEverything(cluster);
         long began = System.nanoTime();
-        // Wait only briefly if the cluster already failed to recover from a fault: it will not recover now either.
-        String missing = cluster.awaitService(livenessProblems.isEmpty() ? Nemesis.RECOVERY : LAST_CHANCE);
+        livenessProblems.addAll(RunSteps.heal(cluster, livenessProblems.isEmpty()));
         progress.accept(String.format("recovered in %.1f s", (System.nanoTime() - began) / 1e9));
-        livenessProblems.addAll(left);
-        if (!missing.isEmpty()) {
-            livenessProblems.add(missing);
-        }
     }
 
     /** Reads and compares the members' final states. Returns the log of all changes, if it could be read. */

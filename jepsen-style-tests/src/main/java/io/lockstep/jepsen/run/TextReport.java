@@ -29,10 +29,26 @@ public final class TextReport {
                         counts.getOrDefault(Outcome.OK, 0),
                         counts.getOrDefault(Outcome.FAIL, 0),
                         counts.getOrDefault(Outcome.UNKNOWN, 0))));
-        out.append(faults(outcomes.faults()));
-        out.append(verdicts(outcomes.results()));
-        out.append("results: ").append(outcomes.folder().resolve("report.html")).append(System.lineSeparator());
-        return out.toString();
+        return out + conclusion(outcomes);
+    }
+
+    /** The faults, the verdicts, and where the full report is. */
+    public static String conclusion(RunResult outcomes) {
+        return faults(outcomes.faults()) + verdicts(outcomes.results()) + "results: "
+                + outcomes.folder().resolve("report.html") + System.lineSeparator();
+    }
+
+    /** The line that is printed when a fault is over. */
+    static String progress(FaultRecord fault) {
+        return String.format(
+                "  fault: %s, %s, %.1f s%s, %s",
+                fault.kind().label(),
+                fault.detail(),
+                (fault.endedNanos() - fault.beganNanos()) / 1e9,
+                fault.effective() ? "" : ", WITHOUT EFFECT",
+                fault.recoveryMillis() < 0
+                        ? "NOT RECOVERED"
+                        : String.format("recovered in %.1f s", fault.recoveryMillis() / 1e3));
     }
 
     private static String trade(ConsistencyTradeoffTable tradeoff) {

@@ -17,7 +17,7 @@ import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 final class FaultMatrixTest {
-    private static final Set<Group> ALL = EnumSet.allOf(Group.class);
+    private static final Set<Group> ALL = EnumSet.complementOf(EnumSet.of(Group.COPIES));
 
     @Test
     void soak_firstHalfHour_hasEveryWorkloadAndEveryGroup() {

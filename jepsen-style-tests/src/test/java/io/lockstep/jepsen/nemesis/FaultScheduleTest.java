@@ -10,7 +10,18 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 final class FaultScheduleTest {
-    private static final List<FaultKind> ALL = Arrays.asList(FaultKind.values());
+    private static final List<FaultKind> ALL =
+            Arrays.stream(FaultKind.values()).filter(kind -> !kind.hitsCopy()).toList();
+
+    @Test
+    void of_withFaultsOfCopies_beginsWithThemAndAlternates() {
+        for (long seed = 0; seed < 20; seed++) {
+            assertThat(FaultSchedule.of(seed, FaultKind.parse("kill-one,copies"), Duration.ofMinutes(1))
+                            .steps())
+                    .extracting(step -> step.kind().label())
+                    .startsWith("pause-copy", "kill-one", "cut-copy", "kill-one", "pause-copy");
+        }
+    }
 
     @Test
     void plan_sameSeed_isTheSame() {

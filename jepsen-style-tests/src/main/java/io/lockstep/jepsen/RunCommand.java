@@ -1,0 +1,179 @@
+package io.lockstep.jepsen;
+
+import io.lockstep.harness.process.ProcessTree;
+import io.lockstep.jepsen.check.Verdict;
+import io.lockstep.jepsen.client.ClientLibrary;
+import io.lockstep.jepsen.nemesis.FaultKind;
+import io.lockstep.jepsen.run.ProgramOptions;
+import io.lockstep.jepsen.run.ProgramRun;
+import io.lockstep.jepsen.run.RunResult;
+import io.lockstep.jepsen.run.TestOptions;
+import io.lockstep.jepsen.run.TextReport;
+import io.lockstep.proto.failure.ExceptionMessages;
+import io.lockstep.proto.text.ShellQuoting;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/** The command {@code kv jepsen run}. */
+@Command(
+        name = "run",
+        customSynopsis = "kv jepsen run [OPTIONS] -- COMMAND...",
+        description = {
+            "Tests your own program: runs it against a throwaway cluster, and injects faults until it ends.",
+            "The program finds the cluster in LOCKSTEP_ENDPOINTS and ETCDCTL_ENDPOINTS. The run is VALID if a fault took"
+                    + " effect and all exit codes are 0. See docs/use/test-your-program.md."
+        },
+        footer = {
+            "",
+            "Examples:",
+            "  kv jepsen run -- mvn test",
+            "  kv jepsen run --copies 3 --check './worker check' -- ./worker"
+        },
+        mixinStandardHelpOptions = true)
+final class RunCommand implements Callable<Integer> {
+    private static final int MAX_COPIES = 16;
+    private static final int MAX_SECONDS = 3_600;
+    private static final String DEFAULT_FAULTS = "partition,kill-leader";
+
+    @Spec
+    CommandSpec spec = CommandSpec.create();
+
+    @Option(
+            names = "--copies",
+            paramLabel = "N",
+            description = "How many instances to run. Each has its number, from 1, in JEPSEN_COPY (default: 1).")
+    int copies = 1;
+
+    @Option(
+            names = "--check",
+            paramLabel = "COMMAND",
+            description = "A shell command that checks the result, after the program has ended and all is healed.")
+    @Nullable
+    String check;
+
+    @Option(
+            names = {"-n", "--nemesis"},
+            paramLabel = "FAULTS",
+            description = {
+                "The faults to inject, separated by commas: those of \"kv jepsen test\" that need neither root nor"
+                        + " namespaces, and the group copies (default: " + DEFAULT_FAULTS
+                        + ", and copies if there are several).",
+                "copies: one copy is paused (pause-copy) or cut off (cut-copy) for 3 to 10 s more than the longest"
+                        + " TTL of the leases, which counts up to 60 s"
+            })
+    @Nullable
+    String nemesis;
+
+    @Option(
+            names = "--time",
+            paramLabel = "SECONDS",
+            description = "The program fails if it runs longer, and so does the check (default: 600).")
+    int seconds = 600;
+
+    @Option(names = "--seed", paramLabel = "N", description = "The seed for the faults (default: random, and printed).")
+    @Nullable
+    Long seed;
+
+    @Option(names = "--nodes", paramLabel = "N", description = "The number of nodes: 3 or 5 (default: 3).")
+    int nodes = 3;
+
+    @Mixin
+    ServerOptions servers = new ServerOptions();
+
+    @Parameters(paramLabel = "COMMAND", description = "The program and its arguments.")
+    List<String> words = new ArrayList<>();
+
+    @Override
+    public Integer call() {
+        CommandLine line = spec.commandLine();
+        PrintWriter out = line.getOut();
+        ProgramOptions options;
+        try {
+            options = options();
+        } catch (IllegalArgumentException e) {
+            throw new ParameterException(line, e.getMessage());
+        }
+        try {
+            RunResult outcomes = ProgramRun.run(options, text -> JepsenCommand.print(out, text));
+            JepsenCommand.print(out, TextReport.conclusion(outcomes));
+            if (outcomes.verdict() == Verdict.VALID) {
+                return CommandLine.ExitCode.OK;
+            }
+            JepsenCommand.print(out, "again: " + options.again());
+        } catch (IOException | IllegalStateException e) {
+            JepsenCommand.print(line.getErr(), "kv jepsen run: " + ExceptionMessages.of(e));
+        }
+        return CommandLine.ExitCode.SOFTWARE;
+    }
+
+    ProgramOptions options() {
+        require(copies >= 1 && copies <= MAX_COPIES, "--copies must be 1 to " + MAX_COPIES + ", not " + copies);
+        require(
+                seconds >= 1 && seconds <= MAX_SECONDS,
+                "--time must be 1 to " + MAX_SECONDS + " seconds, not " + seconds);
+        require(nodes == 3 || nodes == 5, "--nodes must be 3 or 5, not " + nodes);
+        require(check == null || !check.isBlank(), "--check is empty: give a command, or leave it out");
+        TestOptions test = new TestOptions(
+                "program",
+                faults(),
+                Duration.ofSeconds(seconds),
+                TestCommandOptions.orRandom(seed),
+                nodes,
+                Integer.MAX_VALUE,
+                ClientLibrary.STUBS,
+                servers.kind(),
+                false,
+                servers.results,
+                true);
+        return new ProgramOptions(test, command(), copies, check);
+    }
+
+    private List<FaultKind> faults() {
+        List<FaultKind> faults =
+                FaultKind.parse(nemesis != null ? nemesis : DEFAULT_FAULTS + (copies > 1 ? ",copies" : ""));
+        List<FaultKind> refused =
+                faults.stream().filter(FaultKind::needsPrivileges).toList();
+        require(
+                refused.isEmpty(),
+                "--nemesis: " + FaultKind.format(refused) + " would need root or network namespaces, which this"
+                        + " command does not use: choose others, such as -n partition,kill,pause,copies");
+        TestCommandOptions.requireCompatible(faults, nodes, servers);
+        return faults;
+    }
+
+    /** Returns the words after {@code --} as they were typed. Picocli would replace {@code @file} by its content. */
+    private List<String> command() {
+        List<String> typed = spec.root().commandLine().getParseResult().originalArgs();
+        List<String> expanded = spec.root().commandLine().getParseResult().expandedArgs();
+        List<String> command = typed.subList(typed.indexOf("--") + 1, typed.size());
+        require(
+                typed.contains("--")
+                        && !command.isEmpty()
+                        && words.size() == expanded.size() - expanded.indexOf("--") - 1,
+                "write the whole program after --, as in: kv jepsen run --check './worker check' -- ./worker");
+        require(
+                ProcessTree.canStart(command.get(0)),
+                "there is no program " + ShellQuoting.of(command.get(0))
+                        + ": name one on the PATH, or the path of an executable file");
+        return command;
+    }
+
+    private static void require(boolean holds, String otherwise) {
+        if (!holds) {
+            throw new IllegalArgumentException(otherwise);
+        }
+    }
+}

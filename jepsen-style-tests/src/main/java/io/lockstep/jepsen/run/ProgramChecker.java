@@ -1,0 +1,50 @@
+package io.lockstep.jepsen.run;
+
+import io.lockstep.jepsen.check.CheckResult;
+import io.lockstep.jepsen.check.ViolationCollector;
+import io.lockstep.jepsen.nemesis.FaultRecord;
+import java.util.List;
+import java.util.stream.Collectors;
+
+/** Judges a run of the user's program. Only an exit code or the time limit makes it INVALID. */
+final class ProgramChecker {
+    private static final int LINES_SHOWN = 5;
+
+    private ProgramChecker() {}
+
+    static CheckResult exits(String checker, List<ProgramExit> exits) {
+        ViolationCollector findings = new ViolationCollector();
+        exits.stream()
+                .filter(ProgramExit::failed)
+                .forEach(exit -> findings.violation(
+                        "%s%s",
+                        exit.describe(),
+                        exit.lastLines(LINES_SHOWN).stream()
+                                .map(line -> "\n      " + line)
+                                .collect(Collectors.joining())));
+        long passed = exits.stream().filter(exit -> !exit.failed()).count();
+        return findings.result(checker, passed + " of " + exits.size() + " exited with 0");
+    }
+
+    /** @param faults those that began while the program ran */
+    static CheckResult faults(List<FaultRecord> faults, boolean connected, boolean planned) {
+        ViolationCollector findings = new ViolationCollector();
+        long effective = faults.stream().filter(FaultRecord::effective).count();
+        if (effective == 0) {
+            String advice = !connected
+                    ? "it never connected to $LOCKSTEP_ENDPOINTS"
+                    : planned ? "let it work for half a minute or more" : "choose faults with -n";
+            findings.inconclusive("no fault took effect while the program ran: %s", advice);
+            faults.forEach(fault ->
+                    findings.inconclusive("%s had no effect: %s", fault.kind().label(), fault.detail()));
+        }
+        return findings.result("faults", effective + " took effect while the program ran");
+    }
+
+    /** A broken cluster is not the program's mistake, but the run then proves nothing. */
+    static CheckResult cluster(List<String> problems) {
+        ViolationCollector findings = new ViolationCollector();
+        problems.forEach(problem -> findings.inconclusive("%s", problem));
+        return findings.result("cluster", "recovery from every fault, and the servers' logs");
+    }
+}

@@ -1,0 +1,39 @@
+package io.lockstep.jepsen.run;
+
+import io.lockstep.jepsen.nemesis.FaultKind;
+import io.lockstep.proto.text.ShellQuoting;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The settings of a test whose workload is the user's program.
+ *
+ * @param test the cluster and the faults; its time is the limit for the program, and again for the check
+ * @param check a command for the shell, or null
+ */
+public record ProgramOptions(
+        TestOptions test,
+        List<String> command,
+        int copies,
+        @Nullable String check) {
+    public ProgramOptions {
+        command = List.copyOf(command);
+    }
+
+    /** The command line that repeats the test. */
+    public String again() {
+        List<Object> words = new ArrayList<>(List.of("kv", "jepsen", "run", "-n", FaultKind.format(test.faults())));
+        words.addAll(List.of("--time", test.time().toSeconds(), "--seed", test.seed()));
+        words.addAll(List.of("--nodes", test.nodes(), "--server", test.server().name(), "--copies", copies));
+        test.server().file().ifPresent(file -> words.add("--server-path=" + file));
+        test.server().extraFlags().forEach(flag -> words.add("--server-flag=" + flag));
+        if (check != null) {
+            words.addAll(List.of("--check", check));
+        }
+        words.add("--");
+        words.addAll(command);
+        return words.stream().map(ShellQuoting::of).collect(Collectors.joining(" "));
+    }
+}

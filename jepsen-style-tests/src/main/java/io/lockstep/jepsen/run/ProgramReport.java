@@ -1,0 +1,170 @@
+package io.lockstep.jepsen.run;
+
+import io.lockstep.charts.HtmlPage;
+import io.lockstep.charts.LaneChart.Fill;
+import io.lockstep.charts.LaneChart.Kind;
+import io.lockstep.charts.LaneChart.Lane;
+import io.lockstep.charts.LaneChart.Span;
+import io.lockstep.jepsen.check.Verdict;
+import io.lockstep.jepsen.nemesis.FaultKind;
+import io.lockstep.jepsen.nemesis.FaultRecord;
+import io.lockstep.jepsen.run.ProgramOutput.Line;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Locale;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+
+/** The HTML report of a run of the user's program: its output on the time line of the faults. */
+final class ProgramReport {
+    private static final Kind PRINTS = new Kind("prints a line", Fill.SOLID);
+    private static final Kind PAUSED = new Kind("paused", Fill.STRIPED);
+    private static final Kind CUT_OFF = new Kind("cut off", Fill.UNDERLINE);
+    private static final Kind FAILS = new Kind("has failed", Fill.HATCHED);
+    private static final int MAX_EXCERPT_CHARS = 80;
+
+    private final RunResult outcomes;
+    private final List<ProgramExit> exits;
+    private final List<Line> lines;
+    private final List<FaultRecord> copyFaults;
+    private final ReportCharts charts;
+    private final HtmlPage page;
+
+    private ProgramReport(RunResult outcomes, List<ProgramExit> exits) {
+        this.outcomes = outcomes;
+        this.exits = exits;
+        this.lines = exits.stream()
+                .flatMap(exit -> exit.lines().stream())
+                .sorted(Comparator.comparingDouble(Line::seconds))
+                .toList();
+        this.copyFaults = outcomes.faults().stream()
+                .filter(fault -> fault.effective() && fault.kind().hitsCopy())
+                .toList();
+        double seconds = exits.stream().mapToDouble(ProgramExit::seconds).max().orElse(0);
+        this.charts = new ReportCharts(outcomes, Duration.ofSeconds((long) seconds + 2));
+        this.page = new HtmlPage(outcomes.verdict() + ": " + outcomes.options().title());
+    }
+
+    static String of(ProgramOptions options, RunResult outcomes, List<ProgramExit> exits) {
+        return new ProgramReport(outcomes, exits).write(options);
+    }
+
+    private String write(ProgramOptions options) {
+        head();
+        page.figure(
+                charts.time()
+                        .lanes(
+                                "Output and faults",
+                                exits.stream().map(this::lane).toList()),
+                "The shaded areas are the faults. Point at a mark to read its line; the time line below lists them.");
+        aroundCopyFaults();
+        page.section("Time line", "");
+        timeLine();
+        page.figure("State of the nodes", charts.states(), "The role and the term that each node reported.");
+        page.section("Repeat this run", "").verbatim(options.again());
+        return page.end();
+    }
+
+    private void head() {
+        page.headline("Your program under faults: " + outcomes.verdict().name().toLowerCase(Locale.ROOT));
+        if (outcomes.verdict() == Verdict.VALID) {
+            page.paragraph("Faults took effect while the program ran, and every exit code was 0.");
+        }
+        exits.stream()
+                .filter(ProgramExit::failed)
+                .forEach(exit -> page.notice(exit.describe()
+                        + exit.lastLines(1).stream()
+                                .map(line -> ". Its last line: " + line)
+                                .findFirst()
+                                .orElse("")));
+        outcomes.results().stream()
+                .filter(result -> result.verdict() == Verdict.UNKNOWN)
+                .forEach(result -> result.problems().forEach(page::notice));
+    }
+
+    private Lane lane(ProgramExit exit) {
+        List<Span> spans = new ArrayList<>();
+        for (FaultRecord fault : copyFaults) {
+            if (victim(fault).equals(exit.name())) {
+                spans.add(new Span(
+                        fault.kind() == FaultKind.PAUSE_COPY ? PAUSED : CUT_OFF,
+                        began(fault),
+                        ended(fault),
+                        "",
+                        fault.detail()));
+            }
+        }
+        if (exit.failed()) {
+            spans.add(new Span(FAILS, exit.seconds(), charts.time().seconds(), "", exit.describe()));
+        }
+        exit.lines().forEach(line -> spans.add(new Span(PRINTS, line.seconds(), line.seconds(), "", excerpt(line))));
+        return new Lane(exit.name(), spans);
+    }
+
+    /** A holder that continues after it has lost its lock shows in the lines just before and after the fault. */
+    private void aroundCopyFaults() {
+        List<List<String>> rows = new ArrayList<>();
+        rows.add(List.of("time", "fault", "its last line before", "the others' last line meanwhile", "its next line"));
+        for (FaultRecord fault : copyFaults) {
+            Predicate<Line> own = line -> line.source().equals(victim(fault));
+            Predicate<Line> later = line -> line.seconds() > began(fault);
+            rows.add(List.of(
+                    String.format(Locale.ROOT, "%.1f to %.1f s", began(fault), ended(fault)),
+                    fault.kind().label() + ": " + fault.detail(),
+                    lastOf(lines.stream().filter(own.and(later.negate()))),
+                    lastOf(lines.stream().filter(own.negate().and(later).and(line -> line.seconds() < ended(fault)))),
+                    lastOf(lines.stream().filter(own.and(later)).limit(1))));
+        }
+        if (!copyFaults.isEmpty()) {
+            page.texts("What a copy printed around its fault", rows);
+        }
+    }
+
+    private static String lastOf(Stream<Line> some) {
+        return some.reduce((earlier, next) -> next).map(ProgramReport::excerpt).orElse("–");
+    }
+
+    private static String excerpt(Line line) {
+        String text = line.text();
+        return text.codePointCount(0, text.length()) <= MAX_EXCERPT_CHARS
+                ? text
+                : text.substring(0, text.offsetByCodePoints(0, MAX_EXCERPT_CHARS)) + "…";
+    }
+
+    private void timeLine() {
+        List<Line> all = new ArrayList<>(lines);
+        for (FaultRecord fault : outcomes.faults()) {
+            String name = fault.kind().label();
+            all.add(new Line(
+                    began(fault),
+                    "",
+                    name + (fault.effective() ? " begins: " : " has no proven effect: ") + fault.detail()));
+            all.add(new Line(ended(fault), "", name + " ends"));
+        }
+        for (ProgramExit exit : exits) {
+            // The last lines may be read just after the exit.
+            all.add(new Line(
+                    exit.lines().stream().mapToDouble(Line::seconds).reduce(exit.seconds(), Math::max),
+                    "",
+                    exit.describe()));
+        }
+        all.sort(Comparator.comparingDouble(Line::seconds));
+        page.log(all.stream()
+                .map(line -> new HtmlPage.LogLine(line.format(), line.source().isEmpty()))
+                .toList());
+    }
+
+    private static String victim(FaultRecord fault) {
+        return "copy " + fault.nodes().get(0);
+    }
+
+    private double began(FaultRecord fault) {
+        return charts.secondsOf(fault.beganNanos());
+    }
+
+    private double ended(FaultRecord fault) {
+        return charts.secondsOf(fault.endedNanos());
+    }
+}

@@ -1,0 +1,163 @@
+package io.lockstep.jepsen.run;
+
+import io.lockstep.harness.cluster.Cluster;
+import io.lockstep.harness.process.BackgroundThreadGroup;
+import io.lockstep.harness.process.ProcessTree;
+import io.lockstep.harness.process.UserNamespace;
+import io.lockstep.harness.process.Wait;
+import io.lockstep.jepsen.check.CheckResult;
+import io.lockstep.jepsen.nemesis.FaultKind;
+import io.lockstep.jepsen.nemesis.FaultRecord;
+import io.lockstep.jepsen.nemesis.FaultSchedule;
+import io.lockstep.jepsen.nemesis.Nemesis;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+
+/**
+ * Runs a test whose clients are copies of the user's program. The cluster and the nemesis are those of {@link TestRun},
+ * but there is no history of operations: exit codes decide.
+ */
+public final class ProgramRun {
+    /** The copies and the check share this many lines of the report. */
+    private static final int MAX_REPORT_LINES = 4_000;
+
+    /** The schedule is longer than the time limit by this much, so that faults continue up to the limit. */
+    private static final Duration EXTRA_SCHEDULE = Duration.ofMinutes(1);
+
+    private static final Duration LAST_FAULT = Duration.ofMinutes(10);
+    private static final long POLL_MILLIS = 20;
+
+    private final ProgramOptions options;
+    private final TestOptions test;
+    private final Cluster cluster;
+    private final Path folder;
+    private final Consumer<String> progress;
+    private final long originNanos = System.nanoTime();
+    private final List<ProgramExit> exits = new ArrayList<>();
+    private final List<CheckResult> results = new ArrayList<>();
+
+    /** This list and the next are written by the nemesis thread, and by this one after that has ended. */
+    private final List<FaultRecord> faults = new CopyOnWriteArrayList<>();
+
+    private final List<String> clusterProblems = new CopyOnWriteArrayList<>();
+
+    private ProgramRun(ProgramOptions options, Cluster cluster, Path folder, Consumer<String> progress) {
+        this.options = options;
+        this.test = options.test();
+        this.cluster = cluster;
+        this.folder = folder;
+        this.progress = progress;
+    }
+
+    /**
+     * Runs a test and blocks until it has a verdict.
+     *
+     * @param progress receives the program's first lines and a line for each fault, on several threads
+     * @throws IOException if the cluster or the program could not be started, or files not be written
+     */
+    public static RunResult run(ProgramOptions options, Consumer<String> progress) throws IOException {
+        UserNamespace.requireLinux();
+        TestOptions test = options.test();
+        Path folder = RunSteps.prepare(test);
+        progress.accept(String.format(
+                "%s, %d nodes, seed %d, faults %s",
+                test.server().name(), test.nodes(), test.seed(), FaultKind.format(test.faults())));
+        progress.accept("logs: " + folder);
+        ProgramRun run;
+        RunResult outcomes;
+        try (InterruptGuard guard = new InterruptGuard("the output so far is in " + folder);
+                Cluster cluster = RunSteps.startCluster(test, folder)) {
+            String missing = cluster.awaitService(Nemesis.RECOVERY);
+            if (!missing.isEmpty()) {
+                throw new IOException("the cluster did not start, " + missing + "; logs are in " + folder);
+            }
+            run = new ProgramRun(options, cluster, folder, line -> {
+                guard.haltIfInterrupted();
+                progress.accept(line);
+            });
+            outcomes = run.observe();
+        }
+        Files.writeString(folder.resolve("report.txt"), TextReport.conclusion(outcomes));
+        Files.writeString(folder.resolve("report.html"), ProgramReport.of(options, outcomes, run.exits));
+        return outcomes;
+    }
+
+    private RunResult observe() throws IOException {
+        NodeStatePoller states = new NodeStatePoller(cluster);
+        try (states) {
+            runCopies();
+            clusterProblems.addAll(RunSteps.heal(cluster, clusterProblems.isEmpty()));
+            if (options.check() != null) {
+                List<ProgramExit> check = RunningProgram.awaitAll(
+                        List.of(start("check", List.of("sh", "-c", options.check()), 0)), test.time());
+                exits.addAll(check);
+                results.add(ProgramChecker.exits("check", check));
+            }
+        }
+        clusterProblems.addAll(AvailabilityChecker.check(faults).problems());
+        clusterProblems.addAll(ServerLogChecker.check(cluster.logs(), cluster.unexpectedEvents())
+                .problems());
+        results.add(ProgramChecker.cluster(clusterProblems));
+        return new RunResult(test, originNanos, List.of(), faults, states.samples(), results, folder);
+    }
+
+    private void runCopies() throws IOException {
+        List<RunningProgram> copies = new ArrayList<>();
+        for (int number = 1; number <= options.copies(); number++) {
+            copies.add(start("copy " + number, options.command(), number));
+        }
+        BackgroundThreadGroup nemesis = new BackgroundThreadGroup();
+        nemesis.start("nemesis", () -> injectFaults(() -> !nemesis.isWorking()));
+        try {
+            exits.addAll(RunningProgram.awaitAll(copies, test.time()));
+        } finally {
+            if (!nemesis.join(System.nanoTime() + LAST_FAULT.toNanos())) {
+                clusterProblems.add("the last fault did not end");
+            }
+        }
+        clusterProblems.addAll(nemesis.uncaughtExceptions());
+        double endSeconds =
+                exits.stream().mapToDouble(ProgramExit::seconds).max().orElseThrow();
+        faults.removeIf(fault -> (fault.beganNanos() - originNanos) / 1e9 > endSeconds);
+        results.add(ProgramChecker.faults(
+                faults, cluster.programs().haveConnected(), !test.faults().isEmpty()));
+        results.add(ProgramChecker.exits("program", exits));
+    }
+
+    private RunningProgram start(String name, List<String> command, int number) throws IOException {
+        ProcessTree processes =
+                cluster.programs().start(command, number, options.copies()).processes();
+        PrintWriter log =
+                new PrintWriter(folder.resolve(name.replace(' ', '-') + ".log").toFile(), StandardCharsets.UTF_8);
+        int keptAtEachEnd = MAX_REPORT_LINES / (options.copies() + 1) / 2;
+        return new RunningProgram(name, processes, new ProgramOutput(name, keptAtEachEnd, log, progress), originNanos);
+    }
+
+    /** The schedule starts at the program's first request, so a seed means the same however long a build takes. */
+    private void injectFaults(BooleanSupplier ended) {
+        Duration time = test.time().plus(EXTRA_SCHEDULE);
+        Wait.until(
+                time,
+                POLL_MILLIS,
+                () -> ended.getAsBoolean() || cluster.programs().haveConnected());
+        FaultSchedule plan = FaultSchedule.of(test.seed(), test.faults(), time);
+        new Nemesis(cluster, plan, this::faultDone, since -> true).run(System.nanoTime(), ended);
+    }
+
+    private void faultDone(FaultRecord fault) {
+        faults.add(fault);
+        progress.accept(TextReport.progress(fault));
+        if (fault.recoveryMillis() < 0) {
+            clusterProblems.add("no recovery from " + fault.kind().label() + ", " + fault.detail());
+        }
+    }
+}

@@ -1,0 +1,37 @@
+package io.lockstep.jepsen;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.lockstep.harness.process.Shell;
+import io.lockstep.jepsen.nemesis.FaultKind;
+import io.lockstep.jepsen.run.ProgramOptions;
+import org.junit.jupiter.api.Test;
+import picocli.CommandLine;
+
+final class RunCommandTest {
+    @Test
+    void again_readByAShell_givesTheSameTestWithTheProgramsWordsUnchanged() {
+        ProgramOptions first =
+                parse("run", "--copies=2", "--check", "test \"$A\" = 'b c'", "--", "echo", "@@a", "-n", "--", "*");
+        String words = Shell.run("sh", "-c", "kv() { shift; printf '%s\\n' \"$@\"; }; " + first.again());
+
+        assertThat(first.command()).containsExactly("echo", "@@a", "-n", "--", "*");
+        assertThat(parse(words.lines().toArray(String[]::new))).isEqualTo(first);
+    }
+
+    @Test
+    void defaultFaults_hitCopiesOnlyIfThereAreSeveral() {
+        assertThat(parse("run", "--", "true").test().faults()).isNotEmpty().noneMatch(FaultKind::hitsCopy);
+        assertThat(parse("run", "--copies=2", "--", "true").test().faults())
+                .contains(FaultKind.PAUSE_COPY, FaultKind.CUT_COPY);
+    }
+
+    private static ProgramOptions parse(String... words) {
+        Object command = new CommandLine(new JepsenCommand())
+                .parseArgs(words)
+                .subcommand()
+                .commandSpec()
+                .userObject();
+        return ((RunCommand) command).options();
+    }
+}
