@@ -25,10 +25,9 @@ public final class Counter {
                 System.exit(check(client.keys()) ? 0 : 1);
             }
             int rounds = arguments.length > 1 ? Integer.parseInt(arguments[1]) : 8;
-            while (rounds > 0) {
+            for (int round = 0; round < rounds; round++) {
                 try {
                     increment(client.keys(), arguments[0].equals("naive"));
-                    rounds--;
                 } catch (ClientException | LockLost e) {
                     // A failed write may still have happened, so start again with the lock and the read.
                     System.out.println(e.getMessage());
