@@ -21,7 +21,7 @@ import java.util.stream.Collectors;
 public final class CrowdFailover {
     public static final String REQUIREMENT = "all are back, and nothing is lost";
 
-    private static final Duration TIMEOUT = Duration.ofSeconds(45);
+    private static final Duration TIMEOUT = Duration.ofMinutes(2);
 
     private final CrowdCluster cluster;
     private final Fleet fleet;

@@ -36,6 +36,11 @@ record LeaseClusterAdapter(RaftGroup group, ReplicatedState state, ReadGate gate
                         of(group.leadership()), group.heardNanos(), state.appliedIndex(), group.hasUnappliedEntries());
     }
 
+    @Override
+    public int reachableVoters() {
+        return group.latencies().reachableVoters();
+    }
+
     private static Leadership of(RaftLeadership known) {
         return new Leadership(known.leaderId(), known.term(), known.self());
     }

@@ -64,6 +64,9 @@ public final class LatencyMonitor {
     /** Written by the watchdog, read by the threads that serve clients. */
     private volatile List<SlowPart> slowParts = List.of();
 
+    /** Written by the watchdog, read by the node's clock. */
+    private volatile int reachableVoters;
+
     private List<CompletableFuture<Optional<Answer>>> answers = List.of();
     private LatencyReport ownReport = LatencyReport.getDefaultInstance();
     private long roundNanos = System.nanoTime();
@@ -87,6 +90,11 @@ public final class LatencyMonitor {
     /** The slow disks and links of the voters and of this member. Any thread. */
     public List<SlowPart> slowParts() {
         return slowParts;
+    }
+
+    /** How many other voters answered in the last round. Any thread. */
+    public int reachableVoters() {
+        return reachableVoters;
     }
 
     /** Notifies a member that an operator wants it to lead, so that it keeps that term even if it is slow. Any thread. */
@@ -135,6 +143,7 @@ public final class LatencyMonitor {
             reports.put(answer.memberId(), answer.report());
             roundTrips.put(answer.memberId(), answer.roundTripMicros());
         });
+        reachableVoters = roundTrips.size();
         return new LatencyRound(
                 nowNanos, reports, roundTrips, local.log().history().bytes() - roundLogBytes);
     }

@@ -61,6 +61,7 @@ public final class LeaseAgeSync {
         LogProgress progress = cluster.progress();
         long outageNanos = outages.observe(progress, nowNanos);
         clock.extend(outageNanos, outages.graceNanos(nowNanos));
+        clock.onReachableVoters(cluster.reachableVoters());
         tickedNanos = nowNanos;
         outageSinceQuestion |= outageNanos > 0;
         boolean follows = progress.hasLeader() && !progress.leadership().self();

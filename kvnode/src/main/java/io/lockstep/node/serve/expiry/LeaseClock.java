@@ -18,9 +18,10 @@ public final class LeaseClock implements LeaseListener {
 
     private final LongSupplier nanoTime;
 
-    /** Guarded by this, as are the next two fields. */
+    /** Guarded by this, as are the next three fields. */
     private final LeaseDeadlines times = new LeaseDeadlines();
 
+    private final ReconnectGrace reconnects = new ReconnectGrace();
     private long outagesNanos;
     private long graceNanos;
 
@@ -46,6 +47,10 @@ public final class LeaseClock implements LeaseListener {
         }
     }
 
+    synchronized void onReachableVoters(int count) {
+        reconnects.onReachableVoters(count, nowNanos());
+    }
+
     @Override
     public synchronized void loaded(List<Lease> all) {
         times.loaded(all, nowNanos());
@@ -53,7 +58,10 @@ public final class LeaseClock implements LeaseListener {
 
     @Override
     public synchronized void begins(Lease lease) {
-        times.begins(lease, nowNanos());
+        long nowNanos = nowNanos();
+        times.remainingNanos(lease.id(), nowNanos)
+                .ifPresent(left -> reconnects.onRenewal(lease.ttlSeconds(), left, nowNanos));
+        times.begins(lease, nowNanos);
     }
 
     @Override
@@ -62,11 +70,17 @@ public final class LeaseClock implements LeaseListener {
     }
 
     synchronized List<Lease> overdue(int most) {
-        return times.overdue(most, nowNanos() - graceNanos);
+        return times.overdue(most, overdueNanos());
     }
 
     synchronized boolean isOverdue(Lease lease) {
-        return times.isOverdue(lease, nowNanos() - graceNanos);
+        return times.isOverdue(lease, overdueNanos());
+    }
+
+    /** A lease is overdue if its TTL ended before this time. */
+    private long overdueNanos() {
+        long nowNanos = nowNanos();
+        return nowNanos - Math.max(graceNanos, reconnects.nanos(nowNanos));
     }
 
     /** The lease's remaining time, never negative; empty if there is no such lease. */

@@ -17,6 +17,9 @@ public interface LeaseCluster {
 
     LogProgress progress();
 
+    /** How many other voters have answered this member in the last seconds. */
+    int reachableVoters();
+
     /** Completes once this member has applied everything that was committed before the call. */
     CompletableFuture<?> catchUp(long deadlineNanos);
 

@@ -21,6 +21,12 @@ final class FakeLeaseCluster implements LeaseCluster {
     SiteRecord site = SiteRecord.getDefaultInstance();
     BiFunction<Long, ByteString, CompletableFuture<ByteString>> peers = (member, request) -> new CompletableFuture<>();
     int calls;
+    int reachableVoters = 2;
+
+    @Override
+    public int reachableVoters() {
+        return reachableVoters;
+    }
 
     @Override
     public Leadership heardLeadership() {
