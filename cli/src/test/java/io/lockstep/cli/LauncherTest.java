@@ -71,6 +71,15 @@ final class LauncherTest {
     }
 
     @Test
+    void node_withAnyUmask_createsNoFileThatOthersCanRead() throws Exception {
+        write(home.resolve("runtime/bin/java"), "#!/bin/sh\numask\n");
+        String script = "for mask in 000 022 077; do umask $mask; \"$1\" node; done";
+
+        assertThat(run(Path.of("/bin/sh"), Map.of(), "-c", script, "sh", home + "/bin/kv"))
+                .containsExactly("0004", "0026", "0077");
+    }
+
+    @Test
     void node_withoutOptions_hasThoseOfItsFile() throws Exception {
         assertThat(run(Map.of(), "node", "--name", "my node"))
                 .containsExactly(
