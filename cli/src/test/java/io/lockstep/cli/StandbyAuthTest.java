@@ -51,7 +51,7 @@ final class StandbyAuthTest {
                 .start();
         standby = EmbeddedCluster.builder(1)
                 .site(new SiteAccess(
-                        Optional.empty(),
+                        Optional.of(Files.createFile(directory.resolve("unused-ca.crt"))),
                         Optional.empty(),
                         Optional.empty(),
                         Optional.of("site"),
@@ -85,6 +85,25 @@ final class StandbyAuthTest {
         assertThat(done(standby, follow)).contains(OPEN, "--with-users");
     }
 
+    @Test
+    void follow_withACaButWithoutHttps_warns() {
+        assertThat(done(standby, follow + " --with-users")).contains("TLS is not used for http://");
+        assertThat(kv(standby, "site status").toString()).contains("TLS is not used for http://");
+    }
+
+    @Test
+    void key_writtenRightAfterAuthEnable_arrivesAfterTheUsers() {
+        done(source, "user grant-role site root");
+        done(standby, follow + " --with-users");
+        SOON.until(() -> strangerReads("first"));
+
+        done(source, "auth enable");
+        done(source, "put second secret" + AS_ROOT);
+
+        SOON.until(() -> rootReads("second"));
+        assertThat(strangerReads("second")).isFalse();
+    }
+
     /** This is also the state in which 0.5.0 left a standby whose user was not root. */
     @Test
     void openStandby_thatIsDeniedTheUsers_warnsAndCopiesNoMoreKeys() throws InterruptedException {
@@ -92,6 +111,7 @@ final class StandbyAuthTest {
         SOON.until(() -> strangerReads("first"));
 
         done(source, "auth enable");
+        done(source, "put early secret" + AS_ROOT);
         SOON.untilAsserted(
                 () -> assertThat(kv(standby, "site status").toString()).contains(OPEN, "the users can't be copied"));
         SOON.until(() -> !SitesGrpc.newBlockingStub(standby.channel(0))
@@ -100,6 +120,7 @@ final class StandbyAuthTest {
                 .getFollows());
         done(source, "put second secret" + AS_ROOT);
         Thread.sleep(1_000);
+        assertThat(strangerReads("early")).isFalse();
         assertThat(strangerReads("second")).isFalse();
 
         done(source, GRANT_ROOT);

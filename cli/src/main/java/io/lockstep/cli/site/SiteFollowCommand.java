@@ -140,11 +140,11 @@ final class SiteFollowCommand extends SiteRoleCommand {
                 + advice(client, "status") + " shows its progress");
         if (withUsers) {
             out.line("Its users and roles replace those of this site.");
-        } else {
-            status.warnings().stream()
-                    .filter(warning -> warning.startsWith("auth is enabled"))
-                    .forEach(warning -> console().note("warning: " + warning));
         }
+        status.warnings().stream()
+                .filter(warning ->
+                        warning.startsWith("TLS is not used") || (!withUsers && warning.startsWith("auth is enabled")))
+                .forEach(warning -> console().note("warning: " + warning));
     }
 
     private void keepOwnChanges(KvClient client, Set<FollowOption> options) {

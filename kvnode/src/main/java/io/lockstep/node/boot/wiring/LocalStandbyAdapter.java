@@ -88,6 +88,16 @@ record LocalStandbyAdapter(ReplicatedState state, ReplicationStage replication) 
     }
 
     @Override
+    public boolean copiesUsersWithoutAuth() {
+        if (!state.site().getCopiesUsers()) {
+            return false;
+        }
+        try (ReadView view = state.acquireView()) {
+            return !view.permissions().enabled();
+        }
+    }
+
+    @Override
     public boolean isShared(ByteString key) {
         return state.shares().stream().anyMatch(share -> key.startsWith(share.getPrefix()));
     }

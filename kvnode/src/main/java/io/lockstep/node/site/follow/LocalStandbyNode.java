@@ -45,6 +45,9 @@ public interface LocalStandbyNode {
     /** Checks that the source has this site's history: see {@code SourceHistoryVerifier}. */
     CompletableFuture<SourceHeadRevision> verify(SourceClient source);
 
+    /** Whether this site copies its source's users, and auth is off here. */
+    boolean copiesUsersWithoutAuth();
+
     /** Whether the key is below a prefix that this site inherits. */
     boolean isShared(ByteString key);
 

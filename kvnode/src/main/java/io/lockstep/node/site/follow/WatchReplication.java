@@ -12,6 +12,7 @@ import io.lockstep.node.site.source.SourceWatch;
 import io.lockstep.proto.log.Command;
 import io.lockstep.proto.log.Follow;
 import io.lockstep.proto.log.SourceLease;
+import io.lockstep.proto.site.SiteStatusRequest;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -71,6 +72,9 @@ final class WatchReplication implements ReplicationAttempt, SourceWatch.Listener
 
     /** The source's revision up to which this site has the rows of shared prefixes, once the last request is done. */
     private CompletableFuture<Long> inherited = CompletableFuture.completedFuture(0L);
+
+    /** The newest revision at which the source is known to have had no auth, once the last request is done. */
+    private CompletableFuture<Long> unprotected = CompletableFuture.completedFuture(0L);
 
     private @Nullable String failure;
     private boolean stopped;
@@ -177,6 +181,12 @@ final class WatchReplication implements ReplicationAttempt, SourceWatch.Listener
     }
 
     private void propose(Follow command) {
+        if (link.local().copiesUsersWithoutAuth()) {
+            unprotected = unprotected.thenCompose(revision -> revision > command.getPreviousRevision()
+                    ? CompletableFuture.completedFuture(revision)
+                    : requireSourceWithoutAuth(command));
+            order = CompletableFuture.allOf(order, unprotected);
+        }
         CompletableFuture<List<SourceLease>> leases = link.leases().ofChanges(command.getEventsList(), link.local());
         CompletableFuture<CompletableFuture<?>> proposed = afterRows(command)
                 .thenCombine(
@@ -189,6 +199,23 @@ final class WatchReplication implements ReplicationAttempt, SourceWatch.Listener
         order = proposed;
         var unused = proposed.thenCompose(outcome -> outcome)
                 .whenCompleteAsync((result, failed) -> onOutcome(failed), thread);
+    }
+
+    /**
+     * A watch does not show that the source has enabled auth, so this site asks before it serves a change to anybody.
+     *
+     * @return the source's newest revision
+     */
+    private CompletableFuture<Long> requireSourceWithoutAuth(Follow command) {
+        SiteStatusRequest request =
+                SiteStatusRequest.newBuilder().setLinearizable(true).build();
+        return link.source().status(request, SourceClient.ANSWER_TIMEOUT).thenApply(status -> {
+            long revision = status.getHeader().getRevision();
+            if (status.getFitness().getAuthEnabled() || revision <= command.getPreviousRevision()) {
+                throw new FollowException(""); // the next attempt checks the source, and copies the users first
+            }
+            return revision;
+        });
     }
 
     /** Completes once the earlier commands are proposed, and the rows of this one's shared keys are stored. */

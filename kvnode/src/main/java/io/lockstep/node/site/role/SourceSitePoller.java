@@ -16,6 +16,7 @@ import io.lockstep.proto.log.SetSite;
 import io.lockstep.proto.site.SiteRecord;
 import io.lockstep.proto.site.SiteRecord.Role;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -237,8 +238,10 @@ public final class SourceSitePoller {
     /** Returns what the operator should know before the next switch or promotion. */
     public List<String> warnings() {
         PollResult last = current();
-        return OperatorAdvice.warnings(
-                self.state(), last == null ? null : last.advice().sourceProbe().site());
+        List<String> warnings = new ArrayList<>(OperatorAdvice.warnings(
+                self.state(), last == null ? null : last.advice().sourceProbe().site()));
+        others.client().flatMap(SourceClient::plaintextWarning).ifPresent(warnings::add);
+        return warnings;
     }
 
     /**

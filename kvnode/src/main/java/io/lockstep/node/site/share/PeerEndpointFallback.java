@@ -12,7 +12,8 @@ import java.util.stream.Stream;
  *
  * <p>The recorded endpoints come first, so a copy of the peer never captures a link that works. After they have failed,
  * each fallback gets one pull. The record changes only if a page from a fallback is merged, so endpoints that this site
- * can't reach never replace those that an operator has given.
+ * can't reach never replace those that an operator has given. A link with TLS never tries endpoints without it, since it
+ * would send its password there unencrypted.
  */
 final class PeerEndpointFallback {
     /** The fallbacks that are left to try in this round, at most three. */
@@ -45,9 +46,14 @@ final class PeerEndpointFallback {
             Stream.of(named, announced, peer.getEarlierEndpointsList())
                     .map(PeerRelocationRules::bounded)
                     .filter(place -> !place.isEmpty() && !place.equals(peer.getEndpointsList()))
+                    .filter(place -> usesTls(place) || !usesTls(peer.getEndpointsList()))
                     .distinct()
                     .forEach(round::add);
         }
         announced = List.of();
+    }
+
+    private static boolean usesTls(List<String> endpoints) {
+        return !endpoints.isEmpty() && endpoints.stream().allMatch(url -> url.startsWith("https://"));
     }
 }

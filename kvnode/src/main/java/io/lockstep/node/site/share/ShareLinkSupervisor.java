@@ -127,8 +127,14 @@ public final class ShareLinkSupervisor implements AutoCloseable {
     }
 
     private PullLinkDriver open(Share share, Peer peer) {
-        PeerPullClient connection =
-                new PeerPullClient((endpoints, received) -> new SourceClient(endpoints, access, loops, received));
+        AtomicBoolean hasWarned = new AtomicBoolean();
+        PeerPullClient connection = new PeerPullClient((endpoints, received) -> {
+            SourceClient client = new SourceClient(endpoints, access, loops, received);
+            client.plaintextWarning()
+                    .filter(warning -> !hasWarned.getAndSet(true))
+                    .ifPresent(LOG::warn);
+            return client;
+        });
         return new PullLinkDriver(new PullLinkDriver.Setup(site, this::execute, clock), connection, share, peer);
     }
 

@@ -68,7 +68,9 @@ public final class RemoteSiteClients implements AutoCloseable {
 
     private @Nullable SourceClient connect(List<String> endpoints) {
         try {
-            return clientOf(endpoints);
+            SourceClient source = clientOf(endpoints);
+            source.plaintextWarning().ifPresent(LOG::warn);
+            return source;
         } catch (IllegalArgumentException e) {
             LOG.error("the other site can't be asked: {}", e.getMessage());
             return null;

@@ -73,6 +73,11 @@ final class SourceEndpoint {
         return usable;
     }
 
+    boolean ignoresTlsSettings() {
+        return !address.tls()
+                && (access.authorities().isPresent() || access.certificate().isPresent());
+    }
+
     private ManagedChannel open() {
         NettyChannelBuilder builder =
                 GrpcChannelBuilders.to(address.host(), address.port(), NettyChannelBuilder::forAddress);

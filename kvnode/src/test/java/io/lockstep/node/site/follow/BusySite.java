@@ -87,6 +87,11 @@ final class BusySite implements LocalStandbyNode {
     }
 
     @Override
+    public boolean copiesUsersWithoutAuth() {
+        return false;
+    }
+
+    @Override
     public boolean isShared(ByteString key) {
         return key.toStringUtf8().startsWith("shared/");
     }
