@@ -17,6 +17,9 @@ final class AdaptivePendingLimit {
     static final long TARGET_NANOS = 1_000_000_000;
     static final long WINDOW_NANOS = 100_000_000;
 
+    /** The lowest limit rises by {@link #MIN} for each such part of the delay, in step with an idle {@link SendWindow}. */
+    private static final long DELAY_PER_MIN_NANOS = 200_000_000;
+
     private final int max;
 
     /** Written by the node's clock, read by callers. */
@@ -69,8 +72,12 @@ final class AdaptivePendingLimit {
         long meanNanos = (results.waitedNanos - before.waitedNanos) / count - delayNanos;
         long elapsedNanos = nowNanos - sinceNanos;
         resultsPerNano += (count - resultsPerNano * elapsedNanos) / Math.max(elapsedNanos, TARGET_NANOS);
+        // A slow log needs more in flight. And until its delay is measured, it looks like an overload and lowers the
+        // limit.
+        int floor = (int) Math.min(max, MIN * (1 + delayNanos / DELAY_PER_MIN_NANOS));
+        limit = Math.max(floor, limit);
         if (meanNanos > TARGET_NANOS) {
-            limit = Math.max(Math.min(MIN, max), limit * 4 / 5);
+            limit = Math.max(floor, limit * 4 / 5);
         } else if (delayed > delayedBefore && meanNanos < TARGET_NANOS / 2) {
             // The wait shows a higher limit only later. Without the bound by throughput, the limit would overshoot.
             int sustained = (int) (resultsPerNano * (TARGET_NANOS / 2 + delayNanos));

@@ -73,6 +73,16 @@ class AdaptivePendingLimitTest {
     }
 
     @Test
+    void limit_fellBeforeTheSlowDisksWereMeasured_risesAtOnceAndStays() {
+        windows(50, 2 * AdaptivePendingLimit.TARGET_NANOS, true);
+        delayNanos = 1_800_000_000;
+        windows(1, 2_700_000_000L, true);
+        assertThat(limit.limit()).isEqualTo(640);
+        windows(50, 2 * delayNanos, true);
+        assertThat(limit.limit()).isEqualTo(640);
+    }
+
+    @Test
     void limit_slowPhaseIsOver_recoversUnderLightLoad() {
         int before = limit.limit();
         windows(50, 2 * AdaptivePendingLimit.TARGET_NANOS, true);
