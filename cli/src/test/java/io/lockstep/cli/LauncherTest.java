@@ -297,6 +297,13 @@ final class LauncherTest {
     }
 
     @Test
+    void faultTests_useTheOptimisingCompilerOnlyIfTheyCheckAHistory() throws Exception {
+        write(home.resolve("lib/tools.jar"), "");
+        assertThat(run(Map.of(), "jepsen", "run")).contains("-XX:TieredStopAtLevel=1");
+        assertThat(run(Map.of(), "jepsen", "test")).doesNotContain("-XX:TieredStopAtLevel=1");
+    }
+
+    @Test
     void tools_notInstalled_isSaid() throws Exception {
         assertThat(run(Map.of(), "bench")).containsExactly("kv: \"kv bench\" is not installed here");
     }

@@ -13,6 +13,7 @@ import io.lockstep.proto.failure.ExceptionMessages;
 import io.lockstep.proto.text.ShellQuoting;
 import java.io.IOException;
 import java.io.PrintWriter;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -95,6 +96,10 @@ final class RunCommand implements Callable<Integer> {
 
     @Parameters(paramLabel = "COMMAND", description = "The program and its arguments.")
     List<String> words = new ArrayList<>();
+
+    RunCommand() {
+        servers.results = Path.of("jepsen-results"); // not in target, which a program like "mvn clean test" removes
+    }
 
     @Override
     public Integer call() {

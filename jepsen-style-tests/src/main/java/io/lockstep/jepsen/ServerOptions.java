@@ -34,7 +34,7 @@ final class ServerOptions {
     @Option(
             names = "--results",
             paramLabel = "DIR",
-            description = "The folder for reports, histories and logs (default: target/jepsen).")
+            description = "The folder for reports, histories and logs (default: ${DEFAULT-VALUE}).")
     Path results = Path.of("target", "jepsen");
 
     ServerKind kind() {

@@ -26,6 +26,11 @@ final class RunCommandTest {
                 .contains(FaultKind.PAUSE_COPY, FaultKind.CUT_COPY);
     }
 
+    @Test
+    void results_byDefault_areOutsideTheFolderThatBuildsClean() {
+        assertThat(parse("run", "--", "true").test().results()).hasToString("jepsen-results");
+    }
+
     private static ProgramOptions parse(String... words) {
         Object command = new CommandLine(new JepsenCommand())
                 .parseArgs(words)

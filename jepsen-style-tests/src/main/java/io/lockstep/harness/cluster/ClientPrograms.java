@@ -51,6 +51,8 @@ public final class ClientPrograms {
         builder.environment().put("ETCDCTL_ENDPOINTS", link.endpoints());
         builder.environment().put("JEPSEN_COPY", String.valueOf(number));
         builder.environment().put("JEPSEN_COPIES", String.valueOf(count));
+        // Python holds back what it prints to a pipe, so all its lines would appear after the last fault.
+        builder.environment().putIfAbsent("PYTHONUNBUFFERED", "1");
         try {
             Copy copy = new Copy(number, new ProcessTree(builder, runFolder), link);
             copies.add(copy);

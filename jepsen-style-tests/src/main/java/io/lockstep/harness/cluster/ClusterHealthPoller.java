@@ -126,11 +126,17 @@ public final class ClusterHealthPoller implements AutoCloseable {
             if (writers.size() >= wanted
                     || System.nanoTime() - deadline > 0
                     || nodes().filter(isAlive).count() <= probes.size() / 2
+                    || isLockedOut()
                     || nodes().anyMatch(this::isCorrupt)) {
                 return writers;
             }
             Wait.millis(POLL_MILLIS);
         }
+    }
+
+    /** Returns whether a client has turned on authentication. Waiting is then useless, since the probes have no user. */
+    public boolean isLockedOut() {
+        return probes.stream().anyMatch(NodeProbe::askedForLogin);
     }
 
     private boolean isReady(int node) {
@@ -157,6 +163,9 @@ public final class ClusterHealthPoller implements AutoCloseable {
                     missing.stream().filter(node -> !isAlive.test(node)).toList();
             if (!ended.isEmpty()) {
                 return "exited unexpectedly: nodes " + ended;
+            }
+            if (isLockedOut()) {
+                return without + ", as authentication is on";
             }
             if (missing.stream().anyMatch(corrupt::test)) {
                 return without + ", as members were found to differ: nodes " + missing;

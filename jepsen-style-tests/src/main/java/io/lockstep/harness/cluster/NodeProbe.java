@@ -26,6 +26,7 @@ public final class NodeProbe implements AutoCloseable {
     static final Duration TIMEOUT = Duration.ofSeconds(1);
 
     private final ManagedChannel channel;
+    private volatile boolean askedForLogin;
 
     public NodeProbe(String host, int port) {
         this.channel = NettyChannelBuilder.forAddress(host, port)
@@ -82,6 +83,11 @@ public final class NodeProbe implements AutoCloseable {
                 .map(NodeProbe::statusOf);
     }
 
+    /** Returns whether the node has ever refused a check because authentication was on. */
+    boolean askedForLogin() {
+        return askedForLogin;
+    }
+
     private static NodeStatus statusOf(StatusResponse response) {
         return new NodeStatus(
                 response.getHeader().getMemberId(),
@@ -96,6 +102,9 @@ public final class NodeProbe implements AutoCloseable {
         try {
             return Optional.of(call.apply(Deadline.after(timeout.toMillis(), TimeUnit.MILLISECONDS)));
         } catch (StatusRuntimeException e) {
+            if (String.valueOf(e.getStatus().getDescription()).contains("user name is empty")) {
+                askedForLogin = true;
+            }
             channel.resetConnectBackoff(); // otherwise gRPC may wait for two minutes before it connects again
             return Optional.empty();
         }

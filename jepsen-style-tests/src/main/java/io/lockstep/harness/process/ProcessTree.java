@@ -2,6 +2,7 @@ package io.lockstep.harness.process;
 
 import java.io.File;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -29,6 +30,7 @@ public final class ProcessTree {
 
     private final String mark = String.valueOf(new SplittableRandom().nextLong(1L << 50, 1L << 60));
     private final Process root;
+    private final InputStream output;
 
     /** Starts the command in its own session, without input, and with its errors merged into its output. */
     public ProcessTree(ProcessBuilder builder, Path runFolder) throws IOException {
@@ -36,10 +38,12 @@ public final class ProcessTree {
         List<String> command = new ArrayList<>(List.of(
                 RequiredProgram.locate("prlimit"), "--locks=" + mark + ":", RequiredProgram.locate("setsid"), "--"));
         command.addAll(builder.command());
-        root = builder.command(command)
-                .redirectErrorStream(true)
-                .redirectInput(new File("/dev/null"))
-                .start();
+        builder.command(command).redirectErrorStream(true).redirectInput(new File("/dev/null"));
+        // The JVM closes the pipe of a process that has ended, so its children would die of SIGPIPE. cat outlasts them.
+        List<Process> pipeline =
+                ProcessBuilder.startPipeline(List.of(builder, new ProcessBuilder(RequiredProgram.locate("cat"))));
+        root = pipeline.get(0);
+        output = pipeline.get(1).getInputStream();
     }
 
     /** Returns whether this is the path of an executable file, or the name of one on the user's PATH. */
@@ -53,6 +57,11 @@ public final class ProcessTree {
     /** Returns the process of the command itself. */
     public Process root() {
         return root;
+    }
+
+    /** Returns the output of all processes. It ends when the last of them has closed it. */
+    public InputStream output() {
+        return output;
     }
 
     /** Stops all processes, including those that are forked meanwhile. Returns false if some keep running. */

@@ -1,6 +1,7 @@
 package io.lockstep.jepsen.run;
 
 import io.lockstep.jepsen.check.CheckResult;
+import io.lockstep.jepsen.check.Verdict;
 import io.lockstep.jepsen.check.ViolationCollector;
 import io.lockstep.jepsen.nemesis.FaultRecord;
 import java.util.List;
@@ -39,6 +40,13 @@ final class ProgramChecker {
                     findings.inconclusive("%s had no effect: %s", fault.kind().label(), fault.detail()));
         }
         return findings.result("faults", effective + " took effect while the program ran");
+    }
+
+    /** Turns INVALID into UNKNOWN, because a correct program also fails if the cluster never comes back. */
+    static CheckResult excused(CheckResult result) {
+        return result.verdict() == Verdict.INVALID
+                ? new CheckResult(result.checker(), Verdict.UNKNOWN, result.summary(), result.problems())
+                : result;
     }
 
     /** A broken cluster is not the program's mistake, but the run then proves nothing. */

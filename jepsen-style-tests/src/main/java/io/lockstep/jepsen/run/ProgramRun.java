@@ -33,6 +33,9 @@ public final class ProgramRun {
     /** The schedule is longer than the time limit by this much, so that faults continue up to the limit. */
     private static final Duration EXTRA_SCHEDULE = Duration.ofMinutes(1);
 
+    private static final String LOCKED_OUT =
+            "the program turned on authentication, so the test could not check the nodes: run it without that step";
+
     private static final Duration LAST_FAULT = Duration.ofMinutes(10);
     private static final long POLL_MILLIS = 20;
 
@@ -95,8 +98,11 @@ public final class ProgramRun {
         NodeStatePoller states = new NodeStatePoller(cluster);
         try (states) {
             runCopies();
-            clusterProblems.addAll(RunSteps.heal(cluster, clusterProblems.isEmpty()));
-            if (options.check() != null) {
+            List<String> unhealed = RunSteps.heal(cluster, clusterProblems.isEmpty());
+            clusterProblems.addAll(unhealed);
+            if (!unhealed.isEmpty()) {
+                results.replaceAll(ProgramChecker::excused);
+            } else if (options.check() != null) {
                 List<ProgramExit> check = RunningProgram.awaitAll(
                         List.of(start("check", List.of("sh", "-c", options.check()), 0)), test.time());
                 exits.addAll(check);
@@ -106,7 +112,7 @@ public final class ProgramRun {
         clusterProblems.addAll(AvailabilityChecker.check(faults).problems());
         clusterProblems.addAll(ServerLogChecker.check(cluster.logs(), cluster.unexpectedEvents())
                 .problems());
-        results.add(ProgramChecker.cluster(clusterProblems));
+        results.add(ProgramChecker.cluster(cluster.health().isLockedOut() ? List.of(LOCKED_OUT) : clusterProblems));
         return new RunResult(test, originNanos, List.of(), faults, states.samples(), results, folder);
     }
 

@@ -40,7 +40,7 @@ final class RunningProgram {
 
     private void read() {
         char[] buffer = new char[8192];
-        try (Reader in = new InputStreamReader(processes.root().getInputStream(), StandardCharsets.UTF_8)) {
+        try (Reader in = new InputStreamReader(processes.output(), StandardCharsets.UTF_8)) {
             for (int count = in.read(buffer); count >= 0; count = in.read(buffer)) {
                 output.append(buffer, count, seconds());
             }

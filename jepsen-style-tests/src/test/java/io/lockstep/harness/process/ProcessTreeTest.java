@@ -2,7 +2,10 @@ package io.lockstep.harness.process;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.io.BufferedReader;
 import java.io.IOException;
+import java.io.InputStreamReader;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -56,12 +59,24 @@ final class ProcessTreeTest {
         }
     }
 
+    @Test
+    void output_ofAChildThatOutlivesTheCommand_isComplete() throws Exception {
+        ProcessTree tree = new ProcessTree(
+                new ProcessBuilder("sh", "-c", "for n in 1 2 3; do sleep 0.1; echo $n >&2; done &"), folder);
+        tree.root().waitFor();
+
+        assertThat(tree.output()).hasContent("1\n2\n3\n");
+    }
+
     private static ProcessTree start(Path runFolder) throws IOException {
         return new ProcessTree(new ProcessBuilder("sh", "-c", FAMILY), runFolder);
     }
 
     private static List<String> pids(ProcessTree tree) {
-        return tree.root().inputReader().lines().limit(3).toList();
+        return new BufferedReader(new InputStreamReader(tree.output(), StandardCharsets.UTF_8))
+                .lines()
+                .limit(3)
+                .toList();
     }
 
     private static String states(List<String> pids) {

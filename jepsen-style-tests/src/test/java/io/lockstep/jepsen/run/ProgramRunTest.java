@@ -81,6 +81,19 @@ final class ProgramRunTest {
     }
 
     @Test
+    @Tag("full")
+    void program_thatTurnsOnAuthenticationAndFails_isUnknownWithTheReason() {
+        String script = "for step in 'user add root:pw' 'user grant-role root root' 'auth enable'; do"
+                + " etcdctl --dial-timeout 60s --command-timeout 60s $step; done; exit 3";
+        List<String> command = List.of("env", pathWithEtcdctl(), "sh", "-c", script);
+
+        RunResult outcomes = run(new ProgramOptions(options(folder, "copies", 300, 1), command, 1, "false"));
+
+        assertThat(outcomes.verdict()).isEqualTo(Verdict.UNKNOWN);
+        assertThat(TextReport.conclusion(outcomes)).contains("exited with 3", "turned on authentication");
+    }
+
+    @Test
     void javaExample_compiles() {
         assertThat(ToolProvider.getSystemJavaCompiler()
                         .run(null, null, null, "-proc:none", "-d", folder.toString(), EXAMPLES + "Counter.java"))
