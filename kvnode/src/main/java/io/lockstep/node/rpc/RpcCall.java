@@ -57,6 +57,9 @@ public final class RpcCall {
     /** Null until the user is known. Threads may race for it, because it is immutable and can be looked up again. */
     private @Nullable ClientId clientId;
 
+    /** Set before the call is passed to its service. */
+    private String onBehalfOf = "";
+
     private boolean cancelled;
     private @Nullable CompletableFuture<?> pending;
 
@@ -125,6 +128,16 @@ public final class RpcCall {
         userLookup = lookup;
     }
 
+    /** Makes this the node's own work for a user whom it verified earlier. It needs that user's permissions, but no token. */
+    public void setOnBehalfOf(String user) {
+        onBehalfOf = user;
+    }
+
+    /** Returns "" if the credentials must identify the user. */
+    public String onBehalfOf() {
+        return onBehalfOf;
+    }
+
     public void setVerifiedUser(String user) {
         clientId = clientIdOf(user);
     }
@@ -185,6 +198,7 @@ public final class RpcCall {
         work.consistency = consistency;
         work.requestId = requestId;
         work.credentials = credentials;
+        work.onBehalfOf = onBehalfOf;
         work.client = client;
         work.clientId = clientId;
         work.userLookup = userLookup;

@@ -6,11 +6,24 @@ import static org.awaitility.Awaitility.await;
 
 import com.google.common.util.concurrent.ListenableFuture;
 import com.google.protobuf.ByteString;
+import io.grpc.Channel;
+import io.grpc.ClientInterceptors;
+import io.grpc.Metadata;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
+import io.grpc.stub.MetadataUtils;
+import io.lockstep.api.AuthEnableRequest;
+import io.lockstep.api.AuthGrpc;
+import io.lockstep.api.AuthRoleAddRequest;
+import io.lockstep.api.AuthUserAddRequest;
+import io.lockstep.api.AuthUserChangePasswordRequest;
+import io.lockstep.api.AuthUserGrantRoleRequest;
+import io.lockstep.api.AuthenticateRequest;
+import io.lockstep.api.KVGrpc;
 import io.lockstep.api.LeaseGrantRequest;
 import io.lockstep.api.LeaseGrpc;
 import io.lockstep.api.LeaseRevokeRequest;
+import io.lockstep.api.PutRequest;
 import io.lockstep.api.RangeRequest;
 import io.lockstep.api.election.CampaignRequest;
 import io.lockstep.api.election.CampaignResponse;
@@ -95,6 +108,60 @@ class RecipesTest {
                         .setRangeEnd(bytes(name + "0"))
                         .build())
                 .getCount();
+    }
+
+    @Test
+    @SuppressWarnings("CheckReturnValue")
+    void waiterWhoseTokenHasEnded_leavesNoKey() {
+        try (EmbeddedCluster secured = EmbeddedCluster.start(1)) {
+            var auth = AuthGrpc.newBlockingStub(secured.channel(0));
+            auth.userAdd(AuthUserAddRequest.newBuilder()
+                    .setName("root")
+                    .setPassword("old")
+                    .build());
+            auth.roleAdd(AuthRoleAddRequest.newBuilder().setName("root").build());
+            auth.userGrantRole(AuthUserGrantRoleRequest.newBuilder()
+                    .setUser("root")
+                    .setRole("root")
+                    .build());
+            auth.authEnable(AuthEnableRequest.getDefaultInstance());
+            Channel old = asRoot(secured, "old");
+            LeaseGrpc.newBlockingStub(old)
+                    .leaseGrant(
+                            LeaseGrantRequest.newBuilder().setID(1).setTTL(600).build());
+            KVGrpc.newBlockingStub(old)
+                    .put(PutRequest.newBuilder().setKey(bytes("l/holder")).build());
+            var waiting = LockGrpc.newFutureStub(old)
+                    .lock(LockRequest.newBuilder()
+                            .setName(bytes("l"))
+                            .setLease(1)
+                            .build());
+            RangeRequest key = RangeRequest.newBuilder().setKey(bytes("l/1")).build();
+            await().atMost(TIMEOUT)
+                    .until(() -> KVGrpc.newBlockingStub(old).range(key).getCount() == 1);
+
+            AuthGrpc.newBlockingStub(old)
+                    .userChangePassword(AuthUserChangePasswordRequest.newBuilder()
+                            .setName("root")
+                            .setPassword("new")
+                            .build());
+            waiting.cancel(true);
+
+            var kv = KVGrpc.newBlockingStub(asRoot(secured, "new"));
+            await().atMost(TIMEOUT).until(() -> kv.range(key).getCount() == 0);
+        }
+    }
+
+    private static Channel asRoot(EmbeddedCluster secured, String password) {
+        String token = AuthGrpc.newBlockingStub(secured.channel(0))
+                .authenticate(AuthenticateRequest.newBuilder()
+                        .setName("root")
+                        .setPassword(password)
+                        .build())
+                .getToken();
+        Metadata metadata = new Metadata();
+        metadata.put(Metadata.Key.of("token", Metadata.ASCII_STRING_MARSHALLER), token);
+        return ClientInterceptors.intercept(secured.channel(0), MetadataUtils.newAttachHeadersInterceptor(metadata));
     }
 
     @Test

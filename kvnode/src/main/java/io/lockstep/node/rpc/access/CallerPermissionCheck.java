@@ -109,6 +109,9 @@ final class CallerPermissionCheck {
 
     /** Identifies the caller by its token or, without a token, by its certificate. */
     Principal principal(RpcCall call, Permissions permissions) {
+        if (!call.onBehalfOf().isEmpty()) {
+            return new Principal(call.onBehalfOf(), permissions.revision());
+        }
         String token = call.credentials().token();
         if (token == null) {
             String name = certificateName(call.credentials());

@@ -85,7 +85,7 @@ final class LockCleanupRetrier {
 
     private static boolean isTransient(Throwable failure) {
         return KvException.causeOf(failure) instanceof KvException known
-                && !(known instanceof KvException.Rejected)
+                && (!(known instanceof KvException.Rejected) || known.error() == KvError.AUTH_OLD_REVISION)
                 && known.error() != KvError.STOPPED;
     }
 

@@ -167,8 +167,16 @@ public final class LockWaitQueue {
      *     take over
      * @param alone whether the place was the only one in the queue at {@code taken}
      * @param header the response header at {@code taken}
+     * @param user who took the place; empty if auth was off
      */
-    record Place(ByteString name, ByteString key, long created, long taken, boolean alone, ResponseHeader header) {}
+    record Place(
+            ByteString name,
+            ByteString key,
+            long created,
+            long taken,
+            boolean alone,
+            ResponseHeader header,
+            String user) {}
 
     /**
      * Queues the lease, or takes over the place that it already has. Releases the place if the call is cancelled
@@ -182,11 +190,19 @@ public final class LockWaitQueue {
                 .addSuccess(
                         get(one(prefix(name)).setRangeEnd(endOf(prefix(name))).setCountOnly(true)));
         // Cancelling the call does not cancel this write. Its outcome must be known, so that a key that it created can
-        // be deleted.
-        return txn(enqueue, step(call)).thenCompose(queued -> {
+        // be deleted. After an unknown outcome the key stays: it may be that of another call, which holds the lock.
+        RpcCall write = step(call);
+        return txn(enqueue, write).thenCompose(queued -> {
             long created = kv(queued, 1).getCreateRevision();
             boolean alone = queued.getResponses(2).getResponseRange().getCount() == 1;
-            Place place = new Place(name, key, created, queued.getHeader().getRevision(), alone, queued.getHeader());
+            Place place = new Place(
+                    name,
+                    key,
+                    created,
+                    queued.getHeader().getRevision(),
+                    alone,
+                    queued.getHeader(),
+                    write.clientId().user());
             return call.isCancelled()
                     ? leave(place, call, new KvException.Failed(KvError.CANCELLED))
                     : CompletableFuture.completedFuture(place);
@@ -219,6 +235,8 @@ public final class LockWaitQueue {
         // The retries must not keep the original call and its request in memory.
         caller.setRequest(call.rule(), null);
         caller.setReservation(null);
+        // The token may have expired during the wait.
+        caller.setOnBehalfOf(place.user());
         return cleanups.run(place.key().size(), () -> txn(delete, step(caller)))
                 .thenCompose(unused -> CompletableFuture.failedFuture(why));
     }
