@@ -13,7 +13,7 @@ import java.util.function.Supplier;
  */
 public final class LargeRequestLimiter {
     /** The limits on open calls and streams bound the memory of requests up to this size. */
-    private static final int SMALL_BYTES = 1 << 10;
+    public static final int SMALL_BYTES = 1 << 10;
 
     private final Budget budget;
 

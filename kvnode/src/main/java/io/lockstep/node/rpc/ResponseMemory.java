@@ -163,7 +163,8 @@ public final class ResponseMemory {
             sendingBytes = bytes;
         }
 
-        private void release() {
+        /** Releases the memory between two answers of a stream. */
+        public void release() {
             reservedBytes = 0;
             free(false);
         }

@@ -74,7 +74,7 @@ public final class Authorization {
         return new StreamRpc<>(rpc.method(), rpc.access(), rpc.json(), rpc.maxOpenRequests(), call -> {
             call.opened().setRequest(rpc.access(), null);
             call.opened().setUserLookup(userLookup);
-            return new AuthorizedListener<>(rpc.access(), rpc.handler().open(call), call, this);
+            return new AuthorizedListener<>(rpc, rpc.handler().open(call), call, this);
         });
     }
 

@@ -2,8 +2,10 @@ package io.lockstep.node.rpc.access;
 
 import com.google.protobuf.Message;
 import io.lockstep.node.rpc.AccessRule;
+import io.lockstep.node.rpc.LargeRequestLimiter;
 import io.lockstep.node.rpc.StreamCall;
 import io.lockstep.node.rpc.StreamListener;
+import io.lockstep.node.rpc.StreamRpc;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -12,12 +14,15 @@ import java.util.concurrent.CompletableFuture;
  */
 final class AuthorizedListener<Q extends Message> implements StreamListener<Q> {
     private final AccessRule rule;
+    private final boolean takesOneRequest;
     private final StreamListener<Q> service;
     private final StreamCall<?> call;
     private final Authorization authorization;
 
-    AuthorizedListener(AccessRule rule, StreamListener<Q> service, StreamCall<?> call, Authorization authorization) {
-        this.rule = rule;
+    AuthorizedListener(
+            StreamRpc<Q, ?> rpc, StreamListener<Q> service, StreamCall<?> call, Authorization authorization) {
+        this.rule = rpc.access();
+        this.takesOneRequest = rpc.takesOneRequest();
         this.service = service;
         this.call = call;
         this.authorization = authorization;
@@ -27,6 +32,15 @@ final class AuthorizedListener<Q extends Message> implements StreamListener<Q> {
     public CompletableFuture<?> onRequest(Q request) {
         call.count(request);
         call.opened().setRequest(rule, request);
+        CompletableFuture<?> served = serve(request);
+        if (!takesOneRequest && request.getSerializedSize() > LargeRequestLimiter.SMALL_BYTES) {
+            // No limit would count a request that an idle stream keeps.
+            call.opened().setRequest(rule, null);
+        }
+        return served;
+    }
+
+    private CompletableFuture<?> serve(Q request) {
         if (!rule.needsOnlyCaller()) {
             return service.onRequest(request);
         }

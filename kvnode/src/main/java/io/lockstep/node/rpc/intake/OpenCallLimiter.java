@@ -5,6 +5,7 @@ import io.lockstep.node.base.admission.AdmissionControl;
 import io.lockstep.node.base.admission.Budget;
 import io.lockstep.node.base.admission.Budget.Permit;
 import io.lockstep.node.base.admission.BudgetLimits;
+import io.lockstep.node.rpc.ResponseMemoryLimits;
 import io.lockstep.node.rpc.RpcCall;
 import java.util.Optional;
 import java.util.concurrent.Semaphore;
@@ -21,6 +22,7 @@ public final class OpenCallLimiter {
     private final Semaphore unshared;
     private final Runnable endUnshared;
     private final Budget shared;
+    private final Budget requestMemory;
     private final Function<RpcCall, Optional<String>> userLookup;
 
     public OpenCallLimiter(int maxCalls, AdmissionControl admission, Function<RpcCall, Optional<String>> userLookup) {
@@ -28,6 +30,9 @@ public final class OpenCallLimiter {
         this.unshared = new Semaphore(maxUnshared);
         this.endUnshared = unshared::release;
         this.shared = admission.newBudget("open_calls", BudgetLimits.withoutQueue(maxCalls - maxUnshared));
+        this.requestMemory = admission.newBudget(
+                "arriving_requests",
+                BudgetLimits.withoutQueue(ResponseMemoryLimits.ofThisProcess().directBytes() / 8 * 3));
         this.userLookup = userLookup;
     }
 
@@ -44,6 +49,11 @@ public final class OpenCallLimiter {
             return null;
         }
         return permit::release;
+    }
+
+    /** Returns the budget for the network buffers of requests that have not arrived whole. */
+    public Budget requestMemory() {
+        return requestMemory;
     }
 
     public int open() {

@@ -37,6 +37,7 @@ public final class OpenStreamTracker {
     private static final int MAX_UNREAD_BYTES = 256 << 10;
     private static final int MIN_UNREAD_BYTES = 4 << 10;
     private static final int UNREAD_BYTES_OF_ALL = 32 << 20;
+    private static final int REQUEST_BYTES_OF_ALL = 32 << 20;
 
     /**
      * How long a stream may stay without a first request. etcd's client opens its keep-alive stream long before it
@@ -53,6 +54,7 @@ public final class OpenStreamTracker {
     private final long leaderlessNanos;
     private final long unreadNanos;
     private final Budget budget;
+    private final Budget requestMemory;
     private final Function<RpcCall, Optional<String>> userLookup;
     private final StreamBuffers buffers = new StreamBuffers();
     private final Map<StreamCall<?>, Budget.Permit> permits = new ConcurrentHashMap<>();
@@ -80,6 +82,8 @@ public final class OpenStreamTracker {
         this.userLookup = userLookup;
         this.maxStreams = limits.streams().maxOpen();
         this.budget = node.admission().newBudget("streams", BudgetLimits.withoutQueue(maxStreams));
+        this.requestMemory =
+                node.admission().newBudget("stream_requests", BudgetLimits.withoutQueue(REQUEST_BYTES_OF_ALL));
         this.leaderlessNanos = limits.streams().leaderlessTimeout().toNanos();
         this.unreadNanos = limits.streams().unreadTimeout().toNanos();
     }
@@ -108,6 +112,11 @@ public final class OpenStreamTracker {
      */
     public int bytesForAnother() {
         return Math.max(MIN_UNREAD_BYTES, Math.min(MAX_UNREAD_BYTES, UNREAD_BYTES_OF_ALL / (open() + 1)));
+    }
+
+    /** Returns the budget for the bytes that streams have received, and their services have not read yet. */
+    public Budget requestMemory() {
+        return requestMemory;
     }
 
     public StreamBuffers buffers() {

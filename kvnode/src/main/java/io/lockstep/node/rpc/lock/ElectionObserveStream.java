@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import io.lockstep.api.election.LeaderRequest;
 import io.lockstep.api.election.LeaderResponse;
 import io.lockstep.api.mvcc.KeyValue;
+import io.lockstep.node.rpc.ResponseMemory;
 import io.lockstep.node.rpc.RpcCall;
 import io.lockstep.node.rpc.StreamCall;
 import io.lockstep.node.rpc.StreamListener;
@@ -19,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * proclaims, then the next leader. If nobody leads, the stream waits. The end of a leadership is not reported.
  *
  * <p>The stream starts with a linearizable read of its own, and then follows {@link ElectionObservations}. It holds
- * nothing while its client does not read, and resumes from history.
+ * no value while it waits for its client or for memory, and resumes from history.
  *
  * <p>Starts on the stream's event loop, and continues on the thread that completes each read or watch, one at a time.
  */
@@ -31,6 +32,9 @@ final class ElectionObserveStream implements StreamListener<LeaderRequest> {
 
     /** Cancelled at the end of the stream, together with the current read or wait. */
     private final RpcCall work;
+
+    /** Counts the connection's copy of a value. Null if the transport has a limit of its own. */
+    private final ResponseMemory.@Nullable Reservation memory;
 
     /** Whether the stream waits for its client. Set by the thread that sends, and cleared by the one that resumes. */
     private final AtomicBoolean paused = new AtomicBoolean();
@@ -53,7 +57,8 @@ final class ElectionObserveStream implements StreamListener<LeaderRequest> {
         this.observations = observations;
         this.authorization = authorization;
         this.work = call.beginRequest();
-        call.whenOver(this::onEnd);
+        this.memory = work.reservation();
+        call.whenOver(this::stop);
     }
 
     @Override
@@ -83,7 +88,11 @@ final class ElectionObserveStream implements StreamListener<LeaderRequest> {
             work.propagateCancellationTo(next);
             states = next.thenApply(this::permitted);
         }
-        var unused = states.thenAccept(this::send).whenComplete((sent, failure) -> {
+        endIfFails(states.thenAccept(this::send));
+    }
+
+    private void endIfFails(CompletableFuture<?> step) {
+        var unused = step.whenComplete((sent, failure) -> {
             if (failure != null && !work.isCancelled()) {
                 call.fail(failure);
             }
@@ -100,11 +109,12 @@ final class ElectionObserveStream implements StreamListener<LeaderRequest> {
     private void send(List<LockWaitQueue.KeyLookup> states) {
         for (LockWaitQueue.KeyLookup state : states) {
             if (!call.isReady()) {
-                paused.set(true);
-                onReady(); // The client may have become ready before the flag was set.
-                return;
+                break;
             }
             if (known == null || state.header().getRevision() > revision) {
+                if (!reserveOrWait(state.sizeBytes())) {
+                    return;
+                }
                 KeyValue leader = state.found().orElse(KeyValue.getDefaultInstance());
                 known = new ElectionObservations.Known(prefix, leader.getKey(), leader.getModRevision());
                 revision = state.header().getRevision();
@@ -116,18 +126,42 @@ final class ElectionObserveStream implements StreamListener<LeaderRequest> {
                 }
             }
         }
-        awaitChange();
+        paused.set(true);
+        onReady();
+    }
+
+    /** Returns false if there is no memory for the answer. The stream then looks for it again once there is. */
+    private boolean reserveOrWait(int bytes) {
+        if (memory == null || bytes <= ResponseMemory.SMALL_BYTES) {
+            return true;
+        }
+        if (memory.tryReserve(work, bytes)) {
+            memory.sendingChunk(work, bytes);
+            return true;
+        }
+        endIfFails(memory.await(work, bytes).thenRun(this::awaitChange));
+        return false;
     }
 
     @Override
     public void onReady() {
         if (call.isReady() && paused.compareAndSet(true, false)) {
+            if (memory != null) {
+                memory.release();
+            }
             awaitChange();
         }
     }
 
     @Override
     public void onEnd() {
+        stop();
+        if (memory != null) {
+            memory.close();
+        }
+    }
+
+    private void stop() {
         work.cancel();
         ended.complete(null);
     }

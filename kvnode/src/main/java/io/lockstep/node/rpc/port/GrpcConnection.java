@@ -3,13 +3,17 @@ package io.lockstep.node.rpc.port;
 import io.grpc.Attributes;
 import io.grpc.ServerCall;
 import io.grpc.netty.GrpcHttp2ConnectionHandler;
+import io.lockstep.node.base.admission.Budget;
+import io.lockstep.node.rpc.RpcCall;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.WriteBufferWaterMark;
+import io.netty.handler.codec.http2.Http2Connection;
 import io.netty.handler.codec.http2.Http2ConnectionHandler;
 import io.netty.handler.codec.http2.Http2Error;
+import io.netty.handler.codec.http2.Http2Exception;
 import io.netty.handler.codec.http2.Http2Headers;
 import io.netty.handler.codec.http2.Http2RemoteFlowController;
 import io.netty.handler.codec.http2.Http2Stream;
@@ -31,6 +35,7 @@ final class GrpcConnection {
 
     private final Channel channel;
     private final GrpcHttp2ConnectionHandler handler;
+    private final Http2Connection.PropertyKey unreadRequests;
     private int largeAnswers;
     private int startingStream;
     private boolean flushScheduled;
@@ -39,6 +44,7 @@ final class GrpcConnection {
     GrpcConnection(Channel channel, GrpcHttp2ConnectionHandler handler) {
         this.channel = channel;
         this.handler = handler;
+        this.unreadRequests = handler.connection().newKey();
     }
 
     /** Lets the calls that gRPC starts find this connection. */
@@ -71,6 +77,20 @@ final class GrpcConnection {
     /** The HTTP/2 stream of the call that gRPC is starting right now. */
     int startingStream() {
         return startingStream;
+    }
+
+    /** Limits the unread requests of the stream that gRPC is starting right now. */
+    UnreadRequestLimiter limitUnreadRequests(Budget budget, RpcCall call) {
+        Http2Stream stream = handler.connection().stream(startingStream);
+        UnreadRequestLimiter limiter = new UnreadRequestLimiter(this, stream, budget, call);
+        stream.setProperty(unreadRequests, limiter);
+        return limiter;
+    }
+
+    /** Returns null for a call on the fast path, and for a stream that is gone. */
+    @Nullable
+    UnreadRequestLimiter unreadRequests(@Nullable Http2Stream stream) {
+        return stream == null ? null : stream.getProperty(unreadRequests);
     }
 
     /** Returns a number that grows while large writes reach the socket. Any thread may call. */
@@ -172,7 +192,22 @@ final class GrpcConnection {
         reset(stream, Http2Error.CANCEL);
     }
 
-    void reset(int stream, Http2Error reason) {
+    /** Resets a stream, and notifies gRPC, which would otherwise never release the buffers of its unread requests. */
+    void abort(int stream) {
+        ChannelHandlerContext context = channel.pipeline().context(handler);
+        if (context == null || handler.connection().stream(stream) == null) {
+            return;
+        }
+        try {
+            handler.decoder().frameListener().onRstStreamRead(context, stream, Http2Error.CANCEL.code());
+        } catch (Http2Exception e) {
+            handler.onError(context, false, e);
+        }
+        // Clients report this code as UNAVAILABLE, and open another stream. After CANCEL they would give up.
+        reset(stream, Http2Error.REFUSED_STREAM);
+    }
+
+    private void reset(int stream, Http2Error reason) {
         ChannelHandlerContext context = channel.pipeline().context(handler);
         if (context != null && handler.connection().stream(stream) != null) {
             var unused = handler.resetStream(context, stream, reason.code(), channel.newPromise());

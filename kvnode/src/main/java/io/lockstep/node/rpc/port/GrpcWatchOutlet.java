@@ -8,7 +8,6 @@ import io.lockstep.node.rpc.StreamBuffers;
 import io.lockstep.node.rpc.intake.OpenStreamTracker;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
-import io.netty.handler.codec.http2.Http2Error;
 import io.netty.handler.codec.http2.Http2Stream;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -117,8 +116,7 @@ final class GrpcWatchOutlet<R extends Message> extends QueuedOutlet<R> {
     @Override
     protected void abort() {
         unsent = Unpooled.EMPTY_BUFFER;
-        // Clients report this code as UNAVAILABLE, and resume their watches. After CANCEL they would give up.
-        connection.reset(streamId, Http2Error.REFUSED_STREAM);
+        connection.abort(streamId);
         listener.onCancel();
     }
 

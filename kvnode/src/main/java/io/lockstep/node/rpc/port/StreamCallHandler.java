@@ -8,6 +8,7 @@ import io.grpc.ServerCallHandler;
 import io.grpc.Status;
 import io.lockstep.api.KVGrpc;
 import io.lockstep.api.WatchGrpc;
+import io.lockstep.api.election.ElectionGrpc;
 import io.lockstep.node.error.KvError;
 import io.lockstep.node.rpc.ErrorMapping;
 import io.lockstep.node.rpc.ResponseMemory;
@@ -49,7 +50,8 @@ final class StreamCallHandler<Q extends Message, R extends Message> implements S
         RpcCall opened = RpcCall.beginStream();
         GrpcConnection connection = GrpcConnection.of(call);
         opened.setClient(connection == null ? null : connection.client());
-        if (KVGrpc.SERVICE_NAME.equals(rpc.method().getServiceName())) {
+        String service = rpc.method().getServiceName();
+        if (KVGrpc.SERVICE_NAME.equals(service) || ElectionGrpc.SERVICE_NAME.equals(service)) {
             opened.setReservation(memory.open(GrpcReceiver.of(GrpcReply.of(call)), 1));
         }
         opened.setCredentials(Credentials.of(call.getAttributes().get(Grpc.TRANSPORT_ATTR_SSL_SESSION)));
@@ -74,7 +76,10 @@ final class StreamCallHandler<Q extends Message, R extends Message> implements S
         }
         // If the method takes one request, ask for two, so that a second one is noticed and rejected.
         call.request(rpc.takesOneRequest() ? 2 : rpc.maxOpenRequests());
-        Listener events = new Listener(call, stream, listener);
+        Runnable onRequestRead = connection == null
+                ? () -> {}
+                : connection.limitUnreadRequests(openStreams.requestMemory(), opened)::onRequestRead;
+        Listener events = new Listener(call, stream, listener, onRequestRead);
         if (outlet instanceof GrpcWatchOutlet<R> direct) {
             direct.setListener(events);
         }
@@ -99,6 +104,7 @@ final class StreamCallHandler<Q extends Message, R extends Message> implements S
         private final ServerCall<InputStream, R> call;
         private final StreamCall<R> stream;
         private final StreamListener<Q> listener;
+        private final Runnable onRequestRead;
 
         /**
          * The number of requests that completed while the client was not reading answers. Once it reads again, gRPC is
@@ -109,11 +115,16 @@ final class StreamCallHandler<Q extends Message, R extends Message> implements S
         private int requests;
         private boolean over;
 
-        Listener(ServerCall<InputStream, R> call, StreamCall<R> stream, StreamListener<Q> listener) {
+        Listener(
+                ServerCall<InputStream, R> call,
+                StreamCall<R> stream,
+                StreamListener<Q> listener,
+                Runnable onRequestRead) {
             super(rpc.method());
             this.call = call;
             this.stream = stream;
             this.listener = listener;
+            this.onRequestRead = onRequestRead;
         }
 
         @Override
@@ -123,6 +134,10 @@ final class StreamCallHandler<Q extends Message, R extends Message> implements S
 
         @Override
         void onRequest(Q message) {
+            // A single request counts until the client has finished sending, as in a unary call.
+            if (!rpc.takesOneRequest()) {
+                onRequestRead.run();
+            }
             requests++;
             stream.asked();
             if (rpc.takesOneRequest() && requests > 1) {
@@ -157,6 +172,7 @@ final class StreamCallHandler<Q extends Message, R extends Message> implements S
 
         @Override
         public void onHalfClose() {
+            onRequestRead.run();
             if (rpc.takesOneRequest() && requests == 0) {
                 stream.close(ErrorMapping.protocolViolation("no request in a call that takes one"));
                 return;

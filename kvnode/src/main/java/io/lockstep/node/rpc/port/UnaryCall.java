@@ -3,6 +3,7 @@ package io.lockstep.node.rpc.port;
 import com.google.protobuf.Message;
 import io.grpc.Metadata;
 import io.grpc.Status;
+import io.lockstep.node.base.admission.Budget;
 import io.lockstep.node.error.KvError;
 import io.lockstep.node.rpc.ErrorMapping;
 import io.lockstep.node.rpc.LargeResponseSpooler;
@@ -49,6 +50,12 @@ final class UnaryCall<Q extends Message, R> {
 
     long deadlineNanos() {
         return call.deadlineNanos();
+    }
+
+    /** Counts the request's bytes until the result is run. Must be called while gRPC starts the call. */
+    Runnable limitArrival(Budget budget) {
+        GrpcConnection connection = reply.connection();
+        return connection == null ? () -> {} : connection.limitUnreadRequests(budget, call)::onRequestRead;
     }
 
     void serve(Q request, Metadata metadata) {

@@ -45,6 +45,7 @@ final class UnaryCallHandler<Q extends Message, R> implements ServerCallHandler<
 
     private final class Listener extends RequestParsingListener<Q> implements RequestArrivalTimeouts.Waiting {
         private final UnaryCall<Q, R> call;
+        private final Runnable onArrival;
 
         /** The call's metadata; cleared once the request has arrived or the call is over, because it may be large. */
         private @Nullable Metadata metadata;
@@ -54,6 +55,7 @@ final class UnaryCallHandler<Q extends Message, R> implements ServerCallHandler<
         Listener(UnaryCall<Q, R> call, Metadata metadata) {
             super(method.rpc().method());
             this.call = call;
+            this.onArrival = call.limitArrival(method.intake().openCalls().requestMemory());
             this.metadata = metadata;
         }
 
@@ -76,6 +78,7 @@ final class UnaryCallHandler<Q extends Message, R> implements ServerCallHandler<
 
         @Override
         public void onHalfClose() {
+            onArrival.run();
             Metadata said = metadata;
             metadata = null;
             if (said == null || !requestArrivalTimeouts.take(this)) {

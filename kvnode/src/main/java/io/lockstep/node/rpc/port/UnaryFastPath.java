@@ -122,7 +122,17 @@ final class UnaryFastPath extends Http2FrameListenerDecorator {
             return data.readableBytes() + padding;
         }
         handOver(ctx, stream);
-        return super.onDataRead(ctx, stream, data, padding, endOfStream);
+        UnreadRequestLimiter unread = connection.unreadRequests(handler.connection().stream(stream));
+        if (unread == null) {
+            return super.onDataRead(ctx, stream, data, padding, endOfStream);
+        }
+        ByteBuf frame = unread.beforeFrame(data);
+        try {
+            return super.onDataRead(ctx, stream, frame, padding, endOfStream);
+        } finally {
+            frame.release();
+            unread.afterFrame();
+        }
     }
 
     @Override
@@ -183,6 +193,10 @@ final class UnaryFastPath extends Http2FrameListenerDecorator {
 
     private void onClosed(Http2Stream stream) {
         held.remove(stream.id());
+        UnreadRequestLimiter unread = connection.unreadRequests(stream);
+        if (unread != null) {
+            unread.release();
+        }
         Served ended = stream.removeProperty(served);
         if (ended != null) {
             if (!ended.reply.isClosed()) {

@@ -10,6 +10,7 @@ import io.lockstep.api.election.LeaderRequest;
 import io.lockstep.api.election.LeaderResponse;
 import io.lockstep.node.error.KvError;
 import io.lockstep.node.rpc.FakeNode;
+import io.lockstep.node.rpc.ResponseMemory;
 import io.lockstep.node.rpc.RpcCall;
 import io.lockstep.node.rpc.RpcMethodTable;
 import io.lockstep.node.rpc.RpcMetrics;
@@ -37,6 +38,7 @@ class ElectionCrowdTest {
 
     private final FakeNode node = new FakeNode();
     private final RpcMetrics metrics = new RpcMetrics(new PrometheusRegistry());
+    private final ResponseMemory memory = new ResponseMemory(node.services(), TestLimits.DEFAULTS);
     private ChangingState state;
     private RpcMethodTable table;
 
@@ -66,14 +68,11 @@ class ElectionCrowdTest {
         Observer(ByteString name) {
             var rpc = (StreamRpc<LeaderRequest, LeaderResponse>)
                     table.findStream(ElectionGrpc.getObserveMethod().getFullMethodName());
+            RpcCall opened = RpcCall.beginStream();
+            opened.setReservation(memory.open(null, 1));
             listener = rpc.handler()
                     .open(new StreamCall<>(
-                            this,
-                            rpc,
-                            metrics.of(rpc.method()),
-                            RpcCall.beginStream(),
-                            false,
-                            TimeUnit.HOURS.toNanos(1)));
+                            this, rpc, metrics.of(rpc.method()), opened, false, TimeUnit.HOURS.toNanos(1)));
             var unused =
                     listener.onRequest(LeaderRequest.newBuilder().setName(name).build());
         }
@@ -99,6 +98,26 @@ class ElectionCrowdTest {
         public void close(Status status) {
             seen.add(status.getDescription());
         }
+    }
+
+    @Test
+    void largeValue_waitsForMemory_andHoldsItUntilItIsRead() {
+        String large = "v".repeat(100_000);
+        ResponseMemory.Reservation others = memory.open(null, 1);
+        others.sendingChunk(RpcCall.beginStream(), TestLimits.DEFAULTS.calls().maxAnswerBytes());
+        Observer observer = new Observer();
+        observer.allowed = 2;
+        state.put("e/1", "small");
+        state.put("e/1", large);
+        observer.expect("small");
+
+        others.close();
+        observer.expect("small", large);
+        assertThat(memory.heldBytes()).isGreaterThan(large.length());
+
+        observer.allowed = 3;
+        observer.listener.onReady();
+        await().until(() -> memory.heldBytes() == 0);
     }
 
     @Test

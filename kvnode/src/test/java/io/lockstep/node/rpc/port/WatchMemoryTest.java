@@ -24,6 +24,7 @@ import io.lockstep.node.rpc.StreamRpc;
 import io.lockstep.node.rpc.TestLimits;
 import io.lockstep.node.rpc.http.HttpLimits;
 import io.lockstep.node.serve.watch.WatchStats;
+import io.netty.handler.codec.http2.Http2FrameTypes;
 import io.netty.handler.codec.http2.Http2Settings;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -34,6 +35,7 @@ import java.net.http.HttpClient;
 import java.net.http.WebSocket;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
@@ -60,6 +62,32 @@ class WatchMemoryTest {
     private final TestPort port = new TestPort(LIMITS, HttpLimits.of(LIMITS));
 
     WatchMemoryTest() throws IOException {}
+
+    @Test
+    void halfSentRequests_beyondTheirMemory_areReset_andOthersAreServed() throws Exception {
+        byte[] request = RawHttp2.framed(watch(LARGE));
+        try (RawHttp2 greedy = new RawHttp2(port, new Http2Settings())) {
+            for (int stream = 1; stream < 140; stream += 2) {
+                sendMostOf(request, greedy, stream);
+            }
+            assertThat(greedy.answer(139).fields).containsEntry("reset", "7");
+            assertThat(greedy.soFar(1).ended).isFalse();
+            Client modest = new Client(port.channel());
+            modest.ask(watch(LARGE.substring(0, 40_000)));
+            awaitStats(stats -> stats.watchers() == 1);
+
+            sendMostOf(request, greedy.reset(1), 141);
+            greedy.ping().await(Http2FrameTypes.PING);
+            assertThat(greedy.soFar(141).ended).isFalse();
+        }
+    }
+
+    private static void sendMostOf(byte[] request, RawHttp2 client, int stream) throws IOException {
+        client.headers(stream, RawHttp2.headersOf(WatchGrpc.getWatchMethod()));
+        for (int end = 16_000; end < request.length; end += 16_000) {
+            client.data(stream, Arrays.copyOfRange(request, end - 16_000, end), false);
+        }
+    }
 
     @Test
     void largeEvent_forManyStalledStreams_isHeldOnceUntilTheyClose() throws Exception {

@@ -1,0 +1,69 @@
+package io.lockstep.node.rpc.port;
+
+import io.lockstep.node.base.admission.Budget;
+import io.lockstep.node.rpc.LargeRequestLimiter;
+import io.lockstep.node.rpc.RpcCall;
+import io.netty.buffer.ByteBuf;
+import io.netty.handler.codec.http2.Http2Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Counts the requests of one stream that gRPC buffers, because they are incomplete or the service has not asked for them.
+ * Flow control bounds them only for each stream. Runs on the connection's event loop.
+ */
+final class UnreadRequestLimiter {
+    private static final int COPY_ABOVE_BYTES = 4 << 20;
+
+    private final GrpcConnection connection;
+    private final Http2Stream stream;
+    private final Budget budget;
+    private final RpcCall call;
+
+    private Budget.@Nullable Permit permit;
+    private long bytes;
+
+    UnreadRequestLimiter(GrpcConnection connection, Http2Stream stream, Budget budget, RpcCall call) {
+        this.connection = connection;
+        this.stream = stream;
+        this.budget = budget;
+        this.call = call;
+    }
+
+    /**
+     * Counts a frame, and returns the buffer for gRPC, which the caller must release. A frame keeps the much larger buffer
+     * of its read alive, so it is copied while many requests are unread.
+     */
+    ByteBuf beforeFrame(ByteBuf data) {
+        bytes += data.readableBytes();
+        return bytes > LargeRequestLimiter.SMALL_BYTES && budget.used() > COPY_ABOVE_BYTES
+                ? data.copy()
+                : data.retain();
+    }
+
+    /** Resets the stream if what gRPC has kept exceeds the client's share. */
+    void afterFrame() {
+        release();
+        if (bytes > LargeRequestLimiter.SMALL_BYTES && stream.state() != Http2Stream.State.CLOSED) {
+            permit = budget.tryAcquire(call.clientId(), bytes);
+            if (permit == null) {
+                budget.report(call.clientId());
+                connection.abort(stream.id());
+            }
+        }
+    }
+
+    /** gRPC has returned all bytes up to the end of this request to flow control, and no later ones. */
+    void onRequestRead() {
+        bytes = connection.handler().decoder().flowController().unconsumedBytes(stream);
+        if (permit != null) {
+            permit.resize(Math.max(1, bytes));
+        }
+    }
+
+    void release() {
+        if (permit != null) {
+            permit.release();
+            permit = null;
+        }
+    }
+}
