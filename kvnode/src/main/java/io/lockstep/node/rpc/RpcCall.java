@@ -75,6 +75,8 @@ public final class RpcCall {
     /** Set by the transport, before the service sees the call. */
     private ResponseMemory.@Nullable Reservation reservation;
 
+    private volatile boolean wrongPassword;
+
     private RpcCall(long clientNanos, long limitNanos) {
         this.latestNanos = beginNanos + clientNanos;
         this.deadlineNanos = beginNanos + Math.min(clientNanos, limitNanos);
@@ -336,5 +338,14 @@ public final class RpcCall {
         if (gone) {
             work.cancel(false);
         }
+    }
+
+    /** Notes for the security log that this log-in's name or password was checked and did not match. */
+    public void markWrongPassword() {
+        wrongPassword = true;
+    }
+
+    public boolean hasWrongPassword() {
+        return wrongPassword;
     }
 }

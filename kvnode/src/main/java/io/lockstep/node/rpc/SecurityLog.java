@@ -23,9 +23,10 @@ public final class SecurityLog {
 
     private final Kind logIns = new Kind("log-in by other callers", MAX_LOG_INS, LOG::info);
     private final Kind failedLogIns = new Kind("failed log-in by other callers", MAX_FAILURES, LOG::warn);
+    private final Kind unfinishedLogIns = new Kind("unfinished log-in by other callers", MAX_FAILURES, LOG::info);
     private final Kind deniedUsers = new Kind("denied call by other users", MAX_FAILURES, LOG::warn);
     private final Kind deniedStrangers = new Kind("denied call by other unknown users", MAX_FAILURES, LOG::warn);
-    private final List<Kind> kinds = List.of(logIns, failedLogIns, deniedUsers, deniedStrangers);
+    private final List<Kind> kinds = List.of(logIns, failedLogIns, unfinishedLogIns, deniedUsers, deniedStrangers);
 
     private record Kind(RepeatedEventCounter counter, Consumer<String> log) {
         Kind(String others, int maxDistinct, Consumer<String> log) {
@@ -63,6 +64,11 @@ public final class SecurityLog {
     /** @param user must be empty unless such a user exists, because people type passwords into the wrong field */
     public void logInFailed(String user, RpcCall call, String reason) {
         failedLogIns.add("failed log-in by " + caller(user, call) + ": " + reason);
+    }
+
+    /** Like {@link #logInFailed}, for a log-in that ended for another reason than its name or password. */
+    public void logInUnfinished(String user, RpcCall call, String reason) {
+        unfinishedLogIns.add("unfinished log-in by " + caller(user, call) + ": " + reason);
     }
 
     public void denied(String user, RpcCall call, String method, String reason) {

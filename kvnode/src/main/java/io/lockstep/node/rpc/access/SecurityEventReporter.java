@@ -99,15 +99,18 @@ public final class SecurityEventReporter {
         }
     }
 
-    /** Every failure counts, because a member without a majority answers a wrong password with "no leader". */
+    /** The error can't tell a wrong password, because a member without a majority answers one with "no leader". */
     private void onLogIn(String name, RpcCall call, @Nullable Throwable failure) {
         if (failure == null) {
             log.loggedIn(name, call);
             return;
         }
         Permissions permissions = permissions();
-        if (permissions.enabled()) {
-            log.logInFailed(permissions.user(name) == null ? "" : name, call, text(failure));
+        String user = permissions.user(name) == null ? "" : name;
+        if (call.hasWrongPassword()) {
+            log.logInFailed(user, call, KvError.AUTH_FAILED.text());
+        } else if (permissions.enabled()) {
+            log.logInUnfinished(user, call, text(failure));
         }
     }
 

@@ -130,6 +130,7 @@ final class AuthenticateHandler {
         return matches.thenAccept(right -> {
             call.extend(left);
             if (!right) {
+                call.markWrongPassword();
                 throw known.refusal(KvError.AUTH_FAILED);
             }
         });

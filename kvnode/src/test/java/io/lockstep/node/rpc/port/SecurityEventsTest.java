@@ -100,13 +100,24 @@ final class SecurityEventsTest {
         assertThatThrownBy(() -> logIn("ann", "guess")).hasMessageContaining("authentication failed");
         assertThatThrownBy(() -> logIn("right", "ann")).hasMessageContaining("authentication failed");
         node.gateFailure = KvError.NO_LEADER;
-        assertThatThrownBy(() -> logIn("ann", "guess")).hasMessageContaining("no leader");
+        assertThatThrownBy(() -> logIn("root", "guess")).hasMessageContaining("no leader");
 
         awaitLines(
                 "log-in by user ann from 127.0.0.1",
                 "failed log-in by user ann from 127.0.0.1: " + KvError.AUTH_FAILED.text(),
                 "failed log-in by an unknown user from 127.0.0.1: " + KvError.AUTH_FAILED.text(),
-                "failed log-in by user ann from 127.0.0.1: etcdserver: no leader");
+                "failed log-in by user root from 127.0.0.1: " + KvError.AUTH_FAILED.text());
+    }
+
+    @Test
+    void logIn_whosePasswordIsNotChecked_isNotCalledFailed() {
+        node.gateFailure = KvError.TOO_MANY_REQUESTS;
+        assertThatThrownBy(() -> logIn("ann", "right")).hasMessageContaining("too many requests");
+        assertThatThrownBy(() -> logIn("right", "ann")).hasMessageContaining("too many requests");
+
+        awaitLines(
+                "unfinished log-in by user ann from 127.0.0.1: " + KvError.TOO_MANY_REQUESTS.text(),
+                "unfinished log-in by an unknown user from 127.0.0.1: " + KvError.TOO_MANY_REQUESTS.text());
     }
 
     @Test
