@@ -22,7 +22,7 @@ import java.util.stream.Collectors;
 
 /**
  * Words a command for the audit trail and the security log. Two different changes get different words, unless they
- * differ only in a value or a password, which never appear. Names are quoted, so that none can pass for an option.
+ * differ only in a value or a password, which never appear. Scripts read these texts, so new details go at the end.
  */
 public final class CommandDescription {
     private static final ByteString NUL = ByteString.copyFrom(new byte[1]);
@@ -39,8 +39,8 @@ public final class CommandDescription {
         return Optional.ofNullable(
                 switch (c.getCommandCase()) {
                     case ADD_MEMBER ->
-                        Long.toHexString(c.getAddMember().getMemberId()) + " "
-                                + list(c.getAddMember().getPeerUrlsList())
+                        urls(c.getAddMember().getPeerUrlsList()) + " --id "
+                                + Long.toHexString(c.getAddMember().getMemberId())
                                 + flag(c.getAddMember().getLearner(), "learner");
                     case REMOVE_MEMBER -> Long.toHexString(c.getRemoveMember().getMemberId());
                     case UPDATE_MEMBER ->
@@ -78,7 +78,7 @@ public final class CommandDescription {
                                 + permission(c.getRoleGrantPermission().getPerm());
                     case ROLE_REVOKE_PERMISSION ->
                         word(c.getRoleRevokePermission().getRole()) + " "
-                                + range(
+                                + permittedRange(
                                         c.getRoleRevokePermission().getKey(),
                                         c.getRoleRevokePermission().getRangeEnd());
                     case COPY_USERS -> users(c.getCopyUsers().getUsers());
@@ -93,24 +93,29 @@ public final class CommandDescription {
 
     /** Writes a range as {@code kv del} takes it. */
     public static String range(ByteString key, ByteString end) {
+        return key.equals(NUL) && end.equals(NUL) ? "'' --prefix" : permittedRange(key, end);
+    }
+
+    /** Writes a range that always begins with its stored key. */
+    private static String permittedRange(ByteString key, ByteString end) {
         if (end.isEmpty()) {
             return word(key);
         }
         if (end.equals(NUL)) {
-            return key.equals(NUL) ? "'' --prefix" : word(key) + " --from-key";
+            return word(key) + " --from-key";
         }
-        return word(key) + " " + (end.equals(SharedPrefixLookup.rangeEnd(key)) ? "--prefix" : word(end));
+        return word(key) + " " + (end.equals(SharedPrefixLookup.rangeEnd(key)) ? "--prefix" : notAnOption(word(end)));
     }
 
     private static String permission(Permission permission) {
-        return permission.getPermType() + " " + range(permission.getKey(), permission.getRangeEnd());
+        return permission.getPermType() + " " + permittedRange(permission.getKey(), permission.getRangeEnd());
     }
 
     private static String users(SiteUsers all) {
         StringBuilder text = new StringBuilder(all.getEnabled() ? "auth on" : "auth off");
         for (User user : all.getUsersList()) {
             text.append("; user ").append(word(user.getName()));
-            user.getRolesList().forEach(role -> text.append(' ').append(word(role)));
+            user.getRolesList().forEach(role -> text.append(' ').append(notAnOption(word(role))));
             text.append(flag(user.getPassword().isEmpty(), "no-password"));
         }
         for (Role role : all.getRolesList()) {
@@ -187,6 +192,13 @@ public final class CommandDescription {
         return isSet ? " --" + name : "";
     }
 
+    /** Joins URLs with commas. A separator within one is escaped as in any URL. */
+    private static String urls(List<String> urls) {
+        return urls.stream()
+                .map(url -> ShellQuoting.visible(url.replace(",", "%2C").replace(" ", "%20")))
+                .collect(Collectors.joining(","));
+    }
+
     private static String list(List<String> names) {
         return names.stream().map(CommandDescription::word).collect(Collectors.joining(" ", "[", "]"));
     }
@@ -196,8 +208,12 @@ public final class CommandDescription {
     }
 
     private static String word(ByteString name) {
-        String quoted = ShellQuoting.of(name);
-        return quoted.startsWith("-") ? "'" + quoted + "'" : quoted;
+        return ShellQuoting.of(name);
+    }
+
+    /** Quotes a word that would pass for one of the options that can stand in its place. */
+    private static String notAnOption(String word) {
+        return word.matches("--(prefix|from-key|no-password)") ? "'" + word + "'" : word;
     }
 
     private static String lower(Enum<?> name) {

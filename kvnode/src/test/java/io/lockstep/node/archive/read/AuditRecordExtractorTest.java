@@ -68,6 +68,28 @@ final class AuditRecordExtractorTest {
     }
 
     @Test
+    void lines_beginAsInRelease050() throws IOException {
+        List<String> lines = new ArrayList<>();
+        for (String change : List.of(
+                "add_member { member_id: 10 peer_urls: ['http://a:1', 'http://[::1]:2'] learner: true }",
+                "role_grant_permission { name: 'r' perm { key: '\\0' range_end: '\\0' } }",
+                "role_revoke_permission { role: 'r' key: '\\0' range_end: '\\0' }",
+                "user_grant_role { user: '-u' role: '-r' }",
+                "delete_range { key: '-a' range_end: '-z' }")) {
+            new AuditRecordExtractor(0, "", each -> lines.add(each.details()))
+                    .of(TextFormat.parse(change, Command.class));
+        }
+
+        assertThat(lines)
+                .containsExactly(
+                        "http://a:1,http://[::1]:2 --id a --learner",
+                        "r READ $'\\000' --from-key",
+                        "r $'\\000' --from-key",
+                        "-u -r",
+                        "-a -z");
+    }
+
+    @Test
     void differentChanges_printDifferentLines_withoutSecrets() throws IOException {
         List<String> lines = new ArrayList<>();
         Set<Command.CommandCase> unlisted = EnumSet.allOf(Command.CommandCase.class);
