@@ -37,7 +37,7 @@ public class LogConfigurator extends ContextAwareBase implements Configurator {
     private static final String FILE_PROPERTY = "lockstep.log.file";
     public static final String LEVEL_PROPERTY = "lockstep.log.level";
     public static final String FORMAT_PROPERTY = "lockstep.log.format";
-    private static final String MEMBER_PROPERTY = "lockstep.member";
+    public static final String MEMBER_PROPERTY = "lockstep.member";
     private static final long MAX_FILE_BYTES = 20 * FileSize.MB_COEFFICIENT;
     private static final long MAX_TOTAL_BYTES = 200 * FileSize.MB_COEFFICIENT;
     private static final int MAX_FILE_DAYS = 14;

@@ -145,6 +145,7 @@ public class NodeProcess implements Callable<Integer> {
             // Set these properties before creating the first logger, which configures logging.
             flags.logLevel().ifPresent(level -> System.setProperty(LogConfigurator.LEVEL_PROPERTY, level));
             flags.logFormat().ifPresent(format -> System.setProperty(LogConfigurator.FORMAT_PROPERTY, format));
+            System.getProperties().putIfAbsent(LogConfigurator.MEMBER_PROPERTY, config.name());
             sayWhereSettingsAreFrom();
             FatalErrorListener fatal = (what, cause) -> {
                 logger().error("the node can't continue and stops: {}", what, cause);
