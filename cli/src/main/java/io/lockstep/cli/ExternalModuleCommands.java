@@ -59,6 +59,11 @@ public final class ExternalModuleCommands {
             case "console", "tour" -> line(command, console).execute(arguments.toArray(String[]::new));
             case "example" -> example(command, words, console);
             case "bench" -> bench(command, words, console);
+            case "jepsen" -> {
+                // In "kv jepsen run", a word like @file belongs to the user's program.
+                boolean runsProgram = arguments.indexOf("run") == 0;
+                yield line(command, console).setExpandAtFiles(!runsProgram).execute(words);
+            }
             default -> line(command, console).execute(words);
         };
     }
