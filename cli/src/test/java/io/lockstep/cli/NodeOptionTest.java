@@ -74,6 +74,17 @@ final class NodeOptionTest {
         assertThat(kv.run(line.split(" ")).err()).contains(advice).hasLineCount(1);
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        "get k --node 3, kv start 3",
+        "put k v --node node1 --site b, kv start node1 --site b",
+        "get k --site b, kv start all --site b",
+        "get k, kv up"
+    })
+    void advice_forAStoppedNode_startsThatNode(String line, String command) {
+        assertThat(kv.run(line.split(" ")).err()).contains('"' + command + '"');
+    }
+
     @Test
     void node_ofAnotherModulesCommand_becomesItsEndpoint() {
         Console console = new Console(InputStream.nullInputStream(), System.out, System.err, Map.of(), folder, false);

@@ -172,6 +172,13 @@ public final class ConnectionOptions {
         return typed("--endpoints", endpoints) + typed("--site", site) + typed("--node", node) + typedLogIn();
     }
 
+    /** Rewrites the commands that an error suggests, so that they act on the selected cluster or node. */
+    String adaptAdvice(String message) {
+        String adapted = SuggestedCommandRewriter.with(typed(), message);
+        String start = "kv start " + (node == null ? "all" : node) + typed("--site", site);
+        return isLocal() ? adapted.replace(ErrorExplainer.START_A_CLUSTER, "start it with \"" + start + '"') : adapted;
+    }
+
     /** As {@link #typed}, but only the certificates and the user. */
     public String typedLogIn() {
         return typed("--cacert", ca)

@@ -8,6 +8,8 @@ import java.util.List;
 
 /** Explains a failed call in one line: what went wrong, whether the call took effect, and what to do. */
 public final class ErrorExplainer {
+    static final String START_A_CLUSTER = "start a cluster with \"kv up\", or say where it is with --endpoints";
+
     private static final String NO_LEADER = "etcdserver: no leader";
     private static final String NO_SPACE = "etcdserver: mvcc: database space exceeded";
 
@@ -130,7 +132,7 @@ public final class ErrorExplainer {
         if (text.contains("Connection refused")) {
             return failed.made().unreachable().size() < failed.made().endpoints()
                     ? "nothing was sent: see \"kv endpoint status\" for the others"
-                    : "nothing was sent: start a cluster with \"kv up\", or say where it is with --endpoints";
+                    : "nothing was sent: " + START_A_CLUSTER;
         }
         if (text.matches(CERTIFICATE_ALERT)) {
             return "the server wants a client certificate from an authority that it trusts: check --cert and --key, and"
