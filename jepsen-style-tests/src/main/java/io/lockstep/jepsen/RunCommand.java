@@ -1,6 +1,7 @@
 package io.lockstep.jepsen;
 
 import io.lockstep.harness.process.ProcessTree;
+import io.lockstep.harness.process.Shell;
 import io.lockstep.jepsen.check.Verdict;
 import io.lockstep.jepsen.client.ClientLibrary;
 import io.lockstep.jepsen.nemesis.FaultKind;
@@ -18,6 +19,8 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -48,6 +51,9 @@ final class RunCommand implements Callable<Integer> {
     private static final int MAX_COPIES = 16;
     private static final int MAX_SECONDS = 3_600;
     private static final String DEFAULT_FAULTS = "partition,kill-leader";
+
+    /** The first word of a shell command, unless it is quoted or expanded, or defines a variable or a function. */
+    private static final Pattern PLAIN_FIRST_WORD = Pattern.compile("\\s*([\\w./-]+)(\\s++(?!\\()|$)");
 
     @Spec
     CommandSpec spec = CommandSpec.create();
@@ -130,7 +136,9 @@ final class RunCommand implements Callable<Integer> {
                 seconds >= 1 && seconds <= MAX_SECONDS,
                 "--time must be 1 to " + MAX_SECONDS + " seconds, not " + seconds);
         require(nodes == 3 || nodes == 5, "--nodes must be 3 or 5, not " + nodes);
-        require(check == null || !check.isBlank(), "--check is empty: give a command, or leave it out");
+        if (check != null) {
+            requireRunnable(check);
+        }
         TestOptions test = new TestOptions(
                 "program",
                 faults(),
@@ -146,6 +154,26 @@ final class RunCommand implements Callable<Integer> {
         return new ProgramOptions(test, command(), copies, check);
     }
 
+    /** Finds typing mistakes in the check without running it. */
+    private static void requireRunnable(String check) {
+        require(!check.isBlank(), "--check is empty: give a command, or leave it out");
+        Shell.Result syntax = Shell.attempt("sh", "-n", "-c", check);
+        require(
+                syntax.ok(),
+                "--check is not a valid command for sh: " + syntax.output().replace('\n', ' '));
+        Matcher first = PLAIN_FIRST_WORD.matcher(check);
+        if (first.lookingAt()) {
+            String program = first.group(1);
+            require(
+                    program.contains("/")
+                            ? ProcessTree.canStart(program)
+                            : Shell.attempt("sh", "-c", "command -v -- " + program)
+                                    .ok(),
+                    "--check: there is no program " + program + ": name one on the PATH, or the path of an executable"
+                            + " file; if the run creates it, write \"env " + program + "\"");
+        }
+    }
+
     private List<FaultKind> faults() {
         List<FaultKind> faults =
                 FaultKind.parse(nemesis != null ? nemesis : DEFAULT_FAULTS + (copies > 1 ? ",copies" : ""));
@@ -159,15 +187,12 @@ final class RunCommand implements Callable<Integer> {
         return faults;
     }
 
-    /** Returns the words after {@code --} as they were typed. Picocli would replace {@code @file} by its content. */
+    /** Returns the words after {@code --}. */
     private List<String> command() {
         List<String> typed = spec.root().commandLine().getParseResult().originalArgs();
-        List<String> expanded = spec.root().commandLine().getParseResult().expandedArgs();
         List<String> command = typed.subList(typed.indexOf("--") + 1, typed.size());
         require(
-                typed.contains("--")
-                        && !command.isEmpty()
-                        && words.size() == expanded.size() - expanded.indexOf("--") - 1,
+                typed.contains("--") && !command.isEmpty() && words.size() == command.size(),
                 "write the whole program after --, as in: kv jepsen run --check './worker check' -- ./worker");
         require(
                 ProcessTree.canStart(command.get(0)),

@@ -36,6 +36,9 @@ final class JepsenCommandTest {
             run true                                | 2 | write the whole program after --
             run --check sh check.sh -- true         | 2 | write the whole program after --
             run -n kill,power-one,packets -- true   | 2 | power-one,packets would need root
+            run --check no-such-check -- true       | 2 | --check: there is no program no-such-check
+            run --check ./pom.xml -- true           | 2 | --check: there is no program ./pom.xml
+            run --check (true -- true               | 2 | --check is not a valid command for sh
             run --copies 0 -- true                  | 2 | --copies must be 1 to 16, not 0
             matrix --sum --results FOLDER/mistyped  | 2 | mistyped has no results
             check FOLDER/empty.jsonl -w register    | 1 | empty.jsonl has none

@@ -6,6 +6,8 @@ import io.lockstep.harness.process.Shell;
 import io.lockstep.jepsen.nemesis.FaultKind;
 import io.lockstep.jepsen.run.ProgramOptions;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import picocli.CommandLine;
 
 final class RunCommandTest {
@@ -29,6 +31,13 @@ final class RunCommandTest {
     @Test
     void results_byDefault_areOutsideTheFolderThatBuildsClean() {
         assertThat(parse("run", "--", "true").test().results()).hasToString("jepsen-results");
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {"exit 7", "A=1 b", "cd a && ./b", "if a; then b; fi", "f  () { a; }; f", "env ./later", "$A"})
+    void check_thatMayWorkAfterTheRun_isAccepted(String check) {
+        assertThat(parse("run", "--check", check, "--", "true").check()).isEqualTo(check);
     }
 
     private static ProgramOptions parse(String... words) {

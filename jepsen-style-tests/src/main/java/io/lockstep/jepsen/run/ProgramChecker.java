@@ -10,6 +10,8 @@ import java.util.stream.Collectors;
 /** Judges a run of the user's program. Only an exit code or the time limit makes it INVALID. */
 final class ProgramChecker {
     private static final int LINES_SHOWN = 5;
+    private static final int EXIT_NOT_EXECUTABLE = 126;
+    private static final int EXIT_NOT_FOUND = 127;
 
     private ProgramChecker() {}
 
@@ -25,6 +27,19 @@ final class ProgramChecker {
                                 .collect(Collectors.joining())));
         long passed = exits.stream().filter(exit -> !exit.failed()).count();
         return findings.result(checker, passed + " of " + exits.size() + " exited with 0");
+    }
+
+    /** A check that the shell could not run proves nothing about the program. */
+    static CheckResult check(ProgramExit exit) {
+        CheckResult result = exits("check", List.of(exit));
+        int code = exit.code().orElse(0);
+        return code == EXIT_NOT_EXECUTABLE || code == EXIT_NOT_FOUND
+                ? new CheckResult(
+                        result.checker(),
+                        Verdict.UNKNOWN,
+                        "a command of --check is missing or not executable",
+                        result.problems())
+                : result;
     }
 
     /** @param faults those that began while the program ran */

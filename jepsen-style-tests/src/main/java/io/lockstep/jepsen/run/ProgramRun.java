@@ -106,7 +106,7 @@ public final class ProgramRun {
                 List<ProgramExit> check = RunningProgram.awaitAll(
                         List.of(start("check", List.of("sh", "-c", options.check()), 0)), test.time());
                 exits.addAll(check);
-                results.add(ProgramChecker.exits("check", check));
+                results.add(ProgramChecker.check(check.get(0)));
             }
         }
         clusterProblems.addAll(AvailabilityChecker.check(faults).problems());

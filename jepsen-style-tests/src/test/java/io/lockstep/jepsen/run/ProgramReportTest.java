@@ -15,6 +15,7 @@ import java.util.OptionalInt;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 final class ProgramReportTest {
@@ -69,6 +70,14 @@ final class ProgramReportTest {
         assertThat(ProgramChecker.faults(List.of(missed), true, true).verdict()).isEqualTo(Verdict.UNKNOWN);
         assertThat(ProgramChecker.faults(List.of(missed, PAUSE), true, true).verdict())
                 .isEqualTo(Verdict.VALID);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0, VALID", "2, INVALID", "126, UNKNOWN", "127, UNKNOWN", "137, INVALID"})
+    void verdict_ofACheck_isUnknownOnlyIfItCouldNotRun(int code, Verdict verdict) {
+        ProgramExit exit = new ProgramExit("check", 1, OptionalInt.of(code), List.of());
+
+        assertThat(ProgramChecker.check(exit).verdict()).isEqualTo(verdict);
     }
 
     @Test
