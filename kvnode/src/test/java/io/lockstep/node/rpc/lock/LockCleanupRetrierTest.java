@@ -13,7 +13,7 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
 class LockCleanupRetrierTest {
-    private static final KvException BUSY = new KvException.Failed(KvError.TOO_MANY_REQUESTS);
+    private final KvException refusal = new KvException.Failed(KvError.TOO_MANY_REQUESTS);
 
     private final Queue<Runnable> timers = new ArrayDeque<>();
     private final LockCleanupRetrier retrier = new LockCleanupRetrier(millis -> timers::add);
@@ -41,10 +41,10 @@ class LockCleanupRetrierTest {
 
     @Test
     void deletion_isRepeatedWhileItMaySucceed() {
-        assertThat(attemptsWith(Collections.nCopies(5000, BUSY))).isEqualTo(LockCleanupRetrier.MAX_ATTEMPTS);
-        assertThat(attemptsWith(List.of(BUSY, new KvException.Unknown(KvError.TIMEOUT))))
+        assertThat(attemptsWith(Collections.nCopies(5000, refusal))).isEqualTo(LockCleanupRetrier.MAX_ATTEMPTS);
+        assertThat(attemptsWith(List.of(refusal, new KvException.Unknown(KvError.TIMEOUT))))
                 .isEqualTo(3);
-        assertThat(attemptsWith(List.of(BUSY, new KvException.Failed(KvError.STOPPED))))
+        assertThat(attemptsWith(List.of(refusal, new KvException.Failed(KvError.STOPPED))))
                 .isEqualTo(2);
         assertThat(attemptsWith(List.of(new KvException.Rejected(KvError.PERMISSION_DENIED))))
                 .isEqualTo(1);
@@ -52,8 +52,8 @@ class LockCleanupRetrierTest {
 
     @Test
     void deletion_beyondTheMemory_isNotRepeated() {
-        start(List.of(BUSY));
-        start(List.of(BUSY));
+        start(List.of(refusal));
+        start(List.of(refusal));
         assertThat(timers).hasSize(1);
     }
 }
