@@ -1,6 +1,5 @@
 package io.lockstep.bench.crowd;
 
-
 import com.google.protobuf.Message;
 import io.grpc.MethodDescriptor;
 import io.grpc.netty.GrpcSslContexts;
