@@ -18,6 +18,7 @@ increment() { # naive or fenced
   echo "read ${value:=0}"
   sleep 1 # the work that needs the lock
   next=$((value + 1))
+  export ETCDCTL_DIAL_TIMEOUT=30s ETCDCTL_COMMAND_TIMEOUT=30s # the work is done, so the write waits out a fault
   if [ "$1" = naive ]; then
     etcdctl put counter $next > /dev/null # wrong: the lock may have expired since the read
   else
