@@ -13,16 +13,18 @@ work() { # naive or fenced, rounds
   done
 }
 
+# Once the work is done, its write waits out a fault.
+write() { etcdctl --dial-timeout 30s --command-timeout 30s "$@"; }
+
 increment() { # naive or fenced
   value=$(etcdctl get counter --print-value-only)
   echo "read ${value:=0}"
   sleep 1 # the work that needs the lock
   next=$((value + 1))
-  export ETCDCTL_DIAL_TIMEOUT=30s ETCDCTL_COMMAND_TIMEOUT=30s # the work is done, so the write waits out a fault
   if [ "$1" = naive ]; then
-    etcdctl put counter $next > /dev/null # wrong: the lock may have expired since the read
+    write put counter $next > /dev/null # wrong: the lock may have expired since the read
   else
-    result=$(printf 'create("%s") > "0"\n\nput counter %s\n\n\n' "$ETCD_LOCK_KEY" $next | etcdctl txn)
+    result=$(printf 'create("%s") > "0"\n\nput counter %s\n\n\n' "$ETCD_LOCK_KEY" $next | write txn)
     [ "$result" != FAILURE ] || { echo "lost the lock, so $next was refused"; return; }
   fi
   echo "wrote $next"
