@@ -37,6 +37,13 @@ record CommitEstimate(Map<Long, LatencyReport> members, LatencyReport own, int v
                         + BandwidthProbes.slowest(link).orElse(unprobedMicros));
     }
 
+    /** Whether the disks and the round trips alone make the leader much slower than this member. */
+    boolean isMuchSlowerOnGoodLinks(LatencyReport successor) {
+        long ownMicros = commitMicros(own, (to, link) -> 0).orElse(0);
+        return SlowPart.isMuchSlower(
+                ownMicros, commitMicros(successor, (to, link) -> 0).orElse(ownMicros));
+    }
+
     /** A leader syncs while the quickest majority of its followers does. */
     private OptionalLong commitMicros(LatencyReport leader, ToLongBiFunction<Long, LinkLatency> extraMicros) {
         return leader.getLinksMap().entrySet().stream()

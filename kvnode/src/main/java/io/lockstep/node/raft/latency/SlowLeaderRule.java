@@ -100,7 +100,10 @@ final class SlowLeaderRule {
         members.forEach((id, member) -> {
             boolean isComparable = member.hasSyncMicros() || own.getSyncMicros() == 0;
             long micros = commit.ofSuccessor(id).orElse(ownMicros);
-            if (id != self && member.getCanLead() && isComparable && SlowPart.isMuchSlower(ownMicros, micros)) {
+            // Late round trips on all links must not hide a slow disk.
+            boolean isFaster = SlowPart.isMuchSlower(ownMicros, micros)
+                    || (micros < ownMicros && commit.isMuchSlowerOnGoodLinks(member));
+            if (id != self && member.getCanLead() && isComparable && isFaster) {
                 faster.add(new Handover(id, member.getName(), micros, ownMicros));
             }
         });

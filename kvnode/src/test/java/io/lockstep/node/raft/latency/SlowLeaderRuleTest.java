@@ -101,6 +101,14 @@ class SlowLeaderRuleTest {
     }
 
     @Test
+    void leader_withASlowDiskWhileAllLinksLosePackets_handsOver() {
+        Random random = new Random(1);
+        cluster.roundTripMillis = (from, to) -> random.nextInt(100) < 30 ? 250 : 1;
+        cluster.run(60).slowDisk(0, 300);
+        assertThat(cluster.run(10).handoverSeconds).hasSize(1);
+    }
+
+    @Test
     void leader_lateUnderItsOwnLoad_stays() {
         Random random = new Random(1);
         cluster.logBytes = 4 << 20;
