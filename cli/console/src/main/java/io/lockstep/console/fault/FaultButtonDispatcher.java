@@ -25,10 +25,10 @@ public record FaultButtonDispatcher(ClusterView picture, FaultInjector faults) {
         return buttons;
     }
 
-    /** Returns the faults that are in effect, without any button to press. */
+    /** Returns the cuts, delays and pauses, without any button. A member without a known process may still run. */
     public Map<String, Buttons> activeFaults() {
         Map<String, Buttons> active = buttons();
-        active.values().removeIf(each -> each.active() == null);
+        active.values().removeIf(each -> each.active() == null || each.active() == Action.KILL);
         active.replaceAll((id, each) -> new Buttons(List.of(), each.active()));
         return active;
     }
