@@ -20,7 +20,7 @@ public final class FairExecutor {
 
     /** Runs the work in the call's turn, which ends when the work returns. May fail with TOO_MANY_REQUESTS. */
     public <R> CompletableFuture<R> submit(RpcCall call, Supplier<CompletableFuture<R>> work) {
-        return call.awaitPermit(turns, 1).thenCompose(turn -> {
+        CompletableFuture<R> result = call.awaitPermit(turns, 1).thenCompose(turn -> {
             try {
                 return CompletableFuture.supplyAsync(() -> runIn(turn, work), threads)
                         .thenCompose(Function.identity());
@@ -29,6 +29,8 @@ public final class FairExecutor {
                 throw turns.refuse(turn.client());
             }
         });
+        // Cancelling the stage itself would skip its action, and so never release a turn that is granted just then.
+        return result.copy();
     }
 
     private static <R> CompletableFuture<R> runIn(Budget.Permit turn, Supplier<CompletableFuture<R>> work) {
