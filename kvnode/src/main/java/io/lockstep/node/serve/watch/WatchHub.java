@@ -190,16 +190,16 @@ public final class WatchHub implements AutoCloseable {
     }
 
     private void read(CatchUpRead asked) {
-        ReadView view = views.get();
-        try {
+        long compactRevision = 0;
+        try (ReadView view = views.get()) {
+            compactRevision = view.compactRevision();
             CatchUpRead.Found found = asked.read(view, limits.history());
             submit(to -> to.caughtUp(found));
-        } catch (RuntimeException e) {
+        } catch (RuntimeException | Error e) {
+            // The core starts no other read until it has a result for this one.
             LOG.warn("history can't be read for watchers that are behind; will try again", e);
-            CatchUpRead.Found nothing = asked.nothing(view.compactRevision());
+            CatchUpRead.Found nothing = asked.nothing(compactRevision);
             reads.schedule(() -> submit(to -> to.caughtUp(nothing)), RETRY_MILLIS, TimeUnit.MILLISECONDS);
-        } finally {
-            view.close();
         }
     }
 

@@ -1,0 +1,54 @@
+package io.lockstep.node.serve.watch;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.protobuf.ByteString;
+import io.lockstep.api.WatchCreateRequest;
+import io.lockstep.api.WatchResponse;
+import io.lockstep.node.rpc.FakeNode;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.junit.jupiter.api.Test;
+
+class WatchHubTest {
+    @Test
+    void readOfHistory_thatRunsOutOfMemory_isRepeated() {
+        AtomicBoolean failed = new AtomicBoolean();
+        ByteString key = ByteString.copyFromUtf8("k");
+        try (FakeNode node = new FakeNode()) {
+            node.putWatched(key, key);
+            node.views = () -> {
+                if (Thread.currentThread().getName().endsWith("watch-reads") && !failed.getAndSet(true)) {
+                    throw new OutOfMemoryError("planted");
+                }
+                return node.acquire();
+            };
+            CompletableFuture<ByteString> received = new CompletableFuture<>();
+            WatchStream stream = node.watches.open(new WatchResponseSink() {
+                @Override
+                public boolean isReady() {
+                    return true;
+                }
+
+                @Override
+                public void send(WatchResponse.Builder answer, long revision) {
+                    answer.getEventsList()
+                            .forEach(event -> received.complete(event.getKv().getKey()));
+                }
+
+                @Override
+                public void fail(Throwable failure) {
+                    received.completeExceptionally(failure);
+                }
+            });
+            var unused = stream.create(WatchCreateRequest.newBuilder()
+                    .setKey(key)
+                    .setStartRevision(1)
+                    .build());
+
+            assertThat(received).succeedsWithin(Duration.ofSeconds(10)).isEqualTo(key);
+            assertThat(failed).isTrue();
+        }
+    }
+}
