@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.locks.ReentrantLock;
 
 /**
  * The oldest keys of one queue, which its waiters at this member share. Keys are stored by name and not by age, so
@@ -27,7 +28,10 @@ final class LockQueueOrder {
     /** Updated by the threads that start and end waits, and read by the read pool. */
     private final AtomicInteger waiters = new AtomicInteger();
 
-    /** Oldest first. Guarded by this, as are the next fields: all threads of the read pool use them. */
+    /** Guards the next fields, which the read pool, the event loops and the watch thread use. */
+    private final ReentrantLock lock = new ReentrantLock();
+
+    /** Oldest first. */
     private final List<KeyValue> known = new ArrayList<>();
 
     /** Every key that was created up to this revision, and still exists, is in {@link #known}. */
@@ -55,15 +59,37 @@ final class LockQueueOrder {
      *
      * @param view must have the revision that created the waiter's key
      */
-    synchronized Optional<ByteString> predecessor(long createRevision, ReadView view) {
-        Optional<ByteString> older = knownPredecessor(createRevision, view);
-        if (older.isPresent()
-                || (completeRevision >= createRevision - 1
-                        && timelines.equals(view.site().getTimelinesList()))) {
-            return older;
+    Optional<ByteString> predecessor(long createRevision, ReadView view) {
+        lock.lock();
+        try {
+            Optional<ByteString> older = knownPredecessor(createRevision, view);
+            if (older.isPresent() || knowsAllBefore(createRevision, view)) {
+                return older;
+            }
+            scan(view);
+            return knownPredecessor(createRevision, view);
+        } finally {
+            lock.unlock();
         }
-        scan(view);
-        return knownPredecessor(createRevision, view);
+    }
+
+    /** Returns true if one lookup shows that there is no {@link #predecessor}. Never scans, and never waits for a scan. */
+    boolean isKnownToBeFirst(long createRevision, ReadView view) {
+        if (!lock.tryLock()) {
+            return false;
+        }
+        try {
+            return knowsAllBefore(createRevision, view)
+                    && countOlder(createRevision) <= 1
+                    && knownPredecessor(createRevision, view).isEmpty();
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    private boolean knowsAllBefore(long createRevision, ReadView view) {
+        return completeRevision >= createRevision - 1
+                && timelines.equals(view.site().getTimelinesList());
     }
 
     private Optional<ByteString> knownPredecessor(long createRevision, ReadView view) {

@@ -5,6 +5,7 @@ import io.lockstep.api.Ack;
 import io.lockstep.api.Compare;
 import io.lockstep.api.DeleteRangeRequest;
 import io.lockstep.api.PutRequest;
+import io.lockstep.api.PutResponse;
 import io.lockstep.api.RangeRequest;
 import io.lockstep.api.RequestOp;
 import io.lockstep.api.ResponseHeader;
@@ -32,6 +33,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The queue behind locks and elections. It follows etcd's recipe, so that etcd's clients and ours can queue for the
@@ -135,10 +137,6 @@ public final class LockWaitQueue {
                 .build();
     }
 
-    static RequestOp get(RangeRequest.Builder range) {
-        return RequestOp.newBuilder().setRequestRange(range).build();
-    }
-
     static RangeRequest.Builder one(ByteString key) {
         return RangeRequest.newBuilder().setKey(key);
     }
@@ -165,7 +163,7 @@ public final class LockWaitQueue {
      * @param created the revision that created its key; the place with the lowest one has its turn
      * @param taken the revision at which this call got the place. A lease has only one place, which a later call may
      *     take over
-     * @param alone whether the place was the only one in the queue at {@code taken}
+     * @param alone whether the queue was empty before {@code taken}
      * @param header the response header at {@code taken}
      * @param user who took the place; empty if auth was off
      */
@@ -184,17 +182,19 @@ public final class LockWaitQueue {
      */
     CompletableFuture<Place> enqueue(ByteString name, ByteString value, long lease, RpcCall call) {
         ByteString key = key(name, lease);
-        TxnRequest.Builder enqueue = TxnRequest.newBuilder()
-                .addSuccess(put(key, value, lease))
-                .addSuccess(get(one(key)))
-                .addSuccess(
-                        get(one(prefix(name)).setRangeEnd(endOf(prefix(name))).setCountOnly(true)));
+        RequestOp.Builder put = put(key, value, lease).toBuilder();
+        put.getRequestPutBuilder().setPrevKv(true);
+        TxnRequest.Builder enqueue =
+                TxnRequest.newBuilder().addSuccess(isEmpty(prefix(name))).addSuccess(put);
         // Cancelling the call does not cancel this write. Its outcome must be known, so that a key that it created can
         // be deleted. After an unknown outcome the key stays: it may be that of another call, which holds the lock.
         RpcCall write = step(call);
         return txn(enqueue, write).thenCompose(queued -> {
-            long created = kv(queued, 1).getCreateRevision();
-            boolean alone = queued.getResponses(2).getResponseRange().getCount() == 1;
+            PutResponse written = queued.getResponses(1).getResponsePut();
+            long created = written.hasPrevKv()
+                    ? written.getPrevKv().getCreateRevision()
+                    : queued.getHeader().getRevision();
+            boolean alone = queued.getResponses(0).getResponseTxn().getSucceeded();
             Place place = new Place(
                     name,
                     key,
@@ -209,8 +209,12 @@ public final class LockWaitQueue {
         });
     }
 
-    private static KeyValue kv(TxnResponse answer, int step) {
-        return answer.getResponses(step).getResponseRange().getKvs(0);
+    /** A comparison stops at the first key, whereas a count would make the apply thread walk the whole queue. */
+    private static RequestOp isEmpty(ByteString prefix) {
+        return RequestOp.newBuilder()
+                .setRequestTxn(TxnRequest.newBuilder()
+                        .addCompare(created(prefix, 0).toBuilder().setRangeEnd(endOf(prefix))))
+                .build();
     }
 
     /**
@@ -326,11 +330,8 @@ public final class LockWaitQueue {
     private CompletableFuture<Void> awaitOlderKeys(Place place, LockQueueOrder order, RpcCall call) {
         RpcCall read = step(call);
         read.setRequest(AccessRule.KEYS, oldest(prefix(place.name())).build());
-        CompletableFuture<Optional<WatchCreateRequest>> older = reads.local(
-                read,
-                ReadExecutor.Cost.SCAN,
-                (view, header) ->
-                        order.predecessor(place.created(), view).map(key -> deletionOf(key, view.revision())));
+        CompletableFuture<Optional<WatchCreateRequest>> older =
+                reads.local(read, ReadExecutor.Cost.RANGE, new PredecessorRead(order, place.created()));
         return cancelWith(call, read, older).thenCompose(deletion -> {
             if (deletion.isEmpty()) {
                 return CompletableFuture.completedFuture(null);
@@ -339,6 +340,21 @@ public final class LockWaitQueue {
             call.propagateCancellationTo(deleted);
             return deleted.thenCompose(gone -> awaitOlderKeys(place, order, call));
         });
+    }
+
+    /** Finds the deletion to wait for. Most turns need no scan, and so no thread of the read pool. */
+    private record PredecessorRead(LockQueueOrder order, long created)
+            implements ReadExecutor.Body<Optional<WatchCreateRequest>> {
+        @Override
+        public Optional<WatchCreateRequest> read(ReadView view, ResponseHeader header) {
+            return order.predecessor(created, view).map(key -> deletionOf(key, view.revision()));
+        }
+
+        @Override
+        @SuppressWarnings("NullableOptional")
+        public @Nullable Optional<WatchCreateRequest> readIfShort(ReadView view, ResponseHeader header) {
+            return order.isKnownToBeFirst(created, view) ? Optional.empty() : null;
+        }
     }
 
     private static WatchCreateRequest deletionOf(ByteString key, long afterRevision) {

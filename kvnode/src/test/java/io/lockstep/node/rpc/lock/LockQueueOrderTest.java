@@ -22,6 +22,7 @@ class LockQueueOrderTest {
     private final LockQueueOrder order = new LockQueueOrder(PREFIX);
     private final TreeMap<Long, String> queue = new TreeMap<>();
     private int scans;
+    private int shortTurns;
 
     @AutoClose
     private ChangingState state;
@@ -50,6 +51,10 @@ class LockQueueOrderTest {
                                 : 0;
                         return method.invoke(view, arguments);
                     });
+            if (order.isKnownToBeFirst(waiter, counting)) {
+                assertThat(waiter).isEqualTo(queue.firstKey());
+                shortTurns++;
+            }
             Optional<ByteString> older = order.predecessor(waiter, counting);
             assertThat(older.isEmpty()).as("whether %s is first", waiter).isEqualTo(waiter == queue.firstKey());
             older.ifPresent(key -> assertThat(queue.headMap(waiter)).containsValue(key.toStringUtf8()));
@@ -68,6 +73,7 @@ class LockQueueOrderTest {
             state.delete(queue.pollFirstEntry().getValue());
         }
         assertThat(scans).isEqualTo(2);
+        assertThat(shortTurns).as("each waiter, and the last one twice").isEqualTo(1001);
     }
 
     @Test
