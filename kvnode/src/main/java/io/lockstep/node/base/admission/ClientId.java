@@ -1,5 +1,8 @@
 package io.lockstep.node.base.admission;
 
+import java.net.InetSocketAddress;
+import org.jspecify.annotations.Nullable;
+
 /**
  * Whose share of a budget a call uses.
  *
@@ -9,6 +12,11 @@ package io.lockstep.node.base.admission;
 public record ClientId(String user, Object connection) {
     /** The node's own work. */
     public static final ClientId NODE = new ClientId("", "this member");
+
+    /** Returns the address of a connection without its port. All that have no IP address count as one host. */
+    public static String hostOf(@Nullable Object connection) {
+        return connection instanceof InetSocketAddress remote ? remote.getHostString() : "local";
+    }
 
     @Override
     public String toString() {

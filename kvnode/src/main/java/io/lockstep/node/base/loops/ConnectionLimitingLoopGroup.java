@@ -1,5 +1,6 @@
 package io.lockstep.node.base.loops;
 
+import io.lockstep.node.base.admission.ClientId;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelPromise;
@@ -11,10 +12,21 @@ import io.netty.util.concurrent.EventExecutor;
 import io.netty.util.concurrent.Future;
 import io.netty.util.concurrent.GlobalEventExecutor;
 import java.util.Iterator;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 
-/** The worker group of a listening port. It closes connections beyond the limits before any handler runs. */
+/**
+ * The worker group of a listening port. It closes connections beyond the limits before any handler runs. A host that leaks
+ * connections must leave some for the others, but only a few, because a whole crowd may be behind one proxy.
+ */
 final class ConnectionLimitingLoopGroup extends AbstractEventExecutorGroup implements EventLoopGroup {
+    /** A host leaves one connection free for this many that it has. */
+    private static final int HOST_HEADROOM = 32;
+
+    /** Updated by the loop that accepts, and by those that close. */
+    private final Map<String, Integer> openByHost = new ConcurrentHashMap<>();
+
     private final EventLoopGroup loops;
     private final FileDescriptorLimit files;
     private final ConnectionMemoryLimit memory;
@@ -28,9 +40,15 @@ final class ConnectionLimitingLoopGroup extends AbstractEventExecutorGroup imple
     @Override
     public ChannelFuture register(Channel accepted) {
         long nowNanos = System.nanoTime();
-        if (files.admit(nowNanos) && memory.admit(nowNanos)) {
+        String host = ClientId.hostOf(accepted.remoteAddress());
+        int headroom = openByHost.getOrDefault(host, 0) / HOST_HEADROOM;
+        if (files.admit(headroom, nowNanos) && memory.admit(headroom, nowNanos)) {
+            openByHost.merge(host, 1, Integer::sum);
             ChannelFuture registered = loops.register(accepted);
-            accepted.closeFuture().addListener(closed -> memory.release());
+            accepted.closeFuture().addListener(closed -> {
+                openByHost.computeIfPresent(host, (same, open) -> open == 1 ? null : open - 1);
+                memory.release();
+            });
             return registered;
         }
         accepted.unsafe().closeForcibly();

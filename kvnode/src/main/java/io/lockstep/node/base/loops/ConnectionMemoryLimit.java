@@ -24,9 +24,9 @@ final class ConnectionMemoryLimit {
         this.maxOpen = heapBytes / HEAP_BYTES_PER_CONNECTION;
     }
 
-    /** Returns whether a new connection may stay open. If so, it counts until {@link #release}. */
-    synchronized boolean admit(long nowNanos) {
-        if (open < maxOpen) {
+    /** Returns whether a new connection fits, with {@code headroom} more. If so, it counts until {@link #release}. */
+    synchronized boolean admit(int headroom, long nowNanos) {
+        if (open + headroom < maxOpen) {
             open++;
             return true;
         }

@@ -64,14 +64,14 @@ final class FileDescriptorLimit {
                 : new FileDescriptorLimit(connections, reservedShare, () -> 0, Long.MAX_VALUE, System.nanoTime());
     }
 
-    /** Returns whether a new connection may stay open, and counts it. */
-    boolean admit(long nowNanos) {
+    /** Returns whether a new connection fits, with {@code headroom} more, and counts it. */
+    boolean admit(int headroom, long nowNanos) {
         synchronized (this) {
             if (nowNanos - countedNanos >= COUNT_INTERVAL_NANOS) {
                 countedNanos = nowNanos;
                 free = maxFiles - reserved - openFiles.getAsLong();
             }
-            if (free > 0) {
+            if (free > headroom) {
                 free--;
                 return true;
             }

@@ -1,5 +1,6 @@
 package io.lockstep.node.rpc.port;
 
+import io.lockstep.node.base.admission.ClientId;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelHandlerContext;
@@ -24,6 +25,7 @@ final class TlsConnectionInitializer extends ByteToMessageDecoder {
     private final TlsHandshakeQueue handshakes;
     private @Nullable Future<?> silence;
     private @Nullable Runnable queued;
+    private String host = "";
 
     TlsConnectionInitializer(SslContext context, ChannelHandler sniffer, TlsHandshakeQueue handshakes) {
         this.context = context;
@@ -49,7 +51,8 @@ final class TlsConnectionInitializer extends ByteToMessageDecoder {
         if (queued == null) {
             stopTimeout();
             queued = () -> start(ctx);
-            handshakes.add(ctx.executor(), queued);
+            host = ClientId.hostOf(ctx.channel().remoteAddress());
+            handshakes.add(ctx.executor(), host, queued);
         }
     }
 
@@ -80,7 +83,7 @@ final class TlsConnectionInitializer extends ByteToMessageDecoder {
     protected void handlerRemoved0(ChannelHandlerContext ctx) {
         stopTimeout();
         if (queued != null) {
-            handshakes.remove(ctx.executor(), queued);
+            handshakes.remove(ctx.executor(), host, queued);
         }
     }
 

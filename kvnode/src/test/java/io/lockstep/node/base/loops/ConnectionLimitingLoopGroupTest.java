@@ -2,13 +2,19 @@ package io.lockstep.node.base.loops;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.netty.channel.Channel;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
+import io.netty.channel.embedded.EmbeddedChannel;
 import io.netty.channel.local.LocalChannel;
 import io.netty.channel.local.LocalIoHandler;
+import java.net.InetSocketAddress;
+import java.net.SocketAddress;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class ConnectionLimitingLoopGroupTest {
     private static final EventLoopGroup LOOPS = new MultiThreadIoEventLoopGroup(1, LocalIoHandler.newFactory());
@@ -28,6 +34,35 @@ class ConnectionLimitingLoopGroupTest {
                 new FileDescriptorLimit("clients", 4, () -> openFiles, MAX_FILES, System.nanoTime());
         new ConnectionLimitingLoopGroup(LOOPS, files, memory).register(accepted).sync();
         return accepted;
+    }
+
+    private static Channel acceptFrom(String host, EventLoopGroup port) throws Exception {
+        Channel accepted = new EmbeddedChannel(false, false) {
+            @Override
+            protected SocketAddress remoteAddress0() {
+                return InetSocketAddress.createUnresolved(host, 1);
+            }
+        };
+        port.register(accepted).sync();
+        return accepted;
+    }
+
+    @ParameterizedTest
+    @CsvSource({"100, 1000", "1000, 100"})
+    void hostThatLeaksConnections_getsMostButNotAll(long byFiles, long byHeap) throws Exception {
+        long never = System.nanoTime() + TimeUnit.DAYS.toNanos(1);
+        FileDescriptorLimit files = new FileDescriptorLimit("clients", Integer.MAX_VALUE, () -> 0, byFiles + 1, never);
+        files.admit(0, never); // The files are counted only here.
+        EventLoopGroup port = new ConnectionLimitingLoopGroup(
+                new EmbeddedChannel().eventLoop(),
+                files,
+                new ConnectionMemoryLimit("clients", byHeap * ConnectionMemoryLimit.HEAP_BYTES_PER_CONNECTION));
+        int open = 0;
+        while (acceptFrom("leaky", port).isOpen()) {
+            open++;
+        }
+        assertThat(open).isEqualTo(97);
+        assertThat(acceptFrom("modest", port).isOpen()).isTrue();
     }
 
     @Test

@@ -16,21 +16,21 @@ class FileDescriptorLimitTest {
     void connections_beyondTheLimit_leaveTheNodeItsFiles() {
         int admitted = 0;
         for (int i = 0; i < 700; i++) {
-            if (limit.admit(0)) {
+            if (limit.admit(0, 0)) {
                 open.incrementAndGet();
                 admitted++;
             }
         }
         assertThat(admitted).isEqualTo(512 - 128 - 100);
         assertThat(limit.refused()).isEqualTo(700 - admitted);
-        assertThat(limit.admit(SECOND)).isFalse();
+        assertThat(limit.admit(0, SECOND)).isFalse();
     }
 
     @Test
     void connectionsThatEnd_makeRoomForOthers() {
         open.set(400);
-        assertThat(limit.admit(0)).isFalse();
+        assertThat(limit.admit(0, 0)).isFalse();
         open.set(380);
-        assertThat(limit.admit(SECOND)).isTrue();
+        assertThat(limit.admit(0, SECOND)).isTrue();
     }
 }

@@ -12,6 +12,20 @@ import org.junit.jupiter.api.Test;
 
 class TlsHandshakeQueueTest {
     @Test
+    void otherHost_doesNotWaitBehindAHerd() {
+        TlsHandshakeQueue queue =
+                new TlsHandshakeQueue(Duration.ofSeconds(1), new TlsHandshakeFailureLog(line -> {}, 0));
+        EmbeddedChannel channel = new EmbeddedChannel();
+        List<String> started = new ArrayList<>();
+        for (String host : List.of("herd", "herd", "herd", "other")) {
+            queue.add(channel.eventLoop(), host, () -> started.add(host));
+        }
+        channel.advanceTimeBy(1, TimeUnit.MINUTES);
+        channel.runPendingTasks();
+        assertThat(started).containsExactly("herd", "other", "herd", "herd");
+    }
+
+    @Test
     void herd_startsAFewAtATimeInOrder_exceptForThoseThatLeft() {
         TlsHandshakeQueue queue =
                 new TlsHandshakeQueue(Duration.ofSeconds(1), new TlsHandshakeFailureLog(line -> {}, 0));
@@ -19,10 +33,10 @@ class TlsHandshakeQueueTest {
         channel.freezeTime();
         List<Integer> started = new ArrayList<>();
         Runnable left = () -> started.add(-1);
-        queue.add(channel.eventLoop(), left);
+        queue.add(channel.eventLoop(), "herd", left);
         IntStream.range(0, 3 * TlsHandshakeQueue.STARTS_PER_TURN)
-                .forEach(i -> queue.add(channel.eventLoop(), () -> started.add(i)));
-        queue.remove(channel.eventLoop(), left);
+                .forEach(i -> queue.add(channel.eventLoop(), "herd", () -> started.add(i)));
+        queue.remove(channel.eventLoop(), "herd", left);
 
         for (int turn = 1; turn <= 3; turn++) {
             channel.advanceTimeBy(1, TimeUnit.MINUTES);
