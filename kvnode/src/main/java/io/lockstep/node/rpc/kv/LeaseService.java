@@ -16,8 +16,6 @@ import io.lockstep.api.LeaseStatus;
 import io.lockstep.api.LeaseTimeToLiveRequest;
 import io.lockstep.api.LeaseTimeToLiveResponse;
 import io.lockstep.api.ResponseHeader;
-import io.lockstep.node.error.KvError;
-import io.lockstep.node.error.KvException;
 import io.lockstep.node.error.SiteRefusal;
 import io.lockstep.node.rpc.LeaseRenewer;
 import io.lockstep.node.rpc.NodeServices;
@@ -38,9 +36,7 @@ import java.util.concurrent.TimeUnit;
 
 /** Serves etcd's Lease service: grants, revokes, renews and lists leases, and reports their remaining time. */
 public final class LeaseService {
-    /** Each member keeps about 220 bytes of each lease in its heap, so leaked leases would end them all. */
-    private static final long MAX_LEASES = Runtime.getRuntime().maxMemory() / 512;
-
+    private final WriteCommandFactory commands;
     private final AckLevelWriter writes;
     private final ReadExecutor reads;
     private final LeaseRenewer leases;
@@ -49,11 +45,13 @@ public final class LeaseService {
     private final Authorization authorization;
 
     public LeaseService(
+            WriteCommandFactory commands,
             AckLevelWriter writes,
             ReadExecutor reads,
             ResponseHeaderFactory headers,
             Authorization authorization,
             NodeServices services) {
+        this.commands = commands;
         this.writes = writes;
         this.reads = reads;
         this.leases = services.leases();
@@ -89,28 +87,10 @@ public final class LeaseService {
     }
 
     private CompletableFuture<LeaseGrantResponse> grant(LeaseGrantRequest request, RpcCall call) {
-        LeaseGrantRequest wanted = completed(request, leases);
-        return writes.submit(Command.newBuilder().setLeaseGrant(wanted), Ack.ACK_QUORUM, call)
+        return writes.submit(commands.grant(request, call), Ack.ACK_QUORUM, call)
                 .thenApply(done -> done.responseOr(LeaseGrantResponse.getDefaultInstance()).toBuilder()
                         .setHeader(done.header())
                         .build());
-    }
-
-    /** Chooses an id if the client has not, and raises the TTL to this member's minimum. */
-    static LeaseGrantRequest completed(LeaseGrantRequest request, LeaseRenewer leases) {
-        requireSpace(leases);
-        return request.toBuilder()
-                .setID(request.getID() == 0 ? anyId() : request.getID())
-                .setTTL(Math.max(request.getTTL(), leases.minTtlSeconds()))
-                .build();
-    }
-
-    static void requireSpace(LeaseRenewer leases) {
-        if (leases.leaseCount() >= MAX_LEASES) {
-            throw new KvException.Rejected(
-                    KvError.TOO_MANY_LEASES,
-                    "this member's heap holds " + MAX_LEASES + "; revoke unused ones, or raise -Xmx on all members");
-        }
     }
 
     /** Returns a random lease id. It is positive, as in etcd, because some clients print ids as signed numbers. */

@@ -16,6 +16,10 @@ import io.lockstep.proto.write.Write;
 
 /** Checks the request of a write, and returns its command. Plain calls and batches both use it. */
 public final class WriteCommandFactory {
+    /** Each member keeps about 220 bytes of each lease in its heap, so leaked leases would end them all. */
+    private static final long MAX_LEASES = Runtime.getRuntime().maxMemory() / 512;
+
+    private final LeaseCountLimit leaseLimit = new LeaseCountLimit(MAX_LEASES);
     private final RequestValidator checks;
     private final NodeServices node;
     private final Authorization authorization;
@@ -43,8 +47,7 @@ public final class WriteCommandFactory {
             }
             case ADD -> add(write.getAdd(), call);
             case ADD_WITH_TTL -> add(write.getAddWithTtl(), call);
-            case LEASE_GRANT ->
-                Command.newBuilder().setLeaseGrant(LeaseService.completed(write.getLeaseGrant(), node.leases()));
+            case LEASE_GRANT -> grant(write.getLeaseGrant(), call);
             case LEASE_REVOKE -> Command.newBuilder().setLeaseRevoke(write.getLeaseRevoke());
             case REQUEST_NOT_SET ->
                 throw new KvException.Rejected(
@@ -73,8 +76,17 @@ public final class WriteCommandFactory {
         return put.getTtl() == 0 ? command : command.setTtlLease(lease(put.getTtl(), put.getSerializedSize(), call));
     }
 
+    /** Chooses an id if the client has not, and raises the TTL to this member's minimum. */
+    Command.Builder grant(LeaseGrantRequest request, RpcCall call) {
+        leaseLimit.admit(node.leases().leaseCount(), call);
+        return Command.newBuilder()
+                .setLeaseGrant(request.toBuilder()
+                        .setID(request.getID() == 0 ? LeaseService.anyId() : request.getID())
+                        .setTTL(Math.max(request.getTTL(), node.leases().minTtlSeconds())));
+    }
+
     private LeaseGrantRequest.Builder lease(long wantedSeconds, int bytes, RpcCall call) {
-        LeaseService.requireSpace(node.leases());
+        leaseLimit.admit(node.leases().leaseCount(), call);
         long ttl = Math.max(wantedSeconds, node.leases().minTtlSeconds());
         long id = authorization
                 .user(call)

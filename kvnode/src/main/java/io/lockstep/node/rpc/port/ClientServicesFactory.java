@@ -55,7 +55,7 @@ public final class ClientServicesFactory {
         AckLevelWriter writes = new AckLevelWriter(node, headers, authorization);
         WriteCommandFactory commands = new WriteCommandFactory(checks, node, authorization);
         NumberedWriteService batches = new NumberedWriteService(node, reads, writes, commands);
-        LeaseService leases = new LeaseService(writes, reads, headers, authorization, node);
+        LeaseService leases = new LeaseService(commands, writes, reads, headers, authorization, node);
         LockWaitQueue queues = new LockWaitQueue(
                 checks,
                 writes,
