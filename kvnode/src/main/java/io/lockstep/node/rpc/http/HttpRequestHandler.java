@@ -47,7 +47,7 @@ final class HttpRequestHandler extends SimpleChannelInboundHandler<FullHttpReque
     private static final Logger LOG = LoggerFactory.getLogger(HttpRequestHandler.class);
 
     /** A request up to this size is served even when memory is short, because such requests can't add up to much. */
-    private static final int SMALL_BYTES = 64 * 1024;
+    static final int SMALL_BYTES = 64 * 1024;
 
     /**
      * Answers count this many times, so that reads wait before {@link HttpMemoryLimiter} has to close connections: its
@@ -220,8 +220,15 @@ final class HttpRequestHandler extends SimpleChannelInboundHandler<FullHttpReque
     }
 
     private void refuse(HttpResponseStatus status, String why) {
-        FullHttpResponse response =
-                response(HttpEndpointResponse.text(status, status.code() + " " + status.reasonPhrase() + why + "\n"));
+        endWith(HttpEndpointResponse.text(status, status.code() + " " + status.reasonPhrase() + why + "\n"));
+    }
+
+    void refuseForOverload() {
+        endWith(GatewayErrors.answer(ErrorMapping.of(KvError.TOO_MANY_REQUESTS)));
+    }
+
+    private void endWith(HttpEndpointResponse last) {
+        FullHttpResponse response = response(last);
         response.headers().set(HttpHeaderNames.CONNECTION, "close");
         requests.end(response);
     }

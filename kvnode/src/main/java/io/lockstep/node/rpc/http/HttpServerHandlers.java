@@ -1,5 +1,6 @@
 package io.lockstep.node.rpc.http;
 
+import io.lockstep.node.base.admission.Budget;
 import io.lockstep.node.rpc.CallbackMetrics;
 import io.lockstep.node.rpc.NodeServices;
 import io.lockstep.node.rpc.ResponseMemory;
@@ -43,6 +44,7 @@ public final class HttpServerHandlers implements AutoCloseable {
     private final HttpLimits limits;
     private final long callLimitNanos;
     private final HttpMemoryLimiter memory;
+    private final Budget bodies;
     private final Counter ended;
 
     /** The open connections. gRPC no longer tracks them, so this class must close them. */
@@ -64,6 +66,7 @@ public final class HttpServerHandlers implements AutoCloseable {
         this.limits = limits;
         this.memory = new HttpMemoryLimiter(
                 limits.maxHeldBytes(), new CallbackMetrics(services.metrics()), services.admission());
+        this.bodies = LargeBodyPacer.budget(limits, services.admission());
         this.ended = Counter.builder()
                 .name("lockstep_http_ended_connections_total")
                 .help("HTTP/1 connections that were closed because their clients were too slow, by reason.")
@@ -114,6 +117,10 @@ public final class HttpServerHandlers implements AutoCloseable {
                 pages == ExposedHttpPaths.ALL && access.gateway() ? streams : Map.of();
         pipeline.addLast(
                 new StreamingCallInterceptor(served, timer, requests, connection, limits.maxBodyBytes(), pool));
+        // An HTTP/2 stream that waits could use up the window that the others of its connection need.
+        if (!(pipeline.channel() instanceof Http2StreamAsChannel)) {
+            pipeline.addLast(new LargeBodyPacer(bodies, limits, requests, connection::refuseForOverload));
+        }
         pipeline.addLast(connection.bodies(limits.maxBodyBytes()));
         pipeline.addLast(connection);
         connections.add(pipeline.channel());
