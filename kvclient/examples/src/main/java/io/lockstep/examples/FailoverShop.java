@@ -39,6 +39,7 @@ import java.util.stream.IntStream;
 public final class FailoverShop {
     private static final Duration SWITCH_TIMEOUT = Duration.ofSeconds(60);
     private static final long RETRY_MILLIS = 50;
+    private static final String LOST_REVISION = "lockstep: the session belongs to another cluster";
 
     private final Options options;
     private final Consumer<String> progress;
@@ -108,7 +109,19 @@ public final class FailoverShop {
     }
 
     private record Site(
-            String name, KvClient client, Keyspace shop, StalenessHistogram stale, StalenessHistogram bounded) {}
+            String name, KvClient client, Keyspace shop, StalenessHistogram stale, StalenessHistogram bounded) {
+        boolean has(String order, String purchaseId, Consistency afterPurchase) {
+            try {
+                return hasValue(shop.read(order, afterPurchase), purchaseId);
+            } catch (ClientException failure) {
+                // A promoted site refuses a revision that was lost with the old site, however often it is asked.
+                if (failure.reason().startsWith(LOST_REVISION)) {
+                    return false;
+                }
+                throw failure;
+            }
+        }
+    }
 
     /** @param order the key of the order, which holds {@code purchaseId} */
     private record Receipt(String order, String purchaseId, long nanos) {}
@@ -188,8 +201,7 @@ public final class FailoverShop {
                 .then(Op.put(stock.key(), Long.toString(number(stock) - 1)), Op.put(order, id));
         TxnResult result = retry(() -> shop.commit(purchase), running, repeated::increment);
         Consistency afterwards = Consistency.atLeast(result.acked().revision().orElseThrow());
-        Supplier<Boolean> everySiteHasIt =
-                () -> remaining.stream().allMatch(site -> hasValue(site.shop().read(order, afterwards), id));
+        Supplier<Boolean> everySiteHasIt = () -> remaining.stream().allMatch(site -> site.has(order, id, afterwards));
         if (retry(everySiteHasIt, running, () -> {})) {
             receipts.add(new Receipt(order, id, System.nanoTime()));
         } else {

@@ -46,11 +46,23 @@ final class FailoverShopTest {
         return KvClient.builder().endpoints(endpoints.toArray(String[]::new)).build();
     }
 
+    private void loseSiteBWithItsLastOrders() {
+        a.kill(0);
+        SimulatedUsers.sleep(500);
+        b.kill(0);
+        a.restart(0);
+    }
+
     @Test
     void shop_throughASwitchAndTheLossOfASite_sellsNothingTwice() {
         List<String> news = new CopyOnWriteArrayList<>();
         FailoverShop.Options options = new FailoverShop.Options(
-                3, 500, 12, Duration.ofSeconds(6), Duration.ofMillis(500), Optional.of(() -> b.kill(0)));
+                3,
+                500,
+                12,
+                Duration.ofSeconds(6),
+                Duration.ofMillis(500),
+                Optional.of(this::loseSiteBWithItsLastOrders));
         try (KvClient first = client(a.endpoints());
                 KvClient second = client(b.endpoints());
                 KvClient both = client(Stream.concat(a.endpoints().stream(), b.endpoints().stream())
