@@ -33,6 +33,9 @@ final class WriteAdmission {
     /** A write counts once for each part of this size. */
     private static final int UNIT_BYTES = 4 << 10;
 
+    /** Even the lowest limit admits this much. With less, a slow link would refuse writes that it can commit in time. */
+    private static final int MIN_BYTES = 2 << 20;
+
     private static final Duration MAX_WAIT = Duration.ofSeconds(4);
     private static final ClientId KEEP_ALIVES = new ClientId("", "this member's keep-alives");
 
@@ -97,12 +100,12 @@ final class WriteAdmission {
     }
 
     /**
-     * The unit shrinks under a high limit, which bounds the memory of admitted writes. No write takes more than a quarter of
-     * the limit, so large and small ones never exclude each other.
+     * The unit grows under a low limit. It shrinks under a high one, which bounds the memory of admitted writes. No write
+     * takes more than a quarter of the limit, so large and small ones never exclude each other.
      */
     long weight(int bytes) {
         int limit = load.limit;
-        long unit = Math.min(UNIT_BYTES, limits.maxBytes() / 3 / limit + 1);
+        long unit = Math.min(Math.max(UNIT_BYTES, MIN_BYTES / limit), limits.maxBytes() / 3 / limit + 1);
         return Math.max(1, Math.min((bytes + unit - 1) / unit, limit / 4));
     }
 

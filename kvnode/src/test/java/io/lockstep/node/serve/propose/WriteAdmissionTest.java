@@ -92,6 +92,13 @@ class WriteAdmissionTest {
     }
 
     @Test
+    void largeWrites_atTheLowestLimit_stillFillAFarLink() {
+        assertThat(herd(100, PUT, new byte[100 << 10]))
+                .filteredOn(WriteAdmissionTest::isAdmitted)
+                .hasSize(16);
+    }
+
+    @Test
     void largeWrites_atTheHighestLimit_stayWithinTheirMemory() {
         admission.update(new WriteAdmission.Load(16_384, 0, 0, false));
         assertThat(herd(100, PUT, LARGE))
