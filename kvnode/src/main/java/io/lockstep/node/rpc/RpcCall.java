@@ -72,7 +72,9 @@ public final class RpcCall {
      */
     private @Nullable SpilledResponse spilledResponse;
 
-    /** Set by the transport, before the service sees the call. */
+    /** Set by the transport before the service sees the call, as is {@link #reservation}. */
+    private @Nullable DirectResponse directResponse;
+
     private ResponseMemory.@Nullable Reservation reservation;
 
     private volatile boolean wrongPassword;
@@ -269,6 +271,15 @@ public final class RpcCall {
      */
     public void enableChunkedResponse() {
         takesPieces = true;
+    }
+
+    public void setDirectResponse(DirectResponse response) {
+        directResponse = response;
+    }
+
+    /** Returns null if the transport has no buffers in which a range can be answered. */
+    public @Nullable DirectResponse directResponse() {
+        return directResponse;
     }
 
     public void setReservation(ResponseMemory.@Nullable Reservation ofAnswer) {

@@ -8,7 +8,8 @@ import java.util.concurrent.CompletableFuture;
  * The definition of a method with one request and one answer.
  *
  * @param mayAnswerInPieces whether the handler may answer null and leave an {@link RpcCall#spilledResponse} instead. It does
- *     so only if the transport has called {@link RpcCall#enableChunkedResponse}
+ *     so only if the transport has called {@link RpcCall#enableChunkedResponse}. The same holds for a
+ *     {@link DirectResponse}
  */
 public record UnaryRpc<Q extends Message, R>(
         MethodDescriptor<Q, R> method,

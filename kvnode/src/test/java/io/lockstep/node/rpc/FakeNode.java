@@ -39,6 +39,7 @@ import io.lockstep.node.state.lease.LeaseReader;
 import io.lockstep.node.state.mvcc.ChangeChunk;
 import io.lockstep.node.state.mvcc.ChangeHistory.ChangeFilter;
 import io.lockstep.node.state.mvcc.KeyChange;
+import io.lockstep.node.state.mvcc.PairBuffer;
 import io.lockstep.node.state.mvcc.RangeResult;
 import io.lockstep.node.state.mvcc.ReadView;
 import io.lockstep.node.state.mvcc.ResponseSpillFile;
@@ -592,6 +593,11 @@ public final class FakeNode
 
         @Override
         public RangeResult rangeChunk(RangeRequest request, long maxBytes) {
+            return range(request);
+        }
+
+        @Override
+        public RangeResult rangeInto(RangeRequest request, PairBuffer pairs, long maxBytes) {
             return range(request);
         }
 

@@ -24,6 +24,7 @@ import io.lockstep.node.rpc.NodeServices;
 import io.lockstep.node.rpc.RpcCall;
 import io.lockstep.node.rpc.RpcDefinition;
 import io.lockstep.node.rpc.UnaryRpc;
+import io.lockstep.node.state.mvcc.PairBuffer;
 import io.lockstep.node.state.mvcc.RangeResult;
 import io.lockstep.node.state.mvcc.ReadOnlyTxn;
 import io.lockstep.node.state.mvcc.ReadView;
@@ -102,6 +103,11 @@ public final class KvService {
         public @Nullable EncodedRangeResponse readWithin(ReadView view, ResponseHeader header, long maxBytes) {
             RangeResult found = view.rangeWithin(request, maxBytes);
             return found == null ? null : EncodedRangeResponse.of(header, found);
+        }
+
+        @Override
+        public @Nullable RangeRequest plainRange() {
+            return PairBuffer.supports(request) ? request : null;
         }
 
         @Override

@@ -1,11 +1,13 @@
 package io.lockstep.node.rpc.kv;
 
+import io.lockstep.api.RangeRequest;
 import io.lockstep.api.ResponseHeader;
 import io.lockstep.node.rpc.FairExecutor;
 import io.lockstep.node.rpc.LargeRequestLimiter;
 import io.lockstep.node.rpc.NodeServices;
 import io.lockstep.node.rpc.RpcCall;
 import io.lockstep.node.rpc.access.Authorization;
+import io.lockstep.node.state.mvcc.PairBuffer;
 import io.lockstep.node.state.mvcc.ReadView;
 import io.lockstep.node.state.mvcc.ResponseSpillFile;
 import io.lockstep.node.state.mvcc.SpilledResponse;
@@ -47,6 +49,11 @@ public final class ReadExecutor {
         /** Returns null if the answer needs more than {@code maxBytes} of memory; {@link #write} is then called. */
         default @Nullable R readWithin(ReadView view, ResponseHeader header, long maxBytes) {
             return read(view, header);
+        }
+
+        /** Returns the request if the answer is just its range, and can be built in a {@link PairBuffer}. */
+        default @Nullable RangeRequest plainRange() {
+            return null;
         }
 
         /** Writes an answer of any length to the file. */

@@ -2,16 +2,19 @@ package io.lockstep.node.rpc.kv;
 
 import io.lockstep.api.AlarmMember;
 import io.lockstep.api.AlarmType;
+import io.lockstep.api.RangeRequest;
 import io.lockstep.api.ResponseHeader;
 import io.lockstep.node.error.KvError;
 import io.lockstep.node.error.KvException;
 import io.lockstep.node.rpc.CallPhaseTimer.Phase;
+import io.lockstep.node.rpc.DirectResponse;
 import io.lockstep.node.rpc.LargeResponseSpooler;
 import io.lockstep.node.rpc.NodeServices;
 import io.lockstep.node.rpc.ResponseMemory;
 import io.lockstep.node.rpc.RpcCall;
 import io.lockstep.node.rpc.SizedResponse;
 import io.lockstep.node.serve.read.StalenessProvider;
+import io.lockstep.node.state.mvcc.RangeResult;
 import io.lockstep.node.state.mvcc.ReadView;
 import java.util.EnumSet;
 import java.util.List;
@@ -169,6 +172,13 @@ final class ReadTask<R> {
             if (reused != null) {
                 return reused;
             }
+            // Equal reads share an answer on the heap. A lone one saves that copy.
+            boolean alone = extent == Extent.IN_SOME_MEMORY && sharing != null && sharing.isAlone();
+            RangeRequest plain = alone ? body.plainRange() : null;
+            DirectResponse direct = call.directResponse();
+            if (plain != null && direct != null) {
+                return readInto(direct, plain, view, ageMillis);
+            }
             R answer = read(view, header(view, ageMillis), extent);
             if (sharing != null && extent != Extent.SHORT) {
                 sharing.offer(new SharedReads.Answer(view, proof, sequence, answer));
@@ -198,6 +208,28 @@ final class ReadTask<R> {
         return extent == Extent.IN_MEMORY
                 ? body.read(view, header)
                 : body.readWithin(view, header, services.spooler().heldBytes());
+    }
+
+    private CompletableFuture<R> readInto(DirectResponse response, RangeRequest range, ReadView view, long ageMillis) {
+        RangeResult rest;
+        int bytes = 0;
+        boolean reserved = false;
+        try {
+            rest = view.rangeInto(range, response.open(), services.spooler().heldBytes());
+            if (rest != null) {
+                bytes = response.finish(
+                        rest.toResponse().setHeader(header(view, ageMillis)).build());
+                reserved = tryReserve(bytes);
+            }
+        } finally {
+            if (!reserved) {
+                response.discard(); // before the next attempt, which may start at once on another thread
+            }
+        }
+        if (rest == null) {
+            return shared(this::throughFile);
+        }
+        return reserved ? served(null, ageMillis) : awaitMemory(bytes, this::onPool);
     }
 
     /** Continues with the answer of an equal read. Returns null if there is none that satisfies this read. */

@@ -87,6 +87,13 @@ final class SharedReads {
                     : null;
         }
 
+        /** Whether no equal read could use this one's answer. */
+        boolean isAlone() {
+            synchronized (SharedReads.this) {
+                return members.getOrDefault(key, 0) == 1;
+            }
+        }
+
         void offer(Answer answer) {
             long bytes = answer.bytes();
             if (bytes > MAX_BYTES) {

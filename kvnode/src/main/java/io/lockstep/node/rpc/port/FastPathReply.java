@@ -61,6 +61,11 @@ final class FastPathReply<R> implements UnaryReply<R> {
         }
     }
 
+    /** Like {@link #send}, for a whole gRPC message. Takes ownership of the buffer. */
+    void sendEncoded(ByteBuf message) {
+        large = message;
+    }
+
     private static byte[] toArray(InputStream body, int sizeBytes) throws IOException {
         byte[] message = new byte[GrpcConnection.PREFIX_BYTES + sizeBytes];
         ByteBuffer.wrap(message).putInt(1, sizeBytes);

@@ -13,6 +13,8 @@ import io.lockstep.node.rpc.RpcMetrics;
 import io.lockstep.node.rpc.UnaryRpc;
 import io.lockstep.node.rpc.intake.CallAdmissionChecks;
 import io.lockstep.node.state.mvcc.SpilledResponse;
+import io.netty.buffer.ByteBuf;
+import io.netty.util.ReferenceCountUtil;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -31,6 +33,7 @@ final class UnaryCall<Q extends Message, R> {
     private final UnaryReply<R> reply;
 
     private final ResponseMemory.Reservation memory;
+    private final @Nullable PooledResponse pooled;
 
     /** Event loop only, as is {@link #pieces}. */
     private boolean over;
@@ -46,6 +49,12 @@ final class UnaryCall<Q extends Message, R> {
         this.reply = reply;
         this.memory = method.intake().memory().open(GrpcReceiver.of(reply), 1);
         call.setReservation(memory);
+        if (rpc.mayAnswerInPieces() && reply instanceof FastPathReply<R> fast) {
+            pooled = new PooledResponse(fast.connection()::buffer);
+            call.setDirectResponse(pooled);
+        } else {
+            pooled = null;
+        }
     }
 
     long deadlineNanos() {
@@ -94,8 +103,14 @@ final class UnaryCall<Q extends Message, R> {
             connection.loop().execute(() -> answerInPieces(connection, spilledResponse));
             return;
         }
+        ByteBuf message = pooled == null || failure != null ? null : pooled.take();
         if (call.isCancelled()) {
+            ReferenceCountUtil.release(message);
             countCancelled();
+            return;
+        }
+        if (message != null) {
+            answerEncoded(message);
             return;
         }
         if (response == null) {
@@ -122,6 +137,14 @@ final class UnaryCall<Q extends Message, R> {
         } catch (RuntimeException e) {
             close(status(e));
         }
+    }
+
+    private void answerEncoded(ByteBuf message) {
+        int bytes = message.readableBytes() - GrpcConnection.PREFIX_BYTES;
+        memory.sending(call, bytes, bytes);
+        metrics.sent(bytes);
+        ((FastPathReply<R>) reply).sendEncoded(message);
+        close(Status.OK);
     }
 
     private void answerInPieces(GrpcConnection connection, SpilledResponse answer) {

@@ -13,6 +13,11 @@ interface KeyValueScan extends AutoCloseable {
     /** Returns the serialised KeyValue at the scan's position. */
     byte[] encoded();
 
+    /** Adds the pair at the scan's position to the buffer. */
+    default void copyTo(PairBuffer pairs) {
+        pairs.add(encoded());
+    }
+
     /** Returns the serialised KeyValue at the scan's position, without its value. */
     default byte[] encodedWithoutValue() {
         return StoredKeyValue.of(row()).encodedWithoutValue().toByteArray();

@@ -41,6 +41,13 @@ final class LatestRevisionScan implements KeyValueScan {
         return LargeValues.whole(reader, row());
     }
 
+    @Override
+    public void copyTo(PairBuffer pairs) {
+        if (!pairs.tryCopy(current)) {
+            pairs.add(encoded());
+        }
+    }
+
     /**
      * Copies only the fields before a large value to the heap. A pair with a lease is copied whole, because its lease
      * is stored after the value.

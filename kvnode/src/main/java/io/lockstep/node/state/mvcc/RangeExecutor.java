@@ -143,6 +143,25 @@ public final class RangeExecutor {
         return count(range, revision);
     }
 
+    /** See {@link ReadView#rangeInto}. */
+    RangeResult copy(RangeRequest request, PairBuffer pairs, ResponseMemoryBudget budget) {
+        long revision = revisions.resolve(request.getRevision());
+        KeyRange range = KeyRange.of(request.getKey(), request.getRangeEnd());
+        long limit = RangeSortAndLimit.of(request).limit();
+        try (KeyValueScan scan = versions.scan(range, revision, stillAllowed)) {
+            long seen = 0;
+            boolean more = scan.advance();
+            for (; more && seen < limit; more = scan.advance()) {
+                scan.copyTo(pairs);
+                budget.require(pairs.sizeBytes());
+                if (++seen % KEYS_PER_CHECK == 0) {
+                    stillAllowed.run();
+                }
+            }
+            return new RangeResult(revisions.current(), List.of(), more ? count(range, revision) : seen, more);
+        }
+    }
+
     /** See {@link ReadView#rangeChunk}. */
     RangeResult chunk(RangeRequest request, long maxBytes) {
         long revision = revisions.resolve(request.getRevision());

@@ -53,6 +53,14 @@ public interface ReadView extends ChangeHistory, AutoCloseable {
     RangeResult rangeWithin(RangeRequest request, long maxBytes);
 
     /**
+     * Like {@link #rangeWithin}, but the pairs go into the buffer, and the result has only the remaining fields.
+     *
+     * @param request one that {@link PairBuffer#supports}
+     */
+    @Nullable
+    RangeResult rangeInto(RangeRequest request, PairBuffer pairs, long maxBytes);
+
+    /**
      * Reads the first keys of a range in key order, until the request's limit or {@code maxBytes} is reached. The
      * result's count is the number of keys returned, not that of the whole range; {@code more} says whether keys
      * follow.

@@ -157,6 +157,11 @@ public final class SnapshotReadView implements ReadView {
     }
 
     @Override
+    public @Nullable RangeResult rangeInto(RangeRequest request, PairBuffer pairs, long maxBytes) {
+        return within(maxBytes, budget -> ranges.copy(request, pairs, budget));
+    }
+
+    @Override
     public RangeResult rangeChunk(RangeRequest request, long maxBytes) {
         return use(() -> longRanges().chunk(request, maxBytes));
     }

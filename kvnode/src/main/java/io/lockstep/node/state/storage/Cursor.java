@@ -1,5 +1,6 @@
 package io.lockstep.node.state.storage;
 
+import java.nio.ByteBuffer;
 import java.util.Arrays;
 
 /** A forward iterator over rows. One thread uses it at a time, and must close it before closing its source. */
@@ -22,6 +23,16 @@ public interface Cursor extends AutoCloseable {
     default int copyValue(byte[] target) {
         byte[] value = value();
         System.arraycopy(value, 0, target, 0, Math.min(value.length, target.length));
+        return value.length;
+    }
+
+    /**
+     * Copies as much of the value as fits into the rest of the buffer, and returns the size of the whole value. The
+     * buffer's position and limit are undefined afterwards.
+     */
+    default int copyValue(ByteBuffer target) {
+        byte[] value = value();
+        target.put(value, 0, Math.min(value.length, target.remaining()));
         return value.length;
     }
 

@@ -59,6 +59,11 @@ public final class LargeValues {
         return row.length >= HEAD_BYTES && row[0] == 0;
     }
 
+    /** Like {@link #isStub(byte[])}, for the row that begins at this index. */
+    public static boolean isStub(ByteBuffer rows, int index) {
+        return rows.get(index) == 0;
+    }
+
     /** Returns the size of the version that a stub stands for. */
     public static int sizeIn(byte[] stub) {
         return ByteBuffer.wrap(stub).getInt(1);

@@ -1,5 +1,6 @@
 package io.lockstep.node.state.storage;
 
+import java.nio.ByteBuffer;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.ReadOptions;
@@ -57,6 +58,11 @@ final class RocksCursor implements Cursor {
 
     @Override
     public int copyValue(byte[] target) {
+        return iterator.value(target);
+    }
+
+    @Override
+    public int copyValue(ByteBuffer target) {
         return iterator.value(target);
     }
 

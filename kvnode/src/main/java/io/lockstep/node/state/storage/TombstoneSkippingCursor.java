@@ -1,6 +1,7 @@
 package io.lockstep.node.state.storage;
 
 import io.lockstep.node.state.storage.TombstoneRanges.EmptyRange;
+import java.nio.ByteBuffer;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
@@ -67,6 +68,11 @@ final class TombstoneSkippingCursor implements Cursor {
 
     @Override
     public int copyValue(byte[] target) {
+        return current.copyValue(target);
+    }
+
+    @Override
+    public int copyValue(ByteBuffer target) {
         return current.copyValue(target);
     }
 

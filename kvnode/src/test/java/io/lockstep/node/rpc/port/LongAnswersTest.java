@@ -129,6 +129,21 @@ class LongAnswersTest {
     }
 
     @Test
+    void page_thatFitsIntoMemory_hasItsHeaderAndTheCountOfAllKeys() throws Exception {
+        start(10, Duration.ofSeconds(60));
+
+        RangeResponse page = kv().range(ALL.toBuilder().setLimit(5).build()).get();
+
+        RangeResponse all = kv().range(ALL).get();
+        assertThat(page)
+                .isEqualTo(all.toBuilder()
+                        .clearKvs()
+                        .addAllKvs(all.getKvsList().subList(0, 5))
+                        .setMore(true)
+                        .build());
+    }
+
+    @Test
     void ranges_askedForAtOnce_waitForEachOtherAndAreAnsweredWhole() throws Exception {
         start(10, Duration.ofSeconds(60));
         List<ListenableFuture<RangeResponse>> answers = new ArrayList<>();
