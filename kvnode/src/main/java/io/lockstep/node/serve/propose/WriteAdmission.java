@@ -71,6 +71,7 @@ final class WriteAdmission {
     void update(Load now) {
         load = now;
         writes.resize(now.applyLags ? 0 : Math.min(limits.maxCalls(), now.limit + now.lost));
+        reserve.resize(Math.min(Math.max(RESERVED, limits.maxCalls()), RESERVED + now.lost));
     }
 
     /** Returns null if the command can't start at once; {@link #await} must then follow. */
@@ -122,7 +123,10 @@ final class WriteAdmission {
     }
 
     private static boolean deletesOneKey(TxnRequest txn) {
-        if (txn.getSuccessCount() != 1 || txn.getFailureCount() > 0) {
+        if (txn.getSuccessCount() != 1
+                || txn.getFailureCount() > 0
+                || txn.getCompareList().stream()
+                        .anyMatch(compare -> !compare.getRangeEnd().isEmpty())) {
             return false;
         }
         RequestOp only = txn.getSuccess(0);

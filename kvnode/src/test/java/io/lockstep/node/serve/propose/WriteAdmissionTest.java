@@ -83,6 +83,26 @@ class WriteAdmissionTest {
     }
 
     @Test
+    void deletion_thatComparesARange_mayNotUseTheReserve() {
+        herd(2 * LIMIT, PUT, SMALL);
+        Command.Builder scan =
+                parse("txn {compare {key: 'a' range_end: 'z'} success {request_delete_range {key: 'k'}}}");
+
+        assertThat(write(scan, MODEST, SMALL)).isNotDone();
+    }
+
+    @Test
+    void reserve_heldByCallsWhoseConnectionBroke_admitsOthers() {
+        herd(LIMIT + WriteAdmission.RESERVED, parse("log_in {}"), SMALL);
+        CompletableFuture<Permit> revoke = write(parse("lease_revoke {}"), MODEST, SMALL);
+        assertThat(revoke).isNotDone();
+
+        admission.update(new WriteAdmission.Load(LIMIT, WriteAdmission.RESERVED, 0, false));
+
+        assertThat(revoke).isCompleted();
+    }
+
+    @Test
     void modestClient_nextToLargeWritesThatFillTheQueue_startsAtOnce() {
         for (int i = 0; i < 100; i++) {
             var unused = write(PUT, GREEDY, LARGE);
