@@ -37,16 +37,17 @@ final class FileAccessTest {
         Upkeep upkeep = Upkeep.DEFAULT.withArchive(ArchiveSettings.at(archive.toString()));
         try (EmbeddedCluster cluster =
                 EmbeddedCluster.builder(1).directory(nodes).upkeep(upkeep).start()) {
-            done(cluster, "put key " + SECRET);
-            done(cluster, "snapshot save backup.db");
-            done(cluster, "export key keys.jsonl");
+            KvRun kv = KvRun.at(cluster, directory);
+            kv.done("put key " + SECRET);
+            kv.done("snapshot save backup.db");
+            kv.done("export key keys.jsonl");
             await().atMost(Duration.ofMinutes(1))
-                    .until(() -> kv(cluster, "archive status " + archive).exitCode() == 0);
+                    .until(() -> kv.runLine("archive status " + archive).exitCode() == 0);
             cluster.stop(0);
             assertClosed(data.resolve("state"), data.resolve("raft"), data.resolve("backup"));
 
             Path restored = shared("restored");
-            done(cluster, "snapshot restore " + directory.resolve("backup.db") + " --data-dir " + restored);
+            kv.done("snapshot restore " + directory.resolve("backup.db") + " --data-dir " + restored);
             DurableFiles.delete(data.resolve("raft/vote"));
             KvRun.Result recovery =
                     new KvRun(Map.of(), directory).run("recover", "--data-dir", data.toString(), "--yes");
@@ -85,16 +86,5 @@ final class FileAccessTest {
             }
         }
         return files;
-    }
-
-    private KvRun.Result kv(EmbeddedCluster site, String words) {
-        return new KvRun(Map.of("LOCKSTEP_ENDPOINTS", site.endpoint(0), "LOCKSTEP_COMMAND_TIMEOUT", "30s"), directory)
-                .run(words.split(" "));
-    }
-
-    private String done(EmbeddedCluster site, String words) {
-        KvRun.Result result = kv(site, words);
-        assertThat(result.exitCode()).as(words + ": " + result.err()).isZero();
-        return result.out() + result.err();
     }
 }

@@ -8,7 +8,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
-import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -22,41 +21,30 @@ final class StaleCommandsTest {
     @Test
     void readingCommands_withoutAMajority_answerIfTheirConsistencyAllows() {
         try (EmbeddedCluster cluster = EmbeddedCluster.start(3)) {
+            KvRun kv = KvRun.at(cluster, directory);
             // A new cluster records times once it has reached its feature level.
             await().atMost(Duration.ofMinutes(1)).until(() -> {
-                done(cluster, "put a/key old");
-                return kv(cluster, "history a/key --long").out().matches("(?s).*\\d:\\d\\d.*");
+                kv.done("put a/key old");
+                return kv.runLine("history a/key --long").out().matches("(?s).*\\d:\\d\\d.*");
             });
             Instant between = Instant.ofEpochMilli(System.currentTimeMillis());
             await().until(() -> Instant.now().isAfter(between.plusMillis(1)));
-            done(cluster, "put a/key new --ttl 600");
-            done(cluster, "get a/key");
+            kv.done("put a/key new --ttl 600");
+            kv.done("get a/key");
             cluster.kill(1);
             cluster.kill(2);
 
             for (String kind : List.of("stale", "revision:2", "bounded:1h")) {
                 String option = " --consistency " + kind;
-                assertThat(done(cluster, "get a/key --at " + between + option))
+                assertThat(kv.done("get a/key --at " + between + option))
                         .startsWith("a/key\nold\n")
                         .doesNotContain("may also lack");
-                assertThat(done(cluster, "get a/key --at now" + option)).contains("a/key\nnew\n", "may also lack");
-                assertThat(done(cluster, "history a/key --since " + between + option))
-                        .contains("new");
-                assertThat(done(cluster, "export a/" + option)).contains("\"ttl\":600");
-                assertThat(done(cluster, "ls a/" + option)).contains("key");
-                assertThat(done(cluster, "du a/" + option)).contains("a/");
+                assertThat(kv.done("get a/key --at now" + option)).contains("a/key\nnew\n", "may also lack");
+                assertThat(kv.done("history a/key --since " + between + option)).contains("new");
+                assertThat(kv.done("export a/" + option)).contains("\"ttl\":600");
+                assertThat(kv.done("ls a/" + option)).contains("key");
+                assertThat(kv.done("du a/" + option)).contains("a/");
             }
         }
-    }
-
-    private KvRun.Result kv(EmbeddedCluster site, String words) {
-        return new KvRun(Map.of("LOCKSTEP_ENDPOINTS", site.endpoint(0), "LOCKSTEP_COMMAND_TIMEOUT", "30s"), directory)
-                .run(words.split(" "));
-    }
-
-    private String done(EmbeddedCluster site, String words) {
-        KvRun.Result result = kv(site, words);
-        assertThat(result.exitCode()).as(words + ": " + result.err()).isZero();
-        return result.out() + result.err();
     }
 }

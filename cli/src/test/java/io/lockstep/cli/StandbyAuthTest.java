@@ -14,7 +14,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import org.awaitility.core.ConditionFactory;
@@ -59,12 +58,12 @@ final class StandbyAuthTest {
                 .start();
         follow = "site follow " + source.endpoint(0);
         for (String name : List.of("root", "site")) {
-            done(source, "user add " + name + ":pw");
-            done(source, "role add " + name);
-            done(source, "user grant-role " + name + " " + name);
+            at(source).done("user add " + name + ":pw");
+            at(source).done("role add " + name);
+            at(source).done("user grant-role " + name + " " + name);
         }
-        done(source, "role grant-permission site read  --prefix"); // the empty prefix
-        done(source, "put first secret");
+        at(source).done("role grant-permission site read  --prefix"); // the empty prefix
+        at(source).done("put first secret");
     }
 
     @AfterEach
@@ -75,30 +74,30 @@ final class StandbyAuthTest {
 
     @Test
     void follow_withoutRootAtTheSource_isRefusedWithUsersAndWarnsWithout() {
-        done(source, "auth enable");
+        at(source).done("auth enable");
 
-        KvRun.Result refused = kv(standby, follow + " --with-users");
+        KvRun.Result refused = at(standby).runLine(follow + " --with-users");
 
         assertThat(refused.exitCode()).isOne();
         assertThat(refused.err()).contains("the role root at the source");
-        assertThat(done(standby, "site status")).doesNotContain(source.endpoint(0));
-        assertThat(done(standby, follow)).contains(OPEN, "--with-users");
+        assertThat(at(standby).done("site status")).doesNotContain(source.endpoint(0));
+        assertThat(at(standby).done(follow)).contains(OPEN, "--with-users");
     }
 
     @Test
     void follow_withACaButWithoutHttps_warns() {
-        assertThat(done(standby, follow + " --with-users")).contains("TLS is not used for http://");
-        assertThat(kv(standby, "site status").toString()).contains("TLS is not used for http://");
+        assertThat(at(standby).done(follow + " --with-users")).contains("TLS is not used for http://");
+        assertThat(at(standby).runLine("site status").toString()).contains("TLS is not used for http://");
     }
 
     @Test
     void key_writtenRightAfterAuthEnable_arrivesAfterTheUsers() {
-        done(source, "user grant-role site root");
-        done(standby, follow + " --with-users");
+        at(source).done("user grant-role site root");
+        at(standby).done(follow + " --with-users");
         SOON.until(() -> strangerReads("first"));
 
-        done(source, "auth enable");
-        done(source, "put second secret" + AS_ROOT);
+        at(source).done("auth enable");
+        at(source).done("put second secret" + AS_ROOT);
 
         SOON.until(() -> rootReads("second"));
         assertThat(strangerReads("second")).isFalse();
@@ -107,23 +106,23 @@ final class StandbyAuthTest {
     /** This is also the state in which 0.5.0 left a standby whose user was not root. */
     @Test
     void openStandby_thatIsDeniedTheUsers_warnsAndCopiesNoMoreKeys() throws InterruptedException {
-        done(standby, follow + " --with-users");
+        at(standby).done(follow + " --with-users");
         SOON.until(() -> strangerReads("first"));
 
-        done(source, "auth enable");
-        done(source, "put early secret" + AS_ROOT);
-        SOON.untilAsserted(
-                () -> assertThat(kv(standby, "site status").toString()).contains(OPEN, "the users can't be copied"));
+        at(source).done("auth enable");
+        at(source).done("put early secret" + AS_ROOT);
+        SOON.untilAsserted(() ->
+                assertThat(at(standby).runLine("site status").toString()).contains(OPEN, "the users can't be copied"));
         SOON.until(() -> !SitesGrpc.newBlockingStub(standby.channel(0))
                 .status(SiteStatusRequest.getDefaultInstance())
                 .getLink()
                 .getFollows());
-        done(source, "put second secret" + AS_ROOT);
+        at(source).done("put second secret" + AS_ROOT);
         Thread.sleep(1_000);
         assertThat(strangerReads("early")).isFalse();
         assertThat(strangerReads("second")).isFalse();
 
-        done(source, GRANT_ROOT);
+        at(source).done(GRANT_ROOT);
         SOON.until(() -> rootReads("second"));
         assertThat(strangerReads("first")).isFalse();
     }
@@ -132,18 +131,18 @@ final class StandbyAuthTest {
     @ValueSource(booleans = {false, true})
     void firstCopy_killedAtSeveralPoints_showsNoKeyToAStranger(boolean isCompacted) {
         for (int i = 0; i < 20; i++) {
-            done(source, "put key" + i + " " + "x".repeat(200_000));
+            at(source).done("put key" + i + " " + "x".repeat(200_000));
         }
-        done(source, "put last secret");
+        at(source).done("put last secret");
         if (isCompacted) {
-            done(source, "compact latest");
+            at(source).done("compact latest");
         }
-        done(source, "auth enable");
-        done(source, GRANT_ROOT);
-        done(standby, follow + " --with-users");
+        at(source).done("auth enable");
+        at(source).done(GRANT_ROOT);
+        at(standby).done(follow + " --with-users");
 
-        List<BooleanSupplier> points =
-                List.of(() -> true, () -> kv(standby, "auth status").out().contains("true"), () -> rootReads("first"));
+        List<BooleanSupplier> points = List.of(
+                () -> true, () -> at(standby).runLine("auth status").out().contains("true"), () -> rootReads("first"));
         for (BooleanSupplier point : points) {
             staysClosedUntil(point);
             standby.kill(0);
@@ -161,21 +160,17 @@ final class StandbyAuthTest {
     }
 
     private boolean strangerReads(String key) {
-        return kv(standby, "get --consistency stale " + key).out().contains("secret");
+        return at(standby).runLine("get --consistency stale " + key).out().contains("secret");
     }
 
     private boolean rootReads(String key) {
-        return kv(standby, "get --consistency stale " + key + AS_ROOT).out().contains("secret");
+        return at(standby)
+                .runLine("get --consistency stale " + key + AS_ROOT)
+                .out()
+                .contains("secret");
     }
 
-    private KvRun.Result kv(EmbeddedCluster site, String words) {
-        return new KvRun(Map.of("LOCKSTEP_ENDPOINTS", site.endpoint(0), "LOCKSTEP_COMMAND_TIMEOUT", "30s"), directory)
-                .run(words.split(" "));
-    }
-
-    private String done(EmbeddedCluster site, String words) {
-        KvRun.Result result = kv(site, words);
-        assertThat(result.exitCode()).as(words + ": " + result.err()).isZero();
-        return result.out() + result.err();
+    private KvRun at(EmbeddedCluster site) {
+        return KvRun.at(site, directory);
     }
 }
