@@ -81,6 +81,9 @@ public final class LeaseKeepAliveLoop {
             leases.clear();
             end(stream);
         }
+        if (lost.isEmpty()) {
+            return; // The division below initialises BigDecimal, which would take a tenth of a short program's time.
+        }
         // Mark the leases as lost before revoking them, so that no holder trusts a lock that another process has.
         lost.forEach(KeptAliveLease::lose);
         LeaseCalls calls = new LeaseCalls(caller.withTimeout(caller.timeout().dividedBy(2)));
