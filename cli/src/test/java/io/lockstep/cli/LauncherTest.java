@@ -194,6 +194,33 @@ final class LauncherTest {
     }
 
     @Test
+    void getAndPut_withoutOptions_useTheirOwnCacheIfThereIsOne() throws Exception {
+        Path general = home.resolve("cache/cli.aot");
+        Path small = home.resolve("cache/get-put.aot");
+        write(general, "");
+        assertThat(run(Map.of(), "get", "a")).contains("-XX:AOTCache=" + general);
+
+        write(small, "");
+        for (String words : List.of("get a-b", "put a b")) {
+            assertThat(run(Map.of(), words.split(" ")))
+                    .contains("-XX:AOTCache=" + small, "@" + home.resolve("conf/cli.jvm"));
+        }
+        for (String words :
+                List.of("get", "get -h", "get a b", "get a --prefix", "put a", "put a --ignore-value", "del a")) {
+            assertThat(run(Map.of(), words.split(" "))).as(words).contains("-XX:AOTCache=" + general);
+        }
+    }
+
+    @Test
+    void storedClasses_ofLongRunningCommands_keepTheirRandomAddress() throws Exception {
+        String fixedAddress = "-XX:ArchiveRelocationMode=0";
+        assertThat(run(Map.of(), "get", "a")).contains(fixedAddress);
+        for (String command : List.of("node", "console", "watch", "shell")) {
+            assertThat(run(Map.of(), command)).doesNotContain(fixedAddress);
+        }
+    }
+
+    @Test
     void rehearsal_onJava25_hasTheOptionsOfALaterStart() throws Exception {
         Files.delete(home.resolve("runtime/bin/java"));
         Path jdk = temporary.resolve("my jdk");
@@ -212,6 +239,10 @@ final class LauncherTest {
         List<String> options =
                 start.stream().filter(word -> word.startsWith("--")).toList();
         assertThat(start).contains("-XX:AOTCache=" + home.resolve("cache/25+1/cli.aot"));
+        assertThat(run(variables, "get", "a")).contains("-XX:AOTCache=" + home.resolve("cache/25+1/get-put.aot"));
+        assertThat(rehearsal)
+                .filteredOn(word -> word.startsWith("@"))
+                .containsOnly("@" + home.resolve("conf/cli.jvm"), "@" + home.resolve("conf/node.jvm"));
         assertThat(options).isNotEmpty().isSubsetOf(rehearsal);
         assertThat(run(variables, "jepsen")).contains("-Dkv.java.options=" + String.join(" ", options));
     }
@@ -263,6 +294,23 @@ final class LauncherTest {
                 Map.of("JAVA_HOME", System.getProperty("java.home"), "PATH", home + "/tools:/usr/bin:/bin");
         assertThat(run(launcher, tools, "version")).endsWith("kv: built", "done");
         assertThat(run(launcher, tools, "version")).containsExactly("done");
+    }
+
+    @Test
+    void checkout_get_startsABuildOnlyForTheClientsSources() throws Exception {
+        Path launcher = checkout("");
+        Files.createDirectory(home.resolve("dist/target/lockstep/cache"));
+        for (String module : List.of("a/new", "proto", "kvclient", "cli", "dist")) {
+            Path source = home.resolve(module + "/src/main/A.java");
+            write(source, "");
+            Files.setLastModifiedTime(source, FileTime.from(Instant.now().plusSeconds(60)));
+
+            assertThat(run(launcher, Map.of("JAVA_HOME", "/nowhere"), "get", "a"))
+                    .singleElement()
+                    .asString()
+                    .contains(module.equals("a/new") ? "done" : "install JDK 17");
+            Files.delete(source);
+        }
     }
 
     @Test
