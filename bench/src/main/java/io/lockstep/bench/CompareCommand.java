@@ -5,6 +5,7 @@ import io.lockstep.bench.compare.CpuStealTime;
 import io.lockstep.bench.compare.LightLoadComparison;
 import io.lockstep.bench.compare.PairedRatio;
 import io.lockstep.bench.compare.SystemUnderTest;
+import io.lockstep.bench.compare.WarmUp;
 import io.lockstep.bench.crowd.CrowdComparison;
 import io.lockstep.bench.crowd.CrowdLoad;
 import io.lockstep.bench.crowd.CrowdRunner;
@@ -18,6 +19,7 @@ import java.util.Arrays;
 import java.util.Iterator;
 import java.util.List;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Help.Visibility;
@@ -72,19 +74,20 @@ final class CompareCommand extends MeasurementCommand {
                     + " of a client that is not greedy.")
     List<String> crowds = new ArrayList<>();
 
-    @Option(names = "--pairs", paramLabel = "N", description = "Number of runs of each load on each system.")
+    @Option(names = "--pairs", paramLabel = "N", description = "Number of warm runs of each load on each system.")
     int pairs = 3;
 
     @Option(names = "--seconds", paramLabel = "S", description = "Measured time of each run.")
     int seconds = 10;
 
-    @Option(names = "--warmup", paramLabel = "S", description = "Unmeasured time before each run.")
+    @Option(names = "--warmup", paramLabel = "S", description = "Unmeasured time before each warm run.")
     int warmupSeconds = 5;
 
     @Option(
             names = "--first-warmup",
             paramLabel = "S",
-            description = "Time for which each system is warmed up under load before the first run.")
+            description = "Time limit for warming up each load on each system. The warm-up ends sooner if the JIT"
+                    + " compilers rest.")
     int firstWarmupSeconds = 90;
 
     @Option(
@@ -113,7 +116,8 @@ final class CompareCommand extends MeasurementCommand {
             names = "--subject",
             paramLabel = "SYSTEM",
             description = "System to measure: lockstep, lockstep=OPTIONS (with more JVM options; -cp selects another"
-                    + " build), patched=FILE (Lockstep with a patch of its sources), archiving (Lockstep with an archive in a folder), etcd, etcd=BINARY, zookeeper or"
+                    + " build), installed=FOLDER (an unpacked tarball),"
+                    + " patched=FILE (Lockstep with a patch of its sources), archiving (Lockstep with an archive in a folder), etcd, etcd=BINARY, zookeeper or"
                     + " null.")
     String subject = "lockstep";
 
@@ -174,10 +178,13 @@ final class CompareCommand extends MeasurementCommand {
             int warmupSeconds,
             List<CompareTable.Ratio> ratios,
             List<Comparison.Pair> pairs,
-            Comparison.@Nullable Run ceiling) {}
+            Comparison.@Nullable Run ceiling,
+            Comparison.Pair cold,
+            List<WarmUp> warmUps,
+            List<String> warnings) {}
 
     /** The same with {@code --light}. */
-    record LightReport(MachineInfo machine, LoadSpec.KeySpec keys, List<PairedRatio> ratios) {}
+    record LightReport(MachineInfo machine, LoadSpec.KeySpec keys, List<PairedRatio> ratios, List<WarmUp> warmUps) {}
 
     @Override
     boolean measure() throws IOException, InterruptedException {
@@ -266,44 +273,79 @@ final class CompareCommand extends MeasurementCommand {
             throws IOException, InterruptedException {
         rejectWith("--light", NOT_WITH_LIGHT);
         int count = isGiven("--pairs") ? pairs : LIGHT_PAIRS;
-        List<PairedRatio> ratios = new LightLoadComparison(
+        LightLoadComparison.Result result = new LightLoadComparison(
                         lone, count, firstWarmupSeconds, servers.folder(), this::printNote)
                 .run(subjectSystem, peerSystem);
         if (count < PAIRS_FOR_AN_INTERVAL) {
             printNote(
                     "with fewer than " + PAIRS_FOR_AN_INTERVAL + " pairs the intervals are too narrow: raise --pairs");
         }
-        printLine(PairedRatio.table(subjectSystem.label(), peerSystem.label(), ratios));
+        printLine(
+                "cold%n%s",
+                PairedRatio.table(subjectSystem.label(), peerSystem.label(), "range of the starts", result.cold()));
+        printLine(
+                "warm%n%s",
+                PairedRatio.table(subjectSystem.label(), peerSystem.label(), "95 % interval", result.warm()));
+        unfinished(result.warmUps()).forEach(line -> printLine("%s", line));
         if (json != null) {
-            writeJson(json, new LightReport(MachineInfo.now(), lone.keys(), ratios));
+            List<PairedRatio> ratios = Stream.concat(result.warm().stream(), result.cold().stream())
+                    .toList();
+            writeJson(json, new LightReport(MachineInfo.now(), lone.keys(), ratios, result.warmUps()));
         }
     }
 
     private void compare(List<LoadSpec> loads, SystemUnderTest subjectSystem, SystemUnderTest peerSystem)
             throws IOException, InterruptedException {
         int systems = noCeiling ? 2 : 3;
-        int runs = 2 * pairs + systems - 2;
+        int runs = 2 * pairs + systems;
         printLine(
-                "pairs: %d, loads: %d, minutes: about %d",
-                pairs,
-                loads.size(),
-                Math.max(1, (runs * loads.size() * (seconds + warmupSeconds) + systems * firstWarmupSeconds) / 60));
+                "pairs: %d, loads: %d, minutes: about %d, plus warm-ups and compactions",
+                pairs, loads.size(), Math.max(1, runs * loads.size() * (seconds + warmupSeconds) / 60));
         Comparison comparison = new Comparison(loads, firstWarmupSeconds, followers, servers.folder(), this::printNote);
         Comparison.Run ceiling = noCeiling ? null : comparison.run(new SystemUnderTest.Null());
-        List<Comparison.Pair> measured = comparison.pairs(pairs, subjectSystem, peerSystem);
+        Comparison.Result result = comparison.pairs(pairs, subjectSystem, peerSystem);
+        report(result, ceiling, subjectSystem.label() + " / " + peerSystem.label());
+    }
+
+    private void report(Comparison.Result result, Comparison.@Nullable Run ceiling, String systems) throws IOException {
+        List<Comparison.Pair> measured = result.warm();
         for (int pair = 0; pair < pairs; pair++) {
             printLine("pair %d of %d%n%s", pair + 1, pairs, CompareTable.pair(measured.get(pair)));
         }
         List<CompareTable.Ratio> ratios = CompareTable.ratios(measured, ceiling);
-        printLine("%s / %s", subjectSystem.label(), peerSystem.label());
-        printLine(CompareTable.of(ratios));
+        printLine("%s, cold: the first run of each load%n%s", systems, CompareTable.of(List.of(result.cold()), null));
+        printLine("%s, warm: medians (95 %% interval)%n%s", systems, CompareTable.of(measured, ceiling));
         MachineInfo machine = MachineInfo.now();
+        List<String> warnings = new ArrayList<>(unfinished(result.warmUps()));
+        warnings.addAll(CompareTable.generatorLimits(measured, machine.cores()));
+        if (pairs < CompareTable.PAIRS_FOR_AN_INTERVAL) {
+            warnings.add("intervals need --pairs " + CompareTable.PAIRS_FOR_AN_INTERVAL + " or more");
+        }
+        warnings.forEach(line -> printLine("%s", line));
         if (json != null) {
-            writeJson(json, new CompareReport(machine, options.keySpec(), warmupSeconds, ratios, measured, ceiling));
+            writeJson(
+                    json,
+                    new CompareReport(
+                            machine,
+                            options.keySpec(),
+                            warmupSeconds,
+                            ratios,
+                            measured,
+                            ceiling,
+                            result.cold(),
+                            result.warmUps(),
+                            warnings));
         }
         if (html != null) {
-            Files.writeString(html, CompareHtmlReport.of(machine, ratios, measured, ceiling));
+            Files.writeString(html, CompareHtmlReport.of(machine, warnings, measured, ceiling));
         }
+    }
+
+    private static List<String> unfinished(List<WarmUp> warmUps) {
+        return warmUps.stream()
+                .filter(warmUp -> !warmUp.rested())
+                .map(WarmUp::summary)
+                .toList();
     }
 
     private void requireServed(List<LoadSpec> loads, SystemUnderTest system) {

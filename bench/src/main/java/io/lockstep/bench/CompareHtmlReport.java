@@ -36,7 +36,7 @@ final class CompareHtmlReport {
                     "One run of a load on each system, one right after the other. The charts show medians over all pairs."),
             new Term(
                     "ratio",
-                    "The first system's figure divided by the second's. The first is better with a throughput above 1 and a p99 below 1."),
+                    "The first system's figure divided by the second's. The first is better with a throughput above 1 and a p99 below 1. Brackets hold the 95 % interval."),
             new Term("clients", "The number of calls in flight."),
             new Term("throughput", "Successful calls a second."),
             new Term("p50, p99", "The time within which 50 % or 99 % of the successful calls were answered."),
@@ -53,13 +53,11 @@ final class CompareHtmlReport {
         this.ceiling = ceiling;
     }
 
-    /** @param ratios the ratios computed from {@code pairs} */
-    static String of(
-            MachineInfo machine, List<CompareTable.Ratio> ratios, List<Pair> pairs, Comparison.@Nullable Run ceiling) {
-        return new CompareHtmlReport(pairs, ceiling).write(machine, ratios);
+    static String of(MachineInfo machine, List<String> warnings, List<Pair> pairs, Comparison.@Nullable Run ceiling) {
+        return new CompareHtmlReport(pairs, ceiling).write(machine, warnings);
     }
 
-    private String write(MachineInfo machine, List<CompareTable.Ratio> ratios) {
+    private String write(MachineInfo machine, List<String> warnings) {
         String subject = pairs.get(0).subject().system();
         String peer = pairs.get(0).peer().system();
         HtmlPage page = new HtmlPage(subject + " and " + peer);
@@ -73,7 +71,10 @@ final class CompareHtmlReport {
                         + " failed. The figures count only successful calls.");
             }
         }
-        page.table("Ratios of " + subject + " / " + peer + ", over " + pairs.size() + " pairs", rows(ratios));
+        warnings.forEach(page::notice);
+        page.table(
+                "Ratios of " + subject + " / " + peer + ", over " + pairs.size() + " warm pairs",
+                rows(CompareTable.ratios(pairs, ceiling)));
         page.terms(TERMS);
         List<Measured> loads = pairs.get(0).subject().measured();
         for (String mix :
@@ -113,9 +114,9 @@ final class CompareHtmlReport {
                     ratio.mix(),
                     LoadTable.clients(ratio.clients(), ratio.ratePerSecond()),
                     number(measured, ratio.throughput().least()),
-                    number(measured, ratio.throughput().median()),
+                    measured ? CompareTable.cell(ratio.throughput(), ratio.throughputInterval()) : "-",
                     number(measured, ratio.throughput().greatest()),
-                    number(measured, ratio.p99().median()),
+                    measured ? CompareTable.cell(ratio.p99(), ratio.p99Interval()) : "-",
                     ofCeiling == null ? "-" : figure("%.0f %%", ofCeiling * 100)));
         }
         return rows;

@@ -64,6 +64,8 @@ class CompareCommandTest {
         assertThat(execute(args)).as(err.toString()).isZero();
         assertThat(out.toString())
                 .containsPattern("lone puts/s, leader( +[0-9.]+){4} to [0-9.]+\nlone puts/s, follower ")
+                .containsPattern("(?s)^cold\n.*first 10 s: median.*first 10 s: p99.*\nwarm\n")
+                .contains("the warm-up reached its limit")
                 .containsPattern("the host stole \\d+ %");
         assertThat(err.toString()).contains("of 8000 puts: raise --first-warmup");
     }

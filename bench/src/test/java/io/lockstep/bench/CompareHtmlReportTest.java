@@ -45,7 +45,7 @@ final class CompareHtmlReportTest {
         assertThat(page(FAILED))
                 .doesNotContain("<td>0.00</td>")
                 .contains("70 calls to etcd failed", "\"label\":\"etcd\",\"points\":[]");
-        assertThat(page(ANSWERED)).contains("<td>1.00</td>").doesNotContain("etcd failed");
+        assertThat(page(ANSWERED)).contains("<td>1.00</td>", "still cold").doesNotContain("etcd failed");
     }
 
     @Test
@@ -58,10 +58,10 @@ final class CompareHtmlReportTest {
 
     private static String page(LoadResult peer) {
         List<Comparison.Pair> pairs = List.of(new Comparison.Pair(run("lockstep", ANSWERED), run("etcd", peer)));
-        return CompareHtmlReport.of(MachineInfo.now(), CompareTable.ratios(pairs, null), pairs, null);
+        return CompareHtmlReport.of(MachineInfo.now(), List.of("still cold"), pairs, null);
     }
 
     private static Comparison.Run run(String system, LoadResult load) {
-        return new Comparison.Run(system, List.of(new Comparison.Measured(load, 1, 1, 1, 1)));
+        return new Comparison.Run(system, List.of(new Comparison.Measured(load, 1, 1, 1, 1, 0)));
     }
 }

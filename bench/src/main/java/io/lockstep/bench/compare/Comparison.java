@@ -10,9 +10,11 @@ import io.lockstep.harness.process.ProcessUsage;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
+import java.util.Map;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
@@ -20,6 +22,9 @@ import java.util.stream.Stream;
  * same for both, and their order alternates. Both systems stay up from the first load to the last, because a restarted
  * JVM would be cold. The idle system only sends heartbeats; pausing it with a signal would cause an election each time
  * it continues.
+ *
+ * <p>First each load has one cold pair. Then each gets up to half of its {@link WarmUp}, and the rest right before its
+ * warm pairs. The loads share most of their code, so the first one would otherwise be measured less warm than the last.
  */
 public final class Comparison {
     /**
@@ -33,8 +38,11 @@ public final class Comparison {
     private final Path folder;
     private final Consumer<String> progress;
 
+    /** Each run has its own seed. Otherwise it would repeat the keys of the previous one, and find them cached. */
+    private long runs;
+
     /**
-     * @param firstWarmUpSeconds how long each system runs these loads before anything is measured
+     * @param firstWarmUpSeconds the time limit of the warm-up of each load on each system
      * @param followersOnly whether only followers get calls; both systems must be able to name their leader
      * @param folder a folder on the disk to measure; each system creates and removes a subfolder in it
      * @param progress receives a line before each run
@@ -55,13 +63,16 @@ public final class Comparison {
     /**
      * The result of one load on one system. The server's figures are sums over its members, and include the warm-up. In
      * a pair they also include the load's deferred work: compacting its history and merging files.
+     *
+     * @param compilerCores the cores that the JIT compilers of the members and of this process used during the load
      */
     public record Measured(
             LoadResult load,
             double serverCpuSeconds,
             long serverResidentMiB,
             double serverCpuMicrosPerCall,
-            double writtenBytesPerCall) {}
+            double writtenBytesPerCall,
+            double compilerCores) {}
 
     /** All loads, in their order, on one system. */
     public record Run(String system, List<Measured> measured) {}
@@ -69,28 +80,82 @@ public final class Comparison {
     /** Each load on each system, one right after the other. */
     public record Pair(Run subject, Run peer) {}
 
-    /** Starts both systems, runs each load {@code count} times on each, and kills them. */
-    public List<Pair> pairs(int count, SystemUnderTest subject, SystemUnderTest peer)
+    /** The first run of each load, the warm-ups after it, and the warm runs. */
+    public record Result(Pair cold, List<WarmUp> warmUps, List<Pair> warm) {}
+
+    private record Side(SystemUnderTest system, LoopbackCluster cluster, Map<LoadSpec, WarmUp> warmUps) {
+        Side(SystemUnderTest system, LoopbackCluster cluster) {
+            this(system, cluster, new HashMap<>());
+        }
+    }
+
+    /** Starts both systems, runs each load on each once cold and {@code count} times warm, and kills them. */
+    public Result pairs(int count, SystemUnderTest subject, SystemUnderTest peer)
             throws IOException, InterruptedException {
+        WarmUp.generator(loads, firstWarmUpSeconds, folder);
+        Supplier<Pair> empty =
+                () -> new Pair(new Run(subject.label(), new ArrayList<>()), new Run(peer.label(), new ArrayList<>()));
+        Result result = new Result(
+                empty.get(),
+                new ArrayList<>(),
+                Stream.generate(empty).limit(count).toList());
         try (LoopbackCluster ours = started(subject);
                 LoopbackCluster theirs = started(peer)) {
-            List<Pair> pairs = Stream.generate(() -> new Pair(
-                            new Run(subject.label(), new ArrayList<>()), new Run(peer.label(), new ArrayList<>())))
-                    .limit(count)
-                    .toList();
+            List<Side> sides = List.of(new Side(peer, theirs), new Side(subject, ours));
             for (LoadSpec load : loads) {
-                List<RoundResults<Measured>> both = RoundResults.inTurn(
-                        count,
-                        List.of(theirs, ours),
-                        pair -> progress.accept(described(load) + ", pair " + pair),
-                        (cluster, pair) -> measure(cluster == ours ? subject : peer, cluster, load));
-                for (int i = 0; i < count; i++) {
-                    pairs.get(i).peer().measured().add(both.get(0).results().get(i));
-                    pairs.get(i).subject().measured().add(both.get(1).results().get(i));
-                }
+                measureInto(List.of(result.cold()), "cold", sides, load.lasting(load.seconds()));
             }
-            return pairs;
+            for (Side side : sides) {
+                beginWarmUps(side);
+            }
+            for (LoadSpec load : loads) {
+                for (Side side : sides) {
+                    result.warmUps().add(finishWarmUp(side, load));
+                }
+                measureInto(result.warm(), "warm", sides, load);
+            }
+            return result;
         }
+    }
+
+    private void measureInto(List<Pair> pairs, String state, List<Side> peerAndSubject, LoadSpec load)
+            throws IOException, InterruptedException {
+        List<RoundResults<Measured>> both = RoundResults.inTurn(
+                pairs.size(),
+                peerAndSubject,
+                pair -> progress.accept(described(load) + ", " + state + " pair " + pair),
+                (side, pair) -> measure(side, load));
+        for (int i = 0; i < pairs.size(); i++) {
+            pairs.get(i).peer().measured().add(both.get(0).results().get(i));
+            pairs.get(i).subject().measured().add(both.get(1).results().get(i));
+        }
+    }
+
+    private void beginWarmUps(Side side) throws IOException, InterruptedException {
+        if (side.system() instanceof SystemUnderTest.Etcd) {
+            return; // it has no JIT compiler
+        }
+        progress.accept("warming up " + side.system().label());
+        for (LoadSpec load : loads) {
+            side.warmUps().put(load, warmUp(side, load, firstWarmUpSeconds / 2).resumed());
+        }
+    }
+
+    private WarmUp finishWarmUp(Side side, LoadSpec load) throws IOException, InterruptedException {
+        WarmUp warmUp = warmUp(side, load, firstWarmUpSeconds);
+        progress.accept(warmUp.summary());
+        return warmUp;
+    }
+
+    private WarmUp warmUp(Side side, LoadSpec load, int limitSeconds) throws IOException, InterruptedException {
+        // At a low rate the compilers would rest although the code is still cold.
+        LoadSpec burst =
+                (load.ratePerSecond() > 0 ? load.withAtLeast(WARM_UP_CLIENTS) : load).lasting(WarmUp.BURST_SECONDS);
+        return side.warmUps()
+                .getOrDefault(
+                        load,
+                        WarmUp.begun(described(load) + ", " + side.system().label(), 0))
+                .untilRested(limitSeconds, () -> WarmUp.round(side.cluster().processes(), () -> measure(side, burst)));
     }
 
     private static String described(LoadSpec load) {
@@ -99,15 +164,20 @@ public final class Comparison {
 
     /** Runs one load on an idle cluster of the etcd v3 API, and waits until the cluster is idle again. */
     public static Measured measure(LoopbackCluster cluster, LoadSpec load) throws IOException, InterruptedException {
-        Measured measured = under(GrpcConnections::new, cluster, cluster.endpoints(), load, () -> {});
-        cluster.settle();
-        return measured;
+        try (LoadClient caller = new GrpcConnections(LoadSpec.Target.of(cluster.endpoints(), load.mostOutstanding()))) {
+            Measured measured = under(caller, cluster, load, () -> {});
+            cluster.settle();
+            return measured;
+        }
     }
 
-    private Measured measure(SystemUnderTest system, LoopbackCluster cluster, LoadSpec load)
-            throws IOException, InterruptedException {
-        List<String> endpoints = followersOnly ? cluster.followers() : cluster.endpoints();
-        return under(system::connect, cluster, endpoints, load, () -> compactAndSettle(system, cluster));
+    private Measured measure(Side side, LoadSpec load) throws IOException, InterruptedException {
+        LoopbackCluster cluster = side.cluster();
+        List<String> endpoints =
+                followersOnly && side.system().hasFollowers() ? cluster.followers() : cluster.endpoints();
+        try (LoadClient caller = side.system().connectLean(endpoints)) {
+            return under(caller, cluster, load.reseeded(++runs), () -> compactAndSettle(side.system(), cluster));
+        }
     }
 
     /** Compacts as Kubernetes does. Without that, a layout that defers its work would look faster than it is. */
@@ -121,32 +191,25 @@ public final class Comparison {
         cluster.settle();
     }
 
-    /** Starts a system, runs every load once, and kills the system. */
+    /** Starts a system, warms up and runs every load once, and kills the system. */
     public Run run(SystemUnderTest system) throws IOException, InterruptedException {
         try (LoopbackCluster cluster = started(system)) {
+            Side side = new Side(system, cluster);
             List<Measured> measured = new ArrayList<>();
             for (LoadSpec load : loads) {
-                progress.accept(described(load) + ", " + system.label());
-                measured.add(under(system::connect, cluster, cluster.endpoints(), load, () -> {}));
+                finishWarmUp(side, load);
+                measured.add(measure(side, load));
             }
             return new Run(system.label(), measured);
         }
     }
 
     private LoopbackCluster started(SystemUnderTest system) throws IOException, InterruptedException {
-        progress.accept("starting " + system.label() + (firstWarmUpSeconds == 0 ? "" : ", warming it up"));
+        progress.accept("starting " + system.label());
         LoopbackCluster cluster = LoopbackCluster.start(system, folder);
         try {
-            LoadSpec first = loads.get(0).withAtLeast(WARM_UP_CLIENTS);
-            LoadSpec.Target target = LoadSpec.Target.of(cluster.endpoints(), first.clients());
-            try (LoadClient caller = system.connect(target)) {
+            try (LoadClient caller = system.connectLean(cluster.endpoints())) {
                 new LoadGenerator(caller).preload(loads);
-            }
-            long endNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(firstWarmUpSeconds);
-            int seconds = Math.max(1, firstWarmUpSeconds / loads.size());
-            for (int i = 0; System.nanoTime() - endNanos < 0; i++) {
-                LoadSpec next = loads.get(i % loads.size()).withAtLeast(WARM_UP_CLIENTS);
-                under(system::connect, cluster, cluster.endpoints(), next.lasting(seconds), () -> {});
             }
             compactAndSettle(system, cluster);
             return cluster;
@@ -156,28 +219,20 @@ public final class Comparison {
         }
     }
 
-    private interface Connector {
-        LoadClient connect(LoadSpec.Target target) throws IOException;
-    }
-
     private static Measured under(
-            Connector connector,
-            LoopbackCluster cluster,
-            List<String> endpoints,
-            LoadSpec load,
-            LoadGenerator.Work afterwards)
+            LoadClient caller, LoopbackCluster cluster, LoadSpec load, LoadGenerator.Work afterwards)
             throws IOException, InterruptedException {
-        LoadSpec.Target target = LoadSpec.Target.of(endpoints, load.mostOutstanding());
-        try (LoadClient caller = connector.connect(target)) {
-            ProcessUsage before = cluster.usage();
-            LoadResult result = new LoadGenerator(caller).run(load);
-            long residentMiB = cluster.usage().residentMiB();
-            afterwards.run();
-            ProcessUsage after = cluster.usage();
-            double cpuSeconds = after.cpuSeconds() - before.cpuSeconds();
-            double calls = Math.max(1, result.perSecond() * (load.warmupSeconds() + result.seconds()));
-            double written = (after.writtenBytes() - before.writtenBytes()) / calls;
-            return new Measured(result, cpuSeconds, residentMiB, 1e6 * cpuSeconds / calls, written);
-        }
+        ProcessUsage before = cluster.usage();
+        JitCompilers compilers = JitCompilers.of(cluster.processes());
+        LoadResult result = new LoadGenerator(caller).run(load);
+        double seconds = load.warmupSeconds() + result.seconds();
+        double compilerCores = JitCompilers.of(cluster.processes()).cpuSecondsSince(compilers) / seconds;
+        long residentMiB = cluster.usage().residentMiB();
+        afterwards.run();
+        ProcessUsage after = cluster.usage();
+        double cpuSeconds = after.cpuSeconds() - before.cpuSeconds();
+        double calls = Math.max(1, result.perSecond() * seconds);
+        double written = (after.writtenBytes() - before.writtenBytes()) / calls;
+        return new Measured(result, cpuSeconds, residentMiB, 1e6 * cpuSeconds / calls, written, compilerCores);
     }
 }

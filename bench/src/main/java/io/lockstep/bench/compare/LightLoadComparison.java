@@ -1,7 +1,7 @@
 package io.lockstep.bench.compare;
 
 import io.lockstep.bench.compare.LightLoadTarget.Visit;
-import io.lockstep.bench.load.GrpcConnections;
+import io.lockstep.bench.load.LeanConnections;
 import io.lockstep.bench.load.LoadGenerator;
 import io.lockstep.bench.load.LoadSpec;
 import io.lockstep.bench.load.RunLatencies;
@@ -18,8 +18,12 @@ import java.util.function.Consumer;
  *
  * <p>The speed of a virtual machine changes within seconds. So the systems take turns of less than a second, and only
  * neighbouring turns are compared. A put at a follower takes one more hop, so the leader and a follower are measured
- * separately. The warm-up is a fixed number of single puts, because a JVM compiles a method after a number of calls,
- * and concurrent puts share a few log entries.
+ * separately. The warm-up consists of single puts, because a JVM compiles a method after a number of calls, and
+ * concurrent puts share a few log entries.
+ *
+ * <p>In a new cluster's first seconds the latency falls by a factor of ten or more. Their median therefore hides the
+ * worst of them, and changes much with the CPU time that the members get. So it is taken over several starts, next to
+ * the mean and the p99.
  *
  * @param warmUpSeconds the time limit of the warm-up
  */
@@ -28,52 +32,72 @@ public record LightLoadComparison(LoadSpec lone, int pairs, int warmUpSeconds, P
     private static final int WARM_UP_PUTS = 8_000;
     private static final Duration LONE_TURN = Duration.ofMillis(150);
     private static final Duration RATE_TURN = Duration.ofMillis(250);
-    private static final Duration HALF_OF_COLD_START = Duration.ofSeconds(5);
+    private static final Duration FIRST_SECONDS = Duration.ofSeconds(10);
+    private static final int MAX_COLD_STARTS = 3;
+    private static final int PAIRS_FOR_EACH_COLD_START = 10;
 
-    public List<PairedRatio> run(SystemUnderTest subject, SystemUnderTest peer)
-            throws IOException, InterruptedException {
-        warmUpClient();
+    /** The intervals of the cold figures are the range of the starts. */
+    public record Result(List<PairedRatio> cold, List<WarmUp> warmUps, List<PairedRatio> warm) {}
+
+    public Result run(SystemUnderTest subject, SystemUnderTest peer) throws IOException, InterruptedException {
+        progress.accept("warming up the client");
+        WarmUp.generator(List.of(lone, light()), warmUpSeconds, folder);
+        List<PairedRatio> cold = compareCold(List.of(subject, peer));
         try (LoopbackCluster peerCluster = LoopbackCluster.start(peer, folder);
                 LightLoadTarget theirs = new LightLoadTarget(peerCluster)) {
-            double theirColdStart = warmUpCluster(theirs, peer.label());
+            WarmUp ofPeer = warmUp(theirs);
             try (LoopbackCluster subjectCluster = LoopbackCluster.start(subject, folder);
                     LightLoadTarget ours = new LightLoadTarget(subjectCluster)) {
-                double ourColdStart = warmUpCluster(ours, subject.label());
-                return compare(
-                        ours,
-                        theirs,
-                        PairedRatio.once("100 puts/s, first 10 s: median ms", ourColdStart, theirColdStart));
+                WarmUp ofSubject = warmUp(ours);
+                return new Result(cold, List.of(ofPeer, ofSubject), compare(ours, theirs));
             }
         }
     }
 
-    /** Otherwise the JIT compilation in this process would slow down the first system. */
-    private void warmUpClient() throws IOException, InterruptedException {
-        progress.accept("warming up the client");
-        try (LoopbackCluster server = LoopbackCluster.start(new SystemUnderTest.Null(), folder);
-                GrpcConnections connection = new GrpcConnections(LoadSpec.Target.of(server.endpoints(), 1))) {
-            for (int second = 0; second < Math.min(10, warmUpSeconds); second++) {
-                new LoadGenerator(connection).turn(second % 5 == 4 ? light() : lone, Duration.ofSeconds(1));
-            }
+    private List<PairedRatio> compareCold(List<SystemUnderTest> systems) throws IOException, InterruptedException {
+        int count = Math.max(1, Math.min(MAX_COLD_STARTS, pairs / PAIRS_FOR_EACH_COLD_START));
+        var starts = RoundResults.inTurn(count, systems, (system, start) -> firstSeconds(system));
+        return List.of(
+                PairedRatio.ofEach("100 puts/s, first 10 s: median ms", starts, run -> run.percentileMillis(50)),
+                PairedRatio.ofEach("100 puts/s, first 10 s: mean ms", starts, RunLatencies::meanMillis),
+                PairedRatio.ofEach("100 puts/s, first 10 s: p99 ms", starts, run -> run.percentileMillis(99)));
+    }
+
+    /** Calls all members as soon as they answer. Even a search for the leader would give their compilers time. */
+    private RunLatencies firstSeconds(SystemUnderTest system) throws IOException, InterruptedException {
+        try (LoopbackCluster cluster = LoopbackCluster.start(system, folder);
+                LeanConnections members = new LeanConnections(cluster.endpoints())) {
+            double cpuBefore = cluster.usage().cpuSeconds();
+            RunLatencies run = new LoadGenerator(members).turn(light(), FIRST_SECONDS);
+            progress.accept(NumberFormatting.figure(
+                    "the first 10 s of %s: median %.1f ms, with %.1f s of CPU time",
+                    system.label(), run.percentileMillis(50), cluster.usage().cpuSeconds() - cpuBefore));
+            return run;
         }
     }
 
-    /** Warms a new cluster up, and returns the median latency of its first puts. */
-    private double warmUpCluster(LightLoadTarget side, String label) throws IOException, InterruptedException {
-        progress.accept("measuring the first seconds of " + label + ", and warming it up");
-        RunLatencies first = side.visit(light(), HALF_OF_COLD_START).both();
-        int puts = first.calls();
-        for (int second = 0; second < warmUpSeconds && puts < WARM_UP_PUTS; second++) {
-            puts += side.visit(lone, Duration.ofMillis(440)).both().calls();
+    private WarmUp warmUp(LightLoadTarget side) throws IOException, InterruptedException {
+        LoopbackCluster cluster = side.cluster();
+        progress.accept("warming up " + cluster.label());
+        Duration halfOfBurst = Duration.ofSeconds(WarmUp.BURST_SECONDS).dividedBy(2);
+        int puts = 0;
+        int seconds = 0;
+        for (; seconds < warmUpSeconds && puts < WARM_UP_PUTS; seconds += WarmUp.BURST_SECONDS) {
+            puts += side.visit(lone, halfOfBurst).both().calls();
         }
         if (puts < WARM_UP_PUTS) {
-            progress.accept(label + " has had only " + puts + " of " + WARM_UP_PUTS + " puts: raise --first-warmup");
+            progress.accept(
+                    cluster.label() + " has had only " + puts + " of " + WARM_UP_PUTS + " puts: raise --first-warmup");
         }
-        side.settle();
-        return first.percentileMillis(50);
+        WarmUp warmUp = WarmUp.begun("lone puts, " + cluster.label(), seconds)
+                .untilRested(
+                        warmUpSeconds, () -> WarmUp.round(cluster.processes(), () -> side.visit(lone, halfOfBurst)));
+        progress.accept(warmUp.summary());
+        cluster.settle();
+        return warmUp;
     }
 
-    private List<PairedRatio> compare(LightLoadTarget ours, LightLoadTarget theirs, PairedRatio coldStart)
+    private List<PairedRatio> compare(LightLoadTarget ours, LightLoadTarget theirs)
             throws IOException, InterruptedException {
         progress.accept("taking turns");
         List<LightLoadTarget> sides = List.of(ours, theirs);
@@ -101,7 +125,6 @@ public record LightLoadComparison(LoadSpec lone, int pairs, int warmUpSeconds, P
                         visit -> visit.follower().percentileMillis(50)),
                 PairedRatio.ofAll(
                         "100 puts/s: p99 ms", light, visits -> sum(visits).percentileMillis(99)),
-                coldStart,
                 memory);
     }
 

@@ -1,6 +1,6 @@
 package io.lockstep.bench.compare;
 
-import io.lockstep.bench.load.GrpcConnections;
+import io.lockstep.bench.load.LeanConnections;
 import io.lockstep.bench.load.LoadFailedException;
 import io.lockstep.bench.load.LoadGenerator;
 import io.lockstep.bench.load.LoadSpec;
@@ -25,22 +25,24 @@ final class LightLoadTarget implements AutoCloseable {
 
     private final LoopbackCluster cluster;
     private final int leader;
-    private final GrpcConnections atLeader;
-    private final GrpcConnections atFollower;
+    private final LeanConnections atLeader;
+    private final LeanConnections atFollower;
     private long seed;
 
     LightLoadTarget(LoopbackCluster cluster) throws InterruptedException {
         this.cluster = cluster;
         this.leader = cluster.leader();
         this.atLeader = connect(leader);
-        this.atFollower = connect((leader + 1) % cluster.endpoints().size());
+        try {
+            this.atFollower = connect((leader + 1) % cluster.endpoints().size());
+        } catch (LoadFailedException e) {
+            atLeader.close();
+            throw e;
+        }
     }
 
-    private GrpcConnections connect(int member) {
-        GrpcConnections connections = new GrpcConnections(
-                new LoadSpec.Target(List.of(cluster.endpoints().get(member)), 1));
-        var unused = connections.isServed(); // so that no turn waits for the handshake
-        return connections;
+    private LeanConnections connect(int member) {
+        return new LeanConnections(List.of(cluster.endpoints().get(member)));
     }
 
     Visit visit(LoadSpec load, Duration each) throws IOException, InterruptedException {
@@ -51,9 +53,8 @@ final class LightLoadTarget implements AutoCloseable {
         return new Visit(first, second, cluster.usage().cpuSeconds() - before);
     }
 
-    /** Waits until the JIT compilers are idle, because they would slow down the other system's turns too. */
-    void settle() throws IOException, InterruptedException {
-        cluster.settle();
+    LoopbackCluster cluster() {
+        return cluster;
     }
 
     double residentMiBOfAMember() throws IOException {

@@ -15,28 +15,37 @@ public record PairedRatio(String what, double subject, double peer, double ratio
     private static final int DRAWS = 1_000;
     private static final int OUTSIDE = 25;
 
+    /** A 95 % confidence interval. */
+    public record Interval(double from, double to) {
+        public static Interval ofMedian(List<Double> ratios) {
+            RoundResults<Double> pairs = new RoundResults<>(ratios);
+            return interval(pairs, drawn -> pairs.only(drawn).median(ratio -> ratio));
+        }
+    }
+
     /** Computes the median of the pairs' ratios, which is robust against a few outliers. */
     static <R> PairedRatio ofEach(String what, List<RoundResults<R>> subjectAndPeer, ToDoubleFunction<R> figure) {
         RoundResults<R> subject = subjectAndPeer.get(0);
         RoundResults<R> peer = subjectAndPeer.get(1);
-        double[] interval = interval(
+        Interval interval = interval(
                 subject,
                 drawn -> subject.only(drawn).ratioTo(peer.only(drawn), figure).median());
         double ratio = subject.ratioTo(peer, figure).median();
-        return new PairedRatio(what, subject.median(figure), peer.median(figure), ratio, interval[0], interval[1]);
+        return new PairedRatio(
+                what, subject.median(figure), peer.median(figure), ratio, interval.from(), interval.to());
     }
 
     /** Computes the ratio over all rounds together, for a figure such as a p99 that needs many calls. */
     static <R> PairedRatio ofAll(String what, List<RoundResults<R>> subjectAndPeer, ToDoubleFunction<List<R>> figure) {
         RoundResults<R> subject = subjectAndPeer.get(0);
         RoundResults<R> peer = subjectAndPeer.get(1);
-        double[] interval = interval(
+        Interval interval = interval(
                 subject,
                 drawn -> figure.applyAsDouble(subject.only(drawn).results())
                         / figure.applyAsDouble(peer.only(drawn).results()));
         double ours = figure.applyAsDouble(subject.results());
         double theirs = figure.applyAsDouble(peer.results());
-        return new PairedRatio(what, ours, theirs, ours / theirs, interval[0], interval[1]);
+        return new PairedRatio(what, ours, theirs, ours / theirs, interval.from(), interval.to());
     }
 
     /** For a figure that a run yields only once, and that therefore has no interval. */
@@ -44,8 +53,8 @@ public record PairedRatio(String what, double subject, double peer, double ratio
         return new PairedRatio(what, subject, peer, subject / peer, subject / peer, subject / peer);
     }
 
-    public static TextTable table(String subject, String peer, List<PairedRatio> ratios) {
-        TextTable table = new TextTable("", subject, peer, "ratio", "95 % interval");
+    public static TextTable table(String subject, String peer, String interval, List<PairedRatio> ratios) {
+        TextTable table = new TextTable("", subject, peer, "ratio", interval);
         ratios.forEach(row -> table.row(
                 row.what,
                 NumberFormatting.figure("%.2f", row.subject),
@@ -55,7 +64,7 @@ public record PairedRatio(String what, double subject, double peer, double ratio
         return table;
     }
 
-    private static double[] interval(RoundResults<?> pairs, ToDoubleFunction<int[]> ratioOf) {
+    private static Interval interval(RoundResults<?> pairs, ToDoubleFunction<int[]> ratioOf) {
         SplittableRandom random = new SplittableRandom(1);
         int count = pairs.results().size();
         double[] ratios = DoubleStream.generate(
@@ -65,6 +74,6 @@ public record PairedRatio(String what, double subject, double peer, double ratio
                 .limit(DRAWS)
                 .sorted()
                 .toArray();
-        return new double[] {ratios[OUTSIDE], ratios[DRAWS - 1 - OUTSIDE]};
+        return new Interval(ratios[OUTSIDE], ratios[DRAWS - 1 - OUTSIDE]);
     }
 }

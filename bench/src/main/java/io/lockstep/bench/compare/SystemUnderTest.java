@@ -1,6 +1,7 @@
 package io.lockstep.bench.compare;
 
 import io.lockstep.bench.load.GrpcConnections;
+import io.lockstep.bench.load.LeanConnections;
 import io.lockstep.bench.load.LoadClient;
 import io.lockstep.bench.load.LoadFailedException;
 import io.lockstep.bench.load.LoadSpec;
@@ -33,6 +34,9 @@ public sealed interface SystemUnderTest extends LoopbackCluster.Servers {
     /** The prefix of a name that selects Lockstep with a patch. */
     String PATCHED = "patched=";
 
+    /** The prefix of a name that selects an unpacked tarball. */
+    String INSTALLED = "installed=";
+
     @Override
     default int members() {
         return 3;
@@ -48,6 +52,11 @@ public sealed interface SystemUnderTest extends LoopbackCluster.Servers {
     /** Opens the connections through which a load calls the members. */
     default LoadClient connect(LoadSpec.Target target) throws IOException {
         return new GrpcConnections(target);
+    }
+
+    /** Opens the connections of a comparison: one to each endpoint, from the cheapest client that there is. */
+    default LoadClient connectLean(List<String> endpoints) throws IOException {
+        return new LeanConnections(endpoints);
     }
 
     /** Whether the system supports the calls of this load. */
@@ -136,6 +145,30 @@ public sealed interface SystemUnderTest extends LoopbackCluster.Servers {
         }
     }
 
+    /** Lockstep from an unpacked tarball of any release, with that tarball's Java, options and caches. */
+    record Installed(Path home) implements SystemUnderTest {
+        private static final String LAUNCHER = "bin/kv";
+
+        public Installed {
+            home = home.toAbsolutePath().normalize();
+            if (!Files.isExecutable(home.resolve(LAUNCHER))) {
+                throw new IllegalArgumentException(
+                        home + " has no " + LAUNCHER + ": name the folder of an unpacked tarball");
+            }
+        }
+
+        @Override
+        public String label() {
+            return String.valueOf(home.getFileName());
+        }
+
+        @Override
+        public List<String> command(ServerKind.Launch launch) {
+            return Stream.concat(Stream.of(home.resolve(LAUNCHER).toString(), "node"), launch.flags().stream())
+                    .toList();
+        }
+    }
+
     /**
      * Lockstep with a patched server, to find an upper limit or to try out an idea.
      *
@@ -196,6 +229,11 @@ public sealed interface SystemUnderTest extends LoopbackCluster.Servers {
         @Override
         public LoadClient connect(LoadSpec.Target target) throws IOException {
             return new ZooKeeperSessions(target);
+        }
+
+        @Override
+        public LoadClient connectLean(List<String> endpoints) throws IOException {
+            return connect(LoadSpec.Target.of(endpoints, 1));
         }
 
         @Override
@@ -261,6 +299,11 @@ public sealed interface SystemUnderTest extends LoopbackCluster.Servers {
         }
 
         @Override
+        public LoadClient connectLean(List<String> endpoints) throws IOException {
+            return system.connectLean(endpoints);
+        }
+
+        @Override
         public boolean serves(WorkloadMix mix) {
             return system.serves(mix);
         }
@@ -277,8 +320,8 @@ public sealed interface SystemUnderTest extends LoopbackCluster.Servers {
     }
 
     /**
-     * Returns the system with this name: lockstep, lockstep=OPTIONS (with more JVM options), patched=FILE, zookeeper,
-     * null, etcd (from ETCD_BIN, or else the PATH) or etcd=BINARY.
+     * Returns the system with this name: lockstep, lockstep=OPTIONS (with more JVM options), installed=FOLDER,
+     * patched=FILE, zookeeper, null, etcd (from ETCD_BIN, or else the PATH) or etcd=BINARY.
      *
      * @throws IllegalArgumentException if there is no such system
      */
@@ -291,6 +334,8 @@ public sealed interface SystemUnderTest extends LoopbackCluster.Servers {
             return new Lockstep("lockstep*", all);
         } else if (word.startsWith(PATCHED)) {
             return new Patched(Path.of(word.substring(PATCHED.length())), javaOptions);
+        } else if (word.startsWith(INSTALLED)) {
+            return new Installed(Path.of(word.substring(INSTALLED.length())));
         } else if (word.equals("archiving")) {
             // The members run in their cluster's folder, so this relative path gives them all the same archive.
             return new Wrapped(List.of(), new Lockstep(word, javaOptions), List.of("--archive=archive"));
@@ -305,7 +350,7 @@ public sealed interface SystemUnderTest extends LoopbackCluster.Servers {
         }
         throw new IllegalArgumentException(
                 "unknown system " + word
-                        + ": choose from lockstep, lockstep=OPTIONS, patched=FILE, archiving, etcd, etcd=BINARY, zookeeper and null");
+                        + ": choose from lockstep, lockstep=OPTIONS, installed=FOLDER, patched=FILE, archiving, etcd, etcd=BINARY, zookeeper and null");
     }
 
     private static Path etcdBinary() {

@@ -14,7 +14,6 @@ import io.lockstep.api.CompactionRequest;
 import io.lockstep.api.KVGrpc;
 import io.lockstep.api.PutRequest;
 import io.lockstep.api.RangeRequest;
-import io.lockstep.api.TxnRequest;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.IoHandlerFactory;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
@@ -114,9 +113,7 @@ public final class GrpcConnections extends LoadClient {
         if (operation instanceof Operation.Put put) {
             start(connection, KVGrpc.getPutMethod(), put.request(), completion);
         } else if (operation instanceof Operation.Puts puts) {
-            TxnRequest.Builder txn = TxnRequest.newBuilder();
-            puts.requests().forEach(put -> txn.addSuccessBuilder().setRequestPut(put));
-            start(connection, KVGrpc.getTxnMethod(), txn.build(), completion);
+            start(connection, KVGrpc.getTxnMethod(), puts.request(), completion);
         } else if (operation instanceof Operation.Range range) {
             start(connection, KVGrpc.getRangeMethod(), range.request(), completion);
         } else if (operation instanceof Operation.Cas cas) {

@@ -13,7 +13,7 @@ public abstract class LoadClient implements AutoCloseable {
 
     /**
      * Receives the outcome of a call: a response and OK, or only an error status. Runs on an I/O thread, or on the
-     * thread that started the call.
+     * thread that started the call. {@link LeanConnections} leave out the responses that no load reads.
      */
     public interface Completion {
         void done(@Nullable Message response, Status status);

@@ -42,6 +42,10 @@ public record RunLatencies(double seconds, double[] millis) {
         return millis.length / seconds;
     }
 
+    public double meanMillis() {
+        return Arrays.stream(millis).average().orElse(1_000 * seconds);
+    }
+
     /** Returns a percentile. A run in which no call began was blocked throughout, so its duration is the latency. */
     public double percentileMillis(int percent) {
         return millis.length == 0 ? 1_000 * seconds : millis[millis.length * percent / 100];

@@ -11,6 +11,7 @@ import io.lockstep.bench.load.GrpcConnections;
 import io.lockstep.bench.load.LoadSpec;
 import io.lockstep.bench.load.WorkloadMix;
 import io.lockstep.harness.cluster.LoopbackCluster;
+import io.lockstep.harness.server.ServerKind;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -35,9 +36,13 @@ class ComparisonTest {
         LoadSpec load = new LoadSpec(WorkloadMix.GET, 2, 0, 0, 1, new LoadSpec.KeySpec(100, false, 16), 1);
         List<String> progress = new ArrayList<>();
         Comparison comparison = new Comparison(List.of(load), 1, false, folder, progress::add);
-        List<Comparison.Pair> pairs = comparison.pairs(2, new SystemUnderTest.Null(), new SystemUnderTest.Null());
+        Comparison.Result result = comparison.pairs(2, new SystemUnderTest.Null(), new SystemUnderTest.Null());
+        List<Comparison.Pair> pairs = result.warm();
         assertThat(pairs).hasSize(2);
+        assertThat(result.warmUps()).hasSize(2).allMatch(warmUp -> warmUp.compilerCores() > 0 || warmUp.rested());
         for (Comparison.Run run : List.of(
+                result.cold().subject(),
+                result.cold().peer(),
                 pairs.get(0).subject(),
                 pairs.get(0).peer(),
                 pairs.get(1).subject(),
@@ -49,7 +54,7 @@ class ComparisonTest {
                 assertThat(measured.serverResidentMiB()).isPositive();
             });
         }
-        assertThat(progress).hasSize(4);
+        assertThat(progress).hasSize(9);
         try (Stream<Path> left = Files.list(folder)) {
             assertThat(left).isEmpty();
         }
@@ -76,6 +81,7 @@ class ComparisonTest {
         LoadSpec load = new LoadSpec(WorkloadMix.TXN_SPREAD, 2, 0, 0, 1, new LoadSpec.KeySpec(500, false, 256), 1);
         Comparison.Pair pair = new Comparison(List.of(load), 0, false, folder, line -> {})
                 .pairs(1, SystemUnderTest.named("lockstep", JAVA_OPTIONS), new SystemUnderTest.Null())
+                .warm()
                 .get(0);
         assertThat(pair.subject().measured()).singleElement().satisfies(measured -> {
             assertThat(measured.load().errors()).isEmpty();
@@ -135,11 +141,25 @@ class ComparisonTest {
     }
 
     @Test
+    void installed_startsTheLauncherOfItsFolder() throws Exception {
+        assertThatThrownBy(() -> SystemUnderTest.named("installed=" + folder, JAVA_OPTIONS))
+                .hasMessage(folder + " has no bin/kv: name the folder of an unpacked tarball");
+        Path launcher =
+                Files.createFile(Files.createDirectory(folder.resolve("bin")).resolve("kv"));
+        assertThat(launcher.toFile().setExecutable(true)).isTrue();
+        ServerKind.Address member = new ServerKind.Address("n1", "127.0.0.1", "127.0.0.1");
+
+        assertThat(SystemUnderTest.named("installed=" + folder, JAVA_OPTIONS)
+                        .command(new ServerKind.Launch(member, List.of(member), "bench", folder, false)))
+                .startsWith(launcher.toString(), "node", "--name", "n1");
+    }
+
+    @Test
     void system_thatDoesNotExist_isRefusedWithOneLine() {
         assertThatThrownBy(() -> SystemUnderTest.named("consul", List.of()))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessage(
-                        "unknown system consul: choose from lockstep, lockstep=OPTIONS, patched=FILE, archiving, etcd, etcd=BINARY, zookeeper and null");
+                        "unknown system consul: choose from lockstep, lockstep=OPTIONS, installed=FOLDER, patched=FILE, archiving, etcd, etcd=BINARY, zookeeper and null");
         assertThatThrownBy(() -> SystemUnderTest.named("etcd=/no/such/file", List.of()))
                 .hasMessage("/no/such/file is not an executable file");
     }
