@@ -222,10 +222,6 @@ final class DatabaseOptions implements AutoCloseable {
     private static ColumnFamilyOptions namedOptions(ColumnFamily family) {
         Properties named = new Properties();
         named.setProperty("uncache_aggressiveness", UNCACHE_EFFORT);
-        if (family == ColumnFamily.CURRENT) {
-            // A batch is sorted. With one hint for all keys, the memtable's search starts at the previous row.
-            named.setProperty("memtable_insert_with_hint_prefix_extractor", "rocksdb.CappedPrefix.0");
-        }
         if (isHistory(family)) {
             named.setProperty("bottommost_file_compaction_delay", REWRITE_DELAY_OF_HISTORY);
         }
