@@ -122,6 +122,24 @@ final class LauncherTest {
     }
 
     @Test
+    void anyCommand_withOptionsThatJavaRefusesNextToOurs_leavesOursOut() throws Exception {
+        write(home.resolve("conf/cli.jvm"), "-XX:CICompilerCount=1\n");
+        write(home.resolve("cache/get-put.aot"), "");
+        write(home.resolve("cache/node.aot"), "");
+        String cache = "-XX:AOTCache=" + home.resolve("cache/get-put.aot");
+
+        assertThat(run(Map.of("JAVA_TOOL_OPTIONS", "-Xshare:off"), "get", "a"))
+                .contains("-XX:CICompilerCount=1")
+                .doesNotContain(cache);
+        assertThat(run(Map.of("JAVA_TOOL_OPTIONS", "-XX:TieredStopAtLevel=4"), "get", "a"))
+                .contains(cache)
+                .doesNotContain("-XX:CICompilerCount=1");
+        assertThat(run(Map.of("LOCKSTEP_JVM_OPTIONS", "-Xshare:off"), "node"))
+                .contains("-Xshare:off")
+                .noneMatch(option -> option.contains("AOTCache"));
+    }
+
+    @Test
     void anyCommand_notOnLinux_hasNoOptionThatOnlyLinuxKnows() throws Exception {
         write(home.resolve("bin/kv"), Files.readString(LAUNCHER).replace("/proc/", "/no-proc/"));
         for (String file : List.of("cli.jvm", "node.jvm")) {
