@@ -61,9 +61,12 @@ public final class LargeResponseSpooler implements AutoCloseable {
             Duration unreadTimeout,
             long maxDiskBytes,
             long minFreeBytes) {
+        static final int DEFAULT_HELD_BYTES = 4 << 20;
+
         /** The default disk limit is 4 GiB, because an answer may be 2 GiB long, and a sorted one is written twice. */
         public static Limits defaults(long minFreeBytes) {
-            return new Limits(4 << 20, 10_000, Duration.ofSeconds(60), Duration.ofSeconds(60), 4L << 30, minFreeBytes);
+            return new Limits(
+                    DEFAULT_HELD_BYTES, 10_000, Duration.ofSeconds(60), Duration.ofSeconds(60), 4L << 30, minFreeBytes);
         }
     }
 

@@ -34,6 +34,11 @@ public record ResponseMemoryLimits(long heapBytes, long directBytes) {
         return Math.min(256L << 20, Math.min(heapBytes / 4, directBytes / 8 * 3));
     }
 
+    /** How many answers may be built in direct memory at once. {@link #answerBytes} counts only complete ones. */
+    public int directScans() {
+        return (int) Math.min(Integer.MAX_VALUE, directBytes / 8 / LargeResponseSpooler.Limits.DEFAULT_HELD_BYTES);
+    }
+
     /** The limit for the unfinished requests and unread answers of all HTTP/1 connections. */
     public long httpBytes() {
         return answerBytes() / 2;

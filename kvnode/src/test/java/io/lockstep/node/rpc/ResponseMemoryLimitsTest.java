@@ -13,6 +13,7 @@ class ResponseMemoryLimitsTest {
 
         assertThat(memory.answerBytes()).isEqualTo(96 * MIB);
         assertThat(memory.httpBytes()).isEqualTo(48 * MIB);
+        assertThat(memory.directScans()).isEqualTo(8);
     }
 
     @Test

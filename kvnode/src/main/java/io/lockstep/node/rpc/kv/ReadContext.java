@@ -3,11 +3,13 @@ package io.lockstep.node.rpc.kv;
 import io.lockstep.node.rpc.FairExecutor;
 import io.lockstep.node.rpc.NodeServices;
 import io.lockstep.node.rpc.access.Authorization;
+import java.util.concurrent.Semaphore;
 
 /**
  * The parts that all reads share.
  *
  * @param scans the turns on the read pool
+ * @param directScans limits the scans that build their answers in direct memory; further ones use the heap
  */
 record ReadContext(
         NodeServices services,
@@ -15,5 +17,5 @@ record ReadContext(
         Authorization authorization,
         ReadMetrics metrics,
         FairExecutor scans,
-
+        Semaphore directScans,
         SharedReads shared) {}

@@ -5,6 +5,7 @@ import io.lockstep.api.ResponseHeader;
 import io.lockstep.node.rpc.FairExecutor;
 import io.lockstep.node.rpc.LargeRequestLimiter;
 import io.lockstep.node.rpc.NodeServices;
+import io.lockstep.node.rpc.ResponseMemoryLimits;
 import io.lockstep.node.rpc.RpcCall;
 import io.lockstep.node.rpc.access.Authorization;
 import io.lockstep.node.state.mvcc.PairBuffer;
@@ -12,6 +13,7 @@ import io.lockstep.node.state.mvcc.ReadView;
 import io.lockstep.node.state.mvcc.ResponseSpillFile;
 import io.lockstep.node.state.mvcc.SpilledResponse;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Semaphore;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -73,8 +75,10 @@ public final class ReadExecutor {
     public ReadExecutor(
             NodeServices services, ResponseHeaderFactory headers, Authorization authorization, FairExecutor scans) {
         this.requests = new LargeRequestLimiter(services.admission(), "read_requests");
-        this.context =
-                new ReadContext(services, headers, authorization, new ReadMetrics(services), scans, new SharedReads());
+        Semaphore directScans =
+                new Semaphore(ResponseMemoryLimits.ofThisProcess().directScans());
+        this.context = new ReadContext(
+                services, headers, authorization, new ReadMetrics(services), scans, directScans, new SharedReads());
     }
 
     /** Reads keys with the given consistency. Fails with CORRUPT if this member's state is known to be corrupt. */

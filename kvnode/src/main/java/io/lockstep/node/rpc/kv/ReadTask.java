@@ -176,8 +176,12 @@ final class ReadTask<R> {
             boolean alone = extent == Extent.IN_SOME_MEMORY && sharing != null && sharing.isAlone();
             RangeRequest plain = alone ? body.plainRange() : null;
             DirectResponse direct = call.directResponse();
-            if (plain != null && direct != null) {
-                return readInto(direct, plain, view, ageMillis);
+            if (plain != null && direct != null && context.directScans().tryAcquire()) {
+                try {
+                    return readInto(direct, plain, view, ageMillis);
+                } finally {
+                    context.directScans().release();
+                }
             }
             R answer = read(view, header(view, ageMillis), extent);
             if (sharing != null && extent != Extent.SHORT) {
