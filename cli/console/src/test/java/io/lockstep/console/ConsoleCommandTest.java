@@ -168,8 +168,7 @@ final class ConsoleCommandTest {
         }
         try (RunningConsole own = new RunningConsole(folder, "console --read-only --node 1 --dir " + local)) {
             own.site();
-            assertThat(own.update().buttons())
-                    .isEqualTo(Map.of(member, new FaultInjector.Buttons(List.of(), FaultInjector.Action.KILL)));
+            assertThat(own.update().buttons()).isEmpty();
         }
     }
 
