@@ -34,7 +34,7 @@ final class WriteAdmission {
     private static final int UNIT_BYTES = 4 << 10;
 
     /** Even the lowest limit admits this much. With less, a slow link would refuse writes that it can commit in time. */
-    private static final int MIN_BYTES = 2 << 20;
+    private static final int MIN_BYTES = 4 << 20;
 
     private static final Duration MAX_WAIT = Duration.ofSeconds(4);
     private static final ClientId KEEP_ALIVES = new ClientId("", "this member's keep-alives");

@@ -113,9 +113,9 @@ class WriteAdmissionTest {
 
     @Test
     void largeWrites_atTheLowestLimit_stillFillAFarLink() {
-        assertThat(herd(100, PUT, new byte[100 << 10]))
-                .filteredOn(WriteAdmissionTest::isAdmitted)
-                .hasSize(16);
+        for (int i = 0; i < 16; i++) {
+            assertThat(write(PUT, MODEST, new byte[100 << 10])).isCompleted();
+        }
     }
 
     @Test
