@@ -31,6 +31,7 @@ final class LauncherTest {
     void install() throws IOException {
         home = temporary.toRealPath().resolve("my programs");
         write(home.resolve("bin/kv"), Files.readString(LAUNCHER));
+        write(home.resolve("lib/memory-plan.sh"), "plan_memory() { :; }\n");
         write(home.resolve("conf/cli.jvm"), "# for commands\n-XX:+UseSerialGC\n");
         write(
                 home.resolve("conf/node.jvm"),

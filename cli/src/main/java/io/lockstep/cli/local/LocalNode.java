@@ -149,6 +149,9 @@ public final class LocalNode {
         environment.keySet().removeIf(name -> name.startsWith("LOCKSTEP_") || name.startsWith("ETCD_"));
         String self = "-D" + LinkFaultFiles.NODE_PROPERTY + "=" + index();
         environment.put(JVM_OPTIONS, String.join(" ", compiler(Path.of(program())), FILES, self, options));
+        environment.put(
+                "KV_NODES_SHARING_MEMORY",
+                Integer.toString(cluster.clientPorts().size()));
         Process process = builder.start();
         PidFile.of(process.pid()).write(pidFile());
         return process.pid();

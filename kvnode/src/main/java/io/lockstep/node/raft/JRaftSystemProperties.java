@@ -1,5 +1,6 @@
 package io.lockstep.node.raft;
 
+import io.lockstep.node.base.admission.MemoryPlan;
 import io.lockstep.node.raft.snapshot.SnapshotDownload;
 import java.util.Map;
 
@@ -25,10 +26,16 @@ final class JRaftSystemProperties {
      */
     private static final String BUFFER_STEP = "jraft.byte_buf.size";
 
+    /** JRaft sizes its thread pools by this number. */
+    private static final String PROCESSORS = "jraft.available_processors";
+
     private JRaftSystemProperties() {}
 
     static void apply() throws RaftStartException {
         System.getProperties().putIfAbsent(BUFFER_STEP, Integer.toString(SnapshotDownload.CHUNK_BYTES));
+        System.getProperties()
+                .putIfAbsent(
+                        PROCESSORS, Integer.toString(MemoryPlan.ofThisProcess().processors()));
         for (Map.Entry<String, String> property : REQUIRED.entrySet()) {
             String now = System.getProperty(property.getKey());
             if (now == null) {

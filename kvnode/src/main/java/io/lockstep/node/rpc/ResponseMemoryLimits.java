@@ -1,7 +1,6 @@
 package io.lockstep.node.rpc;
 
-import com.sun.management.HotSpotDiagnosticMXBean;
-import java.lang.management.ManagementFactory;
+import io.lockstep.node.base.admission.MemoryPlan;
 
 /**
  * The memory available for output that clients have not read yet. Output is built on the heap, and then waits in direct
@@ -9,21 +8,8 @@ import java.lang.management.ManagementFactory;
  */
 public record ResponseMemoryLimits(long heapBytes, long directBytes) {
     public static ResponseMemoryLimits ofThisProcess() {
-        long heap = Runtime.getRuntime().maxMemory();
-        long direct = directLimit();
-        return new ResponseMemoryLimits(heap, direct > 0 ? direct : heap);
-    }
-
-    /** Returns the JVM's limit for direct memory, or 0 if none is set; the limit then equals the maximum heap size. */
-    private static long directLimit() {
-        try {
-            HotSpotDiagnosticMXBean jvm = ManagementFactory.getPlatformMXBean(HotSpotDiagnosticMXBean.class);
-            return jvm == null
-                    ? 0
-                    : Long.parseLong(jvm.getVMOption("MaxDirectMemorySize").getValue());
-        } catch (IllegalArgumentException notHotSpot) {
-            return 0;
-        }
+        return new ResponseMemoryLimits(
+                Runtime.getRuntime().maxMemory(), MemoryPlan.ofThisProcess().directBytes());
     }
 
     /**

@@ -1,6 +1,7 @@
 package io.lockstep.node.rpc;
 
 import io.lockstep.node.base.admission.BudgetLimits;
+import io.lockstep.node.base.admission.MemoryPlan;
 import java.time.Duration;
 
 /** The limits of the client port. A call that exceeds one is rejected, unless its description says otherwise. */
@@ -70,7 +71,7 @@ public record RpcLimits(Requests requests, Reads reads, Calls calls, Streams str
     public static RpcLimits of(int maxRequestBytes, int maxTxnOps, int maxCallsPerConnection) {
         return new RpcLimits(
                 new Requests(maxRequestBytes, maxTxnOps, Duration.ofSeconds(7)),
-                new Reads(Math.max(2, Runtime.getRuntime().availableProcessors()), 32_768, Duration.ofSeconds(30)),
+                new Reads(Math.max(2, MemoryPlan.ofThisProcess().processors()), 32_768, Duration.ofSeconds(30)),
                 new Calls(
                         maxCallsPerConnection,
                         32_768,

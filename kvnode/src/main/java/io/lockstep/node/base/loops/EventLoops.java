@@ -3,6 +3,7 @@ package io.lockstep.node.base.loops;
 import io.grpc.ServerCredentials;
 import io.grpc.netty.NettyChannelBuilder;
 import io.grpc.netty.NettyServerBuilder;
+import io.lockstep.node.base.admission.MemoryPlan;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.epoll.Epoll;
@@ -73,7 +74,7 @@ public final class EventLoops implements AutoCloseable {
      */
     public static EventLoops forClients() {
         return new EventLoops(
-                Math.max(1, Runtime.getRuntime().availableProcessors() / 2), "lockstep-client", FILES_BEYOND_CLIENTS);
+                Math.max(1, MemoryPlan.ofThisProcess().processors() / 2), "lockstep-client", FILES_BEYOND_CLIENTS);
     }
 
     public void configure(NettyServerBuilder builder) {

@@ -1,6 +1,7 @@
 package io.lockstep.node.boot.process;
 
 import io.lockstep.node.base.LogTextEscaper;
+import io.lockstep.node.base.admission.MemoryPlan;
 import io.lockstep.node.base.clock.MaintenanceClock;
 import io.lockstep.node.base.version.EtcdApiVersion;
 import io.lockstep.node.base.version.Version;
@@ -147,6 +148,7 @@ public class NodeProcess implements Callable<Integer> {
             flags.logFormat().ifPresent(format -> System.setProperty(LogConfigurator.FORMAT_PROPERTY, format));
             System.getProperties().putIfAbsent(LogConfigurator.MEMBER_PROPERTY, config.name());
             sayWhereSettingsAreFrom();
+            logMemoryPlan();
             FatalErrorListener fatal = (what, cause) -> {
                 logger().error("the node can't continue and stops: {}", what, cause);
                 exitCode.set(EXIT_FATAL);
@@ -192,6 +194,14 @@ public class NodeProcess implements Callable<Integer> {
             logger().info("settings from the environment: {}", String.join(", ", sources.usedVariables()));
         }
         warnings().forEach(logger()::warn);
+    }
+
+    private static void logMemoryPlan() {
+        MemoryPlan plan = MemoryPlan.ofThisProcess();
+        plan.warning()
+                .ifPresentOrElse(
+                        warning -> logger().warn("{}; {}", plan.describe(), warning),
+                        () -> logger().info("{}", plan.describe()));
     }
 
     private static void awaitQuietly(CountDownLatch end) {

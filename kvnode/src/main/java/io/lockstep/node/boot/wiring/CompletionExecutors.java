@@ -1,5 +1,6 @@
 package io.lockstep.node.boot.wiring;
 
+import io.lockstep.node.base.admission.MemoryPlan;
 import io.lockstep.node.base.loops.DaemonThreads;
 import io.lockstep.node.base.loops.EventLoops;
 import java.util.List;
@@ -18,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * on this class's pool.
  */
 final class CompletionExecutors implements AutoCloseable {
-    private final int size = Math.max(2, Runtime.getRuntime().availableProcessors());
+    private final int size = Math.max(2, MemoryPlan.ofThisProcess().processors());
     private final ExecutorService threads = Executors.newFixedThreadPool(size, new DaemonThreads("lockstep-answer-"));
 
     /**

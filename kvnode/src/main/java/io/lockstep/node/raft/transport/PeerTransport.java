@@ -4,6 +4,7 @@ import com.alipay.sofa.jraft.error.RemotingException;
 import com.google.protobuf.Message;
 import io.grpc.ManagedChannel;
 import io.grpc.netty.NettyChannelBuilder;
+import io.lockstep.node.base.admission.MemoryPlan;
 import io.lockstep.node.base.loops.DaemonThreads;
 import io.lockstep.node.base.loops.EventLoops;
 import io.lockstep.node.base.tls.PortTlsContexts;
@@ -62,7 +63,7 @@ public final class PeerTransport implements AutoCloseable {
      */
     private static final long CALM_TICK_MILLIS = 150;
     /** A single event loop handles all peers' messages in one wake-up, so a second is added only with many cores. */
-    private static final int EVENT_LOOPS = Runtime.getRuntime().availableProcessors() < 8 ? 1 : 2;
+    private static final int EVENT_LOOPS = MemoryPlan.ofThisProcess().processors() < 8 ? 1 : 2;
 
     private static final int WORKERS = 4;
     private static final int MAX_QUEUED_TASKS = 10_000;

@@ -1,5 +1,6 @@
 package io.lockstep.node.state.apply;
 
+import io.lockstep.node.base.admission.MemoryPlan;
 import io.lockstep.node.state.writer.DeduplicationLimits;
 import java.time.Duration;
 
@@ -49,10 +50,15 @@ public record StateLimits(
     private static final long MIB = 1L << 20;
 
     public static StateLimits defaults() {
+        return of(MemoryPlan.ofThisProcess());
+    }
+
+    public static StateLimits of(MemoryPlan plan) {
+        long memtableBytes = Math.min(128 * MIB, plan.storageBytes() / 2);
         return new StateLimits(
                 new Batch(MIB, 1_000, 64 * MIB),
-                new Flush(64 * MIB, 25_000, Duration.ofSeconds(3)),
-                new Memory(256 * MIB, 128 * MIB),
+                new Flush(memtableBytes / 2, 25_000, Duration.ofSeconds(3)),
+                new Memory(plan.storageBytes(), memtableBytes),
                 new Maintenance(Duration.ofSeconds(60), 5_000));
     }
 }

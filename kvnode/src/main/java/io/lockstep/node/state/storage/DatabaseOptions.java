@@ -13,6 +13,7 @@ import org.rocksdb.ColumnFamilyDescriptor;
 import org.rocksdb.ColumnFamilyOptions;
 import org.rocksdb.CompressionType;
 import org.rocksdb.DBOptions;
+import org.rocksdb.IndexType;
 import org.rocksdb.InfoLogLevel;
 import org.rocksdb.MutableColumnFamilyOptions;
 import org.rocksdb.Options;
@@ -148,6 +149,9 @@ final class DatabaseOptions implements AutoCloseable {
                 .setCacheIndexAndFilterBlocks(true)
                 .setPinL0FilterAndIndexBlocksInCache(true)
                 .setFormatVersion(5);
+        if (memory.isSmall()) {
+            partitionIndexes(table);
+        }
         // A Bloom filter would save nothing in history, which is written in order: few tables can have a key.
         if (family != ColumnFamily.HISTORY) {
             table.setFilterPolicy(own(new BloomFilter(BLOOM_BITS_PER_KEY, false)));
@@ -164,7 +168,7 @@ final class DatabaseOptions implements AutoCloseable {
             ColumnFamilyOptions how = own(new ColumnFamilyOptions(options)
                     .setTableFormatConfig(table)
                     .setWriteBufferSize(memory.memtableBytes())
-                    .setMaxWriteBufferNumber(3)
+                    .setMaxWriteBufferNumber(memory.maxMemtables())
                     .setLevel0FileNumCompactionTrigger(FLUSHES_A_MERGE)
                     .setLevel0SlowdownWritesTrigger(SLOW_FROM_FLUSHES)
                     .setLevel0StopWritesTrigger(STOP_FROM_FLUSHES)
@@ -181,6 +185,19 @@ final class DatabaseOptions implements AutoCloseable {
             }
             return how;
         }
+    }
+
+    /**
+     * The indexes and filters of many keys, or of long ones, exceed a small cache. So none is pinned, and a read loads
+     * only the partition that it needs. Every release can read such tables.
+     */
+    private static void partitionIndexes(BlockBasedTableConfig table) {
+        table.setIndexType(IndexType.kTwoLevelIndexSearch)
+                .setPartitionFilters(true)
+                .setMetadataBlockSize(2L * BLOCK_BYTES)
+                .setIndexBlockRestartInterval(16)
+                .setPinL0FilterAndIndexBlocksInCache(false)
+                .setPinTopLevelIndexAndFilter(false);
     }
 
     /**

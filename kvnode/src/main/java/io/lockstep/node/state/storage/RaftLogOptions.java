@@ -1,5 +1,6 @@
 package io.lockstep.node.state.storage;
 
+import io.lockstep.node.base.admission.MemoryPlan;
 import java.util.Map;
 import java.util.concurrent.ThreadLocalRandom;
 import org.rocksdb.BlockBasedTableConfig;
@@ -20,10 +21,11 @@ import org.rocksdb.WALRecoveryMode;
  * cut on the last record before the log is opened.
  */
 public final class RaftLogOptions {
-    private static final long MEMTABLE_BYTES = 16L << 20;
+    private static final long MEMTABLE_BYTES =
+            Math.min(16L << 20, MemoryPlan.ofThisProcess().storageBytes() / 16);
     private static final int MEMTABLES = 3;
     private static final long BYTES_PER_SYNC = 1 << 20;
-    private static final long BLOCK_CACHE_BYTES = 8L << 20;
+    private static final long BLOCK_CACHE_BYTES = MEMTABLE_BYTES / 2;
     private static final long MAX_WAL_BYTES = 128L << 20;
     private static final int INFO_LOG_FILES = 2;
 

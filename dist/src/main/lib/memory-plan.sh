@@ -1,0 +1,118 @@
+# shellcheck shell=sh
+# The memory plan: how a process divides its memory limit. bin/kv reads this file, because most sizes must be known before Java
+# starts. The class MemoryPlan logs the result, and sizes the node's budgets by it. All sizes are in MiB.
+#
+#   limit   heap   direct buffers   RocksDB   left for the JVM, other native code and a command
+#     512    192         64            64       192
+#    1024    384        160           160       320
+#    1536    448        256           256       576    (the sizes of conf/node.jvm, also for any larger limit)
+
+smallest_limit=512 full_limit=1536
+
+# Sets mib from a size in Java's notation. Fails for any other text, such as "max", and for cgroup v1's number for no limit.
+to_mib() { # size
+  digits=${1%[kKmMgGtT]}
+  case $digits in '' | 0* | *[!0-9]* | ????????????????*) return 1 ;; esac
+  case $1 in
+    *[kK]) mib=$((digits / 1024)) ;;
+    *[mM]) mib=$digits ;;
+    *[gG]) mib=$((digits * 1024)) ;;
+    *[tT]) mib=$((digits * 1048576)) ;;
+    *) mib=$((digits / 1048576)) ;;
+  esac
+}
+
+lower_limit_to() { # size
+  if to_mib "$1" && [ "$mib" -le "${limit:-$mib}" ]; then limit=$mib; fi
+}
+
+# The limits of all parents count too. In a container, the mount may begin below the root of the hierarchy.
+read_cgroup() { # the process's cgroup, the cgroup that is mounted, the mount point
+  case $1/ in
+    /../*) group= ;;
+    "${2%/}"/*) group=${1#"${2%/}"} ;;
+    *) group= ;;
+  esac
+  while :; do
+    # Above memory.high, Linux all but stops a process.
+    for file in memory.max memory.high memory.limit_in_bytes; do
+      [ -r "$3$group/$file" ] && read -r value < "$3$group/$file" && lower_limit_to "$value"
+    done
+    [ -n "$group" ] || break
+    group=${group%/*}
+  done
+}
+
+# Sets limit: the least of the machine's memory and the cgroups' limits, or nothing on a system without /proc.
+find_limit() {
+  limit='' v1='' v2=''
+  [ -r /proc/meminfo ] && read -r _ value _ < /proc/meminfo && lower_limit_to "${value}k"
+  [ -r /proc/self/cgroup ] && [ -r /proc/self/mountinfo ] || return 0
+  while IFS=: read -r _ controllers group; do
+    case ,$controllers, in *,memory,*) v1=$group ;; ,,) v2=$group ;; esac
+  done < /proc/self/cgroup
+  while read -r _ _ _ mounted mount details; do
+    case $details, in
+      *' - cgroup2 '*) read_cgroup "$v2" "$mounted" "$mount" ;;
+      *' - cgroup '*[\ ,]memory,*)
+        read_cgroup "$v1" "$mounted" "$mount"
+        # Only cgroup v1 reports the limit of a parent that is not mounted.
+        [ -r "$mount/memory.stat" ] && while read -r name value; do
+          [ "$name" = hierarchical_memory_limit ] && lower_limit_to "$value"
+        done < "$mount/memory.stat" ;;
+    esac
+  done < /proc/self/mountinfo
+}
+
+# Sets what the user's options say about memory. -XX:MaxRAM replaces the limit.
+read_given_sizes() { # options in the order in which Java reads them
+  given_heap='' given_percent='' least_heap=0
+  for option; do
+    case $option in
+      -XX:MaxRAM=*) to_mib "${option#*=}" && limit=$mib ;;
+      -Xmx*) to_mib "${option#-Xmx}" && given_heap=$mib ;;
+      -XX:MaxHeapSize=*) to_mib "${option#*=}" && given_heap=$mib ;;
+      -XX:MaxRAMPercentage=*) value=${option#*=} && to_mib "${value%.*}m" && given_percent=$mib ;;
+      -Xms*) to_mib "${option#-Xms}" && least_heap=$mib ;;
+      -XX:InitialHeapSize=* | -XX:MinHeapSize=*) to_mib "${option#*=}" && least_heap=$mib ;;
+    esac
+  done
+}
+
+# Sets heap, direct and storage for a limit below the full one.
+divide_limit() {
+  # The heap is never smaller than that of the smallest member, since every member must apply every log entry.
+  heap=$((limit < smallest_limit ? 192 : limit * 3 / 8))
+  heap=$((heap > 448 ? 448 : heap))
+  share=$((64 + (limit - smallest_limit) * 3 / 16))
+  # If the user asks for a larger heap, the other two shrink.
+  [ -z "$given_percent" ] || given_heap=${given_heap:-$((limit * given_percent / 100))}
+  wanted=${given_heap:-$least_heap}
+  [ "$wanted" -le "$heap" ] || share=$((share - (wanted - heap) / 2)) heap=$wanted
+  direct=$((share < 48 ? 48 : share)) storage=$((share < 32 ? 32 : share))
+}
+
+# Sets planned, the options that replace those of conf/node.jvm unless the user gives them, and planned_heap, which always applies.
+# shellcheck disable=SC2034,SC2086
+plan_memory() { # the user's options
+  find_limit
+  # "kv up" runs several nodes under one limit.
+  [ -n "$limit" ] && to_mib "${KV_NODES_SHARING_MEMORY-}m" && limit=$((limit / mib))
+  read_given_sizes ${JAVA_TOOL_OPTIONS-} ${JDK_JAVA_OPTIONS-} $1 ${_JAVA_OPTIONS-}
+  [ -n "$limit" ] || return 0
+  planned=-Dlockstep.memory.limitMiB=$limit
+  # glibc has up to eight arenas for each core of the machine, and each keeps what was freed in it.
+  [ "$limit" -gt 4096 ] || export MALLOC_ARENA_MAX="${MALLOC_ARENA_MAX:-$((limit < smallest_limit ? 2 : limit / 256))}"
+  [ "$limit" -lt $full_limit ] || return 0
+
+  divide_limit
+  [ -n "$given_heap" ] || planned_heap=-Xmx${heap}m
+  # Java itself misses the limit of a parent cgroup.
+  [ -z "$given_percent" ] || planned="$planned -XX:MaxRAM=${limit}m"
+  planned="$planned -XX:MaxNewSize=$((heap * 3 / 14))m -XX:MaxDirectMemorySize=${direct}m -Dlockstep.memory.storageMiB=$storage"
+  # Each thread of the compiler and the collector has working memory, and a huge page is resident even if little of it is used.
+  planned="$planned -XX:CICompilerCount=2 -XX:ParallelGCThreads=2"
+  [ -d /proc/self ] && planned="$planned -XX:-UseTransparentHugePages"
+  # With a fixed threshold, glibc returns large blocks, such as those of memtables, as soon as they are freed.
+  export MALLOC_MMAP_THRESHOLD_="${MALLOC_MMAP_THRESHOLD_:-131072}"
+}

@@ -1,0 +1,116 @@
+package io.lockstep.node.base.admission;
+
+import com.sun.management.HotSpotDiagnosticMXBean;
+import com.sun.management.OperatingSystemMXBean;
+import java.lang.management.ManagementFactory;
+import java.util.Optional;
+
+/**
+ * How this process's memory is divided, and what follows from that for budgets and threads. The launcher divides the
+ * limit before Java starts ({@code lib/memory-plan.sh}). An embedded node has its application's heap and direct memory.
+ *
+ * <p>Members may have different plans, so the outcome of a log entry must never depend on one.
+ *
+ * @param limitBytes the limit of the container, or else the machine's memory
+ * @param storageBytes RocksDB's block cache, which includes the memtables
+ */
+public record MemoryPlan(long limitBytes, long heapBytes, long directBytes, long storageBytes) {
+    private static final long MIB = 1 << 20;
+
+    /** The smallest supported member. */
+    public static final MemoryPlan SMALLEST = new MemoryPlan(512 * MIB, 192 * MIB, 64 * MIB, 64 * MIB);
+
+    /** From this plan on, every budget has its full size. */
+    public static final MemoryPlan FULL = new MemoryPlan(1536 * MIB, 448 * MIB, 256 * MIB, 256 * MIB);
+
+    /** Classes, compiled code, stacks, and the working memory of the JVM and of RocksDB. */
+    private static final long OTHER_NATIVE_BYTES = 150 * MIB;
+
+    /** The part of any heap that is kept for replicated tables, one command and one background job. */
+    private static final long RESERVED_HEAP_BYTES = 104 * MIB;
+
+    private static final long MIN_STORAGE_BYTES = 16 * MIB;
+    private static final long BYTES_PER_PROCESSOR = 256 * MIB;
+
+    private static final MemoryPlan OF_THIS_PROCESS = read();
+
+    public static MemoryPlan ofThisProcess() {
+        return OF_THIS_PROCESS;
+    }
+
+    private static MemoryPlan read() {
+        long limit = property("lockstep.memory.limitMiB").orElseGet(MemoryPlan::limitThatJavaSees);
+        long heap = jvmOption("MaxHeapSize").orElseGet(Runtime.getRuntime()::maxMemory);
+        long storage =
+                property("lockstep.memory.storageMiB").orElse(limit < FULL.limitBytes ? limit / 8 : FULL.storageBytes);
+        return new MemoryPlan(
+                limit, heap, jvmOption("MaxDirectMemorySize").orElse(heap), Math.max(MIN_STORAGE_BYTES, storage));
+    }
+
+    private static Optional<Long> property(String name) {
+        return Optional.ofNullable(Integer.getInteger(name)).map(mebibytes -> mebibytes * MIB);
+    }
+
+    private static long limitThatJavaSees() {
+        return ManagementFactory.getOperatingSystemMXBean() instanceof OperatingSystemMXBean system
+                ? system.getTotalMemorySize()
+                : FULL.limitBytes;
+    }
+
+    private static Optional<Long> jvmOption(String name) {
+        try {
+            return Optional.ofNullable(ManagementFactory.getPlatformMXBean(HotSpotDiagnosticMXBean.class))
+                    .map(jvm -> Long.parseLong(jvm.getVMOption(name).getValue()))
+                    .filter(bytes -> bytes > 0);
+        } catch (IllegalArgumentException notHotSpot) {
+            return Optional.empty();
+        }
+    }
+
+    /**
+     * Returns this plan's size for a queue or cache on the heap. It shrinks faster than the heap, since the reserved
+     * part does not shrink: the smallest member gets a quarter.
+     */
+    public long scaled(long fullBytes) {
+        double share = (double) (heapBytes - RESERVED_HEAP_BYTES) / (FULL.heapBytes - RESERVED_HEAP_BYTES);
+        return (long) (fullBytes * Math.max(0.25, Math.min(1, share)));
+    }
+
+    /** Returns the number of processors to size thread pools for. Each busy thread has buffers of its own. */
+    public int processors() {
+        return processors(Runtime.getRuntime().availableProcessors());
+    }
+
+    int processors(int available) {
+        return limitBytes >= FULL.limitBytes
+                ? available
+                : (int) Math.min(available, Math.max(2, limitBytes / BYTES_PER_PROCESSOR));
+    }
+
+    /** Returns the line for the log. */
+    public String describe() {
+        return "memory: limit %s, heap %s, direct buffers %s, RocksDB %s"
+                .formatted(text(limitBytes), text(heapBytes), text(directBytes), text(storageBytes));
+    }
+
+    /** Returns why a member with this plan may run out of memory, and what to do. */
+    public Optional<String> warning() {
+        if (limitBytes < SMALLEST.limitBytes) {
+            return Optional.of("the limit is too small, so the node may be killed under load: raise it to "
+                    + text(SMALLEST.limitBytes));
+        }
+        if (heapBytes < SMALLEST.heapBytes) {
+            return Optional.of("the heap is too small for the largest commands: set -Xmx" + SMALLEST.heapBytes / MIB
+                    + "m or more in LOCKSTEP_JVM_OPTIONS");
+        }
+        long neededBytes = heapBytes + directBytes + storageBytes + OTHER_NATIVE_BYTES;
+        return neededBytes <= limitBytes
+                ? Optional.empty()
+                : Optional.of("with the JVM itself that is " + text(neededBytes) + ", so the node may be killed under"
+                        + " load: raise the limit, or remove the sizes from your JVM options");
+    }
+
+    private static String text(long bytes) {
+        return bytes / MIB + " MiB";
+    }
+}
