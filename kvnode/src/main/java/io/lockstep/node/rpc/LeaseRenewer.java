@@ -1,7 +1,6 @@
 package io.lockstep.node.rpc;
 
 import io.lockstep.node.base.admission.ClientId;
-import java.util.List;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 
@@ -24,6 +23,6 @@ public interface LeaseRenewer {
     /** Returns the time until the lease expires; empty if the lease does not exist. */
     OptionalLong remainingNanos(long lease);
 
-    /** Returns the given leases in the order in which they expire. */
-    List<Long> byEnd(List<Long> leases);
+    /** Sorts lease ids into the order in which they expire. */
+    void sortByEnd(long[] leases);
 }

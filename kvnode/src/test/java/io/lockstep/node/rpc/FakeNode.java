@@ -250,9 +250,7 @@ public final class FakeNode
     }
 
     @Override
-    public List<Long> byEnd(List<Long> leases) {
-        return leases;
-    }
+    public void sortByEnd(long[] leases) {}
 
     @Override
     public boolean reaches(long memberId) {

@@ -7,7 +7,6 @@ import io.lockstep.node.serve.expiry.KeepAliveBatcher;
 import io.lockstep.node.serve.expiry.LeaseClock;
 import io.lockstep.node.serve.expiry.LeaseExpirer;
 import java.time.Duration;
-import java.util.List;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 
@@ -34,8 +33,8 @@ record LeaseRenewerAdapter(LeaseClock clock, KeepAliveBatcher keepAlives, long m
     }
 
     @Override
-    public List<Long> byEnd(List<Long> leases) {
-        return clock.byEnd(leases);
+    public void sortByEnd(long[] leases) {
+        clock.sortByEnd(leases);
     }
 
     static void register(CallbackMetrics metrics, LeaseClock clock, LeaseExpirer expirer) {

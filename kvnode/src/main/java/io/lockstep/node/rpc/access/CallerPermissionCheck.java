@@ -17,7 +17,6 @@ import io.lockstep.node.state.auth.LeaseKeyLookup;
 import io.lockstep.node.state.auth.Permissions;
 import io.lockstep.node.state.auth.Principal;
 import io.lockstep.node.state.auth.RequestAuthorizer;
-import io.lockstep.node.state.lease.LeaseReader;
 import io.lockstep.node.state.mvcc.ReadView;
 import io.lockstep.node.state.share.SharedPrefixLookup;
 import io.lockstep.proto.share.ConflictsRequest;
@@ -77,7 +76,10 @@ final class CallerPermissionCheck {
                 access.requireLeaseKeysReadable(lease.getID());
             }
         } else if (request instanceof LeaseLeasesRequest) {
-            view.leases(LeaseReader::all).forEach(lease -> access.requireLeaseKeysReadable(lease.id()));
+            view.leases(table -> {
+                table.all().forEach(lease -> access.requireLeaseKeysReadable(lease.id()));
+                return access;
+            });
         } else if (request instanceof PullRequest pull) {
             requirePrefix(access, pull.getPrefix());
         } else if (request instanceof SharedRowsRequest) {

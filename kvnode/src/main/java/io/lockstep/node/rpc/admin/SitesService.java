@@ -18,7 +18,6 @@ import io.lockstep.node.rpc.UnaryRpc;
 import io.lockstep.node.rpc.access.Authorization;
 import io.lockstep.node.rpc.kv.AckLevelWriter;
 import io.lockstep.node.rpc.kv.ReadExecutor;
-import io.lockstep.node.state.lease.LeaseReader;
 import io.lockstep.node.state.mvcc.ReadView;
 import io.lockstep.proto.log.Command;
 import io.lockstep.proto.log.SetSite;
@@ -126,7 +125,7 @@ public final class SitesService {
             SiteLeasesResponse.Builder leases =
                     SiteLeasesResponse.newBuilder().setHeader(header).setRecord(view.site());
             if (view.site().getRole() == Role.FOLLOWS) {
-                view.leases(LeaseReader::withoutKeys)
+                view.leases(table -> table.withoutKeys().toList())
                         .forEach(lease -> leases.addLeases(
                                 SiteLease.newBuilder().setId(lease.id()).setTtl(lease.ttlSeconds())));
             }

@@ -12,11 +12,8 @@ import io.lockstep.api.LeaseLeasesRequest;
 import io.lockstep.api.LeaseLeasesResponse;
 import io.lockstep.api.LeaseRevokeRequest;
 import io.lockstep.api.LeaseRevokeResponse;
-import io.lockstep.api.LeaseStatus;
 import io.lockstep.api.LeaseTimeToLiveRequest;
 import io.lockstep.api.LeaseTimeToLiveResponse;
-import io.lockstep.api.ResponseHeader;
-import io.lockstep.node.error.SiteRefusal;
 import io.lockstep.node.rpc.LeaseRenewer;
 import io.lockstep.node.rpc.NodeServices;
 import io.lockstep.node.rpc.RpcCall;
@@ -24,15 +21,10 @@ import io.lockstep.node.rpc.RpcDefinition;
 import io.lockstep.node.rpc.StreamRpc;
 import io.lockstep.node.rpc.UnaryRpc;
 import io.lockstep.node.rpc.access.Authorization;
-import io.lockstep.node.state.lease.Lease;
-import io.lockstep.node.state.mvcc.ReadView;
 import io.lockstep.proto.log.Command;
-import io.lockstep.proto.site.SiteRecord;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ThreadLocalRandom;
-import java.util.concurrent.TimeUnit;
 
 /** Serves etcd's Lease service: grants, revokes, renews and lists leases, and reports their remaining time. */
 public final class LeaseService {
@@ -69,9 +61,14 @@ public final class LeaseService {
                         LeaseGrpc.getLeaseTimeToLiveMethod(),
                         KEYS,
                         json("lease/timetolive", "kv/lease/timetolive"),
-                        this::timeToLive),
+                        this::timeToLive,
+                        true),
                 new UnaryRpc<>(
-                        LeaseGrpc.getLeaseLeasesMethod(), KEYS, json("lease/leases", "kv/lease/leases"), this::leases),
+                        LeaseGrpc.getLeaseLeasesMethod(),
+                        KEYS,
+                        json("lease/leases", "kv/lease/leases"),
+                        this::leases,
+                        true),
                 new StreamRpc<>(
                         LeaseGrpc.getLeaseKeepAliveMethod(),
                         KEYS,
@@ -112,45 +109,14 @@ public final class LeaseService {
                     call,
                     ReadConsistency.atLeast(request.getMinRevision()),
                     cost,
-                    (view, header) -> timeToLive(request, view, header));
+                    new LeaseTimeToLiveRead(request, leases));
         }
         // Read only this cluster's state, without asking the source. During a switch, the new leading site sends this
         // request to the old one, whose source is now the caller itself.
-        return reads.ofCluster(call, cost, (view, header) -> timeToLive(request, view, header));
-    }
-
-    private LeaseTimeToLiveResponse timeToLive(LeaseTimeToLiveRequest request, ReadView view, ResponseHeader header) {
-        LeaseTimeToLiveResponse.Builder response =
-                LeaseTimeToLiveResponse.newBuilder().setHeader(header).setID(request.getID());
-        Optional<Lease> lease = view.leases(table -> table.find(request.getID()));
-        if (lease.isEmpty()) {
-            // At a standby, fail instead of reporting the lease as missing. A standby knows only leases with keys, so
-            // this lease may exist at the source.
-            SiteRefusal.requireLeading(view.site());
-            return response.setTTL(-1).build();
-        }
-        long ttl = lease.get().ttlSeconds();
-        long remainingNanos = leases.remainingNanos(request.getID()).orElse(0);
-        // Leases never expire at a standby, and each restarts with its full TTL if this site takes over.
-        boolean leads = view.site().getRole() == SiteRecord.Role.LEADS;
-        response.setGrantedTTL(ttl).setTTL(leads ? TimeUnit.NANOSECONDS.toSeconds(remainingNanos) : ttl);
-        if (request.getKeys()) {
-            response.addAllKeys(view.leases(table -> table.keys(request.getID())));
-        }
-        return response.build();
+        return reads.ofCluster(call, cost, new LeaseTimeToLiveRead(request, leases));
     }
 
     private CompletableFuture<LeaseLeasesResponse> leases(LeaseLeasesRequest request, RpcCall call) {
-        return reads.linearizable(call, ReadExecutor.Cost.SCAN, this::leases);
-    }
-
-    /** Lists the leases in the order in which they expire. */
-    private LeaseLeasesResponse leases(ReadView view, ResponseHeader header) {
-        List<Long> granted =
-                view.leases(table -> table.all()).stream().map(Lease::id).toList();
-        LeaseLeasesResponse.Builder response = LeaseLeasesResponse.newBuilder().setHeader(header);
-        leases.byEnd(granted)
-                .forEach(id -> response.addLeases(LeaseStatus.newBuilder().setID(id)));
-        return response.build();
+        return reads.linearizable(call, ReadExecutor.Cost.SCAN, new LeaseListRead(leases));
     }
 }

@@ -2,6 +2,7 @@ package io.lockstep.node.serve.expiry;
 
 import io.lockstep.node.state.lease.Lease;
 import io.lockstep.node.state.lease.LeaseListener;
+import java.util.BitSet;
 import java.util.List;
 import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
@@ -51,9 +52,29 @@ public final class LeaseClock implements LeaseListener {
         reconnects.onReachableVoters(count, nowNanos());
     }
 
+    /** Forgets before it adds, so the heap never holds two tables. The disk is read outside the lock. */
     @Override
-    public synchronized void loaded(List<Lease> all) {
-        times.loaded(all, nowNanos());
+    public void loaded(Iterable<Lease> all) {
+        if (leases() > 0) {
+            retain(all);
+        }
+        all.forEach(this::load);
+    }
+
+    private void retain(Iterable<Lease> all) {
+        BitSet marks = new BitSet();
+        for (Lease lease : all) {
+            synchronized (this) {
+                times.mark(lease.id(), marks);
+            }
+        }
+        synchronized (this) {
+            times.retain(marks);
+        }
+    }
+
+    private synchronized void load(Lease lease) {
+        times.loaded(lease, nowNanos());
     }
 
     @Override
@@ -89,8 +110,15 @@ public final class LeaseClock implements LeaseListener {
     }
 
     /** Sorts lease ids by remaining time, shortest first. Leases that do not exist count as having no time left. */
-    public synchronized List<Long> byEnd(List<Long> ids) {
-        return times.byEnd(ids, nowNanos());
+    public void sortByEnd(long[] ids) {
+        long nowNanos = nowNanos();
+        long[] remainingNanos = new long[ids.length];
+        for (int i = 0; i < ids.length; i++) {
+            synchronized (this) {
+                remainingNanos[i] = times.remainingNanos(ids[i], nowNanos).orElse(0);
+            }
+        }
+        LeaseOrder.sort(ids, remainingNanos);
     }
 
     public synchronized int leases() {
@@ -105,5 +133,10 @@ public final class LeaseClock implements LeaseListener {
     /** See {@link LeaseDeadlines#forEachAge}. The apply thread may wait meanwhile. */
     public synchronized void forEachAge(int most, ObjLongConsumer<Lease> visitor) {
         times.forEachAge(most, nowNanos(), visitor);
+    }
+
+    /** See {@link LeaseDeadlines#scanAges}. The apply thread may wait meanwhile. */
+    public synchronized int scanAges(int below, ObjLongConsumer<Lease> visitor) {
+        return times.scanAges(below, nowNanos(), visitor);
     }
 }

@@ -2,16 +2,11 @@ package io.lockstep.node.serve.expiry;
 
 import io.lockstep.node.state.lease.Lease;
 import java.util.ArrayList;
-import java.util.Comparator;
-import java.util.HashMap;
+import java.util.BitSet;
 import java.util.List;
-import java.util.Map;
-import java.util.NavigableSet;
 import java.util.OptionalLong;
-import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.function.ObjLongConsumer;
-import java.util.function.ToLongFunction;
 
 /**
  * Tracks when each lease expires: one TTL after this member applied its grant or last renewal, on its own
@@ -29,94 +24,106 @@ final class LeaseDeadlines {
     /** How long to wait before reporting an overdue lease again, so that its expiry can be applied first. */
     private static final long AGAIN_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-    private final Map<Long, Entry> entries = new HashMap<>();
+    private static final int PAGE_LEASES = 1_000;
+
     /** The leases, ordered by when to check them next. A renewal does not move a lease, so its check may be early. */
-    private final NavigableSet<Entry> queue =
-            new TreeSet<>(Comparator.comparing((Entry entry) -> entry.lookAt).thenComparing(entry -> entry.lease.id()));
+    private final LeaseQueue queue = new LeaseQueue();
 
-    /** A time on the monotonic clock, which may overflow. */
-    private record Moment(long nanos) implements Comparable<Moment> {
-        @Override
-        public int compareTo(Moment other) {
-            return Long.signum(nanos - other.nanos);
+    private static long endNanos(long ttlSeconds, long begunNanos) {
+        return begunNanos + Math.min(TimeUnit.SECONDS.toNanos(ttlSeconds), FAR_NANOS);
+    }
+
+    private long endNanos(int slot) {
+        return endNanos(queue.ttlSeconds(slot), queue.begunNanos(slot));
+    }
+
+    /** Marks a lease for {@link #retain}. No lease may end in between. */
+    void mark(long id, BitSet marks) {
+        int slot = queue.find(id);
+        if (slot != LeaseQueue.ABSENT) {
+            marks.set(slot);
         }
     }
 
-    private static final class Entry {
-        private Lease lease;
-        private long begunNanos;
-        private Moment lookAt;
-
-        Entry(Lease lease, long begunNanos) {
-            this.lease = lease;
-            this.begunNanos = begunNanos;
-            this.lookAt = end();
-        }
-
-        Moment end() {
-            long ttlNanos = TimeUnit.SECONDS.toNanos(lease.ttlSeconds());
-            return new Moment(begunNanos + Math.min(ttlNanos, FAR_NANOS));
-        }
-
-        long remainingNanos(long nowNanos) {
-            return Math.max(0, TimeUnit.SECONDS.toNanos(lease.ttlSeconds()) - (nowNanos - begunNanos));
+    /** Forgets all leases but the marked ones. */
+    void retain(BitSet marks) {
+        for (int slot = queue.size() - 1; slot >= 0; slot--) {
+            if (!marks.get(slot)) {
+                queue.remove(slot);
+            }
         }
     }
 
-    /** See {@link io.lockstep.node.state.lease.LeaseListener#loaded}. */
-    void loaded(List<Lease> all, long nowNanos) {
-        Map<Long, Entry> before = new HashMap<>(entries);
-        entries.clear();
-        queue.clear();
-        for (Lease lease : all) {
-            Entry known = before.get(lease.id());
-            add(known != null && known.lease.equals(lease) ? known : new Entry(lease, nowNanos));
+    /** Starts the TTL of a stored lease, unless the same renewal is already known. */
+    void loaded(Lease lease, long nowNanos) {
+        int slot = queue.find(lease.id());
+        if (slot == LeaseQueue.ABSENT) {
+            begins(lease, nowNanos);
+        } else if (!holds(slot, lease)) {
+            restart(slot, lease, nowNanos);
         }
     }
 
-    private void add(Entry entry) {
-        entries.put(entry.lease.id(), entry);
-        queue.add(entry);
+    private boolean holds(int slot, Lease lease) {
+        return slot != LeaseQueue.ABSENT && queue.lease(slot).equals(lease);
+    }
+
+    private void restart(int slot, Lease lease, long begunNanos) {
+        queue.update(slot, lease, begunNanos);
+        queue.reschedule(slot, endNanos(slot));
     }
 
     /** Starts the TTL of a lease that was just granted or renewed. */
     void begins(Lease lease, long nowNanos) {
-        Entry known = entries.get(lease.id());
-        if (known != null) {
+        int slot = queue.find(lease.id());
+        if (slot != LeaseQueue.ABSENT) {
             // The lease keeps its place in the queue; its next check finds the later expiry time.
-            known.lease = lease;
-            known.begunNanos = nowNanos;
+            queue.update(slot, lease, nowNanos);
         } else {
-            add(new Entry(lease, nowNanos));
+            queue.add(lease, nowNanos, endNanos(lease.ttlSeconds(), nowNanos));
         }
     }
 
     /** Records that this grant or renewal was already applied at an earlier time, by a former process or the leader. */
     void backdate(Lease lease, long begunNanos) {
-        Entry known = entries.get(lease.id());
-        if (known != null && known.lease.equals(lease) && begunNanos - known.begunNanos < 0) {
-            queue.remove(known);
-            add(new Entry(lease, begunNanos));
+        int slot = queue.find(lease.id());
+        if (holds(slot, lease) && begunNanos - queue.begunNanos(slot) < 0) {
+            restart(slot, lease, begunNanos);
         }
     }
 
     /** Leaves no lease more than its TTL, after the clock was set back to before its grant or renewal. */
     void capAtTtl(long nowNanos) {
-        entries.values().stream()
-                .filter(entry -> nowNanos - entry.begunNanos < 0)
-                .toList()
-                .forEach(entry -> backdate(entry.lease, nowNanos));
+        for (int slot = 0; slot < queue.size(); slot++) {
+            if (nowNanos - queue.begunNanos(slot) < 0) {
+                restart(slot, queue.lease(slot), nowNanos);
+            }
+        }
     }
 
     /** Visits the leases that are checked next, each with the time since its grant or last renewal. */
     void forEachAge(int most, long nowNanos, ObjLongConsumer<Lease> visitor) {
-        queue.stream().limit(most).forEach(entry -> visitor.accept(entry.lease, nowNanos - entry.begunNanos));
+        queue.forEachFirst(most, slot -> visitor.accept(queue.lease(slot), nowNanos - queue.begunNanos(slot)));
+    }
+
+    /**
+     * Visits a page of all leases with their ages. Leases may change between two pages. They move only to lower slots,
+     * so a scan downwards may see a lease twice, but misses none that existed throughout.
+     *
+     * @param below {@link #size} for the first page, and then the last call's result; 0 ends the scan
+     */
+    int scanAges(int below, long nowNanos, ObjLongConsumer<Lease> visitor) {
+        int from = Math.max(0, below - PAGE_LEASES);
+        for (int slot = from; slot < Math.min(below, queue.size()); slot++) {
+            visitor.accept(queue.lease(slot), nowNanos - queue.begunNanos(slot));
+        }
+        return from;
     }
 
     void ended(long id) {
-        Entry known = entries.remove(id);
-        if (known != null) {
-            queue.remove(known);
+        int slot = queue.find(id);
+        if (slot != LeaseQueue.ABSENT) {
+            queue.remove(slot);
         }
     }
 
@@ -127,46 +134,35 @@ final class LeaseDeadlines {
      * @param most how many to return at most
      */
     List<Lease> overdue(int most, long nowNanos) {
-        Moment now = new Moment(nowNanos);
         List<Lease> found = new ArrayList<>();
-        while (found.size() < most && !queue.isEmpty() && queue.first().lookAt.compareTo(now) <= 0) {
-            Entry entry = queue.first();
-            queue.remove(entry);
-            Moment end = entry.end();
-            boolean over = end.compareTo(now) <= 0;
+        while (found.size() < most && queue.size() > 0 && queue.checkNanos(queue.first()) - nowNanos <= 0) {
+            int slot = queue.first();
+            boolean over = endNanos(slot) - nowNanos <= 0;
             if (over) {
-                found.add(entry.lease);
+                found.add(queue.lease(slot));
             }
-            entry.lookAt = over ? new Moment(nowNanos + AGAIN_NANOS) : end;
-            queue.add(entry);
+            queue.reschedule(slot, over ? nowNanos + AGAIN_NANOS : endNanos(slot));
         }
         return found;
     }
 
     /** Whether this lease still exists, has not been renewed in the meantime, and is past its TTL. */
     boolean isOverdue(Lease lease, long nowNanos) {
-        Entry entry = entries.get(lease.id());
-        return entry != null && entry.lease.equals(lease) && entry.end().compareTo(new Moment(nowNanos)) <= 0;
+        int slot = queue.find(lease.id());
+        return holds(slot, lease) && endNanos(slot) - nowNanos <= 0;
     }
 
     /** The lease's remaining time, never negative; empty if there is no such lease. */
     OptionalLong remainingNanos(long id, long nowNanos) {
-        Entry entry = entries.get(id);
-        return entry == null ? OptionalLong.empty() : OptionalLong.of(entry.remainingNanos(nowNanos));
-    }
-
-    /** Sorts lease ids by remaining time, shortest first. Leases that do not exist count as having no time left. */
-    List<Long> byEnd(List<Long> ids, long nowNanos) {
-        ToLongFunction<Long> remaining = id -> {
-            Entry entry = entries.get(id);
-            return entry == null ? 0 : entry.remainingNanos(nowNanos);
-        };
-        return ids.stream()
-                .sorted(Comparator.comparingLong(remaining).thenComparing(id -> id))
-                .toList();
+        int slot = queue.find(id);
+        if (slot == LeaseQueue.ABSENT) {
+            return OptionalLong.empty();
+        }
+        long ageNanos = nowNanos - queue.begunNanos(slot);
+        return OptionalLong.of(Math.max(0, TimeUnit.SECONDS.toNanos(queue.ttlSeconds(slot)) - ageNanos));
     }
 
     int size() {
-        return entries.size();
+        return queue.size();
     }
 }

@@ -1,15 +1,18 @@
 package io.lockstep.node.serve.upkeep;
 
+import com.google.common.collect.AbstractIterator;
 import io.lockstep.node.serve.expiry.LeaseClock;
 import io.lockstep.node.state.lease.Lease;
 import io.lockstep.proto.site.SiteRecord;
-import java.nio.LongBuffer;
+import java.util.Iterator;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.LongStream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Saves the ages of long leases, and restores them after a restart. Otherwise a lease of a month would never expire in
- * a cluster that is restarted every week. The clock thread calls it.
+ * a cluster that is restarted every week. The clock thread calls it, and the file's writing thread fetches the ages
+ * a page at a time.
  *
  * <p>An age is valid only for one renewal of one grant, and for one epoch of a leading site. The epoch matters because
  * a site that begins to lead restarts the TTL of all leases without counting a renewal.
@@ -27,55 +30,84 @@ public final class LeaseAgePersister {
     private static final int NUMBERS_PER_LEASE = 6;
 
     private final LeaseClock leases;
-    private final RetentionAgeStore notes;
+    private final RetentionAgeFile notes;
     private final long startNanos;
     private final RampUpSchedule schedule = new RampUpSchedule();
-    private long periodNanos = PERIOD_NANOS;
-    /**
-     * The ages that the previous process saved. They are kept until the first save, because the log replay has restored
-     * the newest leases by then.
-     */
-    private long[] inherited;
 
-    public LeaseAgePersister(LeaseClock leases, RetentionAgeStore notes, SiteRecord site) {
+    /** Written by the writing thread, read by the clock thread. */
+    private volatile long periodNanos = PERIOD_NANOS;
+    /** Written by the clock thread, read by the writing thread. */
+    private volatile SiteRecord site;
+
+    /**
+     * Whether the file is still that of the previous process. It is read again before the first save, because the log
+     * replay has restored the newest leases by then. Used only by the writing thread.
+     */
+    private boolean inherited = true;
+
+    public LeaseAgePersister(LeaseClock leases, RetentionAgeFile notes, SiteRecord site) {
         this.leases = leases;
         this.notes = notes;
         this.startNanos = leases.nowNanos();
-        this.inherited = notes.read();
-        resume(site);
+        this.site = site;
+        resume();
     }
 
     public void onTick(long nowNanos, SiteRecord site) {
+        this.site = site;
         if (schedule.isDue(nowNanos, periodNanos)) {
-            resume(site);
-            inherited = new long[0];
-            long[] ages = site.getRole() == SiteRecord.Role.LEADS ? ages(site.getEpoch()) : new long[0];
-            periodNanos = Math.max(PERIOD_NANOS, NANOS_PER_LEASE * (ages.length / NUMBERS_PER_LEASE));
-            notes.write(ages);
+            notes.writePages(this::ages);
         }
     }
 
-    private void resume(SiteRecord site) {
-        LongBuffer note = LongBuffer.wrap(inherited);
-        while (site.getRole() == SiteRecord.Role.LEADS
-                && note.remaining() >= NUMBERS_PER_LEASE
-                && note.get() == site.getEpoch()) {
-            leases.backdate(new Lease(note.get(), note.get(), note.get(), note.get()), startNanos - note.get());
-        }
-    }
-
-    private long[] ages(long epoch) {
-        LongStream.Builder note = LongStream.builder();
-        leases.forEachAge(Integer.MAX_VALUE, (lease, ageNanos) -> {
-            if (lease.ttlSeconds() >= MIN_TTL_SECONDS) {
-                note.add(epoch)
-                        .add(lease.id())
-                        .add(lease.ttlSeconds())
-                        .add(lease.grant())
-                        .add(lease.renewals())
-                        .add(ageNanos);
+    private void resume() {
+        notes.readRecords(NUMBERS_PER_LEASE, note -> {
+            SiteRecord now = site;
+            if (now.getRole() == SiteRecord.Role.LEADS && note.get() == now.getEpoch()) {
+                leases.backdate(new Lease(note.get(), note.get(), note.get(), note.get()), startNanos - note.get());
             }
         });
-        return note.build().toArray();
+    }
+
+    private Iterator<long[]> ages() {
+        if (inherited) {
+            resume();
+            inherited = false;
+        }
+        return new AgePages(site);
+    }
+
+    /** The ages of the long leases, in pages that are never empty. */
+    private final class AgePages extends AbstractIterator<long[]> {
+        private final long epoch;
+        private int below;
+        private long count;
+
+        AgePages(SiteRecord site) {
+            this.epoch = site.getEpoch();
+            this.below = site.getRole() == SiteRecord.Role.LEADS ? leases.leases() : 0;
+        }
+
+        @Override
+        protected long @Nullable [] computeNext() {
+            LongStream.Builder page = LongStream.builder();
+            long before = count;
+            while (below > 0 && count == before) {
+                below = leases.scanAges(below, (lease, ageNanos) -> add(page, lease, ageNanos));
+            }
+            if (count > before) {
+                return page.build().toArray();
+            }
+            periodNanos = Math.max(PERIOD_NANOS, NANOS_PER_LEASE * count);
+            return endOfData();
+        }
+
+        private void add(LongStream.Builder page, Lease lease, long ageNanos) {
+            if (lease.ttlSeconds() >= MIN_TTL_SECONDS) {
+                LongStream.of(epoch, lease.id(), lease.ttlSeconds(), lease.grant(), lease.renewals(), ageNanos)
+                        .forEach(page);
+                count++;
+            }
+        }
     }
 }

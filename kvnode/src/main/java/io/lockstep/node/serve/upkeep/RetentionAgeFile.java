@@ -2,16 +2,26 @@ package io.lockstep.node.serve.upkeep;
 
 import io.lockstep.proto.failure.ExceptionMessages;
 import io.lockstep.proto.file.DurableFiles;
+import java.io.BufferedInputStream;
+import java.io.DataInputStream;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.nio.ByteBuffer;
+import java.nio.LongBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
+import java.util.Iterator;
+import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import java.util.stream.LongStream;
 import java.util.zip.CRC32C;
+import java.util.zip.CheckedOutputStream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -26,13 +36,11 @@ public final class RetentionAgeFile implements RetentionAgeStore {
     private final Path file;
     private final BooleanSupplier mayWrite;
     private final Executor thread;
-    /**
-     * The ages to write next. The clock thread sets them and the writing thread clears them, so at most one task is
-     * queued.
-     */
-    private final AtomicReference<long @Nullable []> next = new AtomicReference<>();
-    /** What the file holds. After {@link #read}, only the writing thread uses it. */
-    private long[] stored = {};
+    /** The next write. The clock thread sets it and the writing thread clears it, so at most one task is queued. */
+    private final AtomicReference<@Nullable Runnable> next = new AtomicReference<>();
+
+    /** What the file holds; null if that is not kept. After the first read, only the writing thread uses it. */
+    private long @Nullable [] stored = {};
 
     /** @param thread runs the writes, one at a time */
     public RetentionAgeFile(Path file, BooleanSupplier mayWrite, Executor thread) {
@@ -43,9 +51,20 @@ public final class RetentionAgeFile implements RetentionAgeStore {
 
     @Override
     public long[] read() {
+        LongStream.Builder found = LongStream.builder();
+        readRecords(1, record -> found.add(record.get()));
+        long[] numbers = found.build().toArray();
+        stored = numbers;
+        return numbers;
+    }
+
+    /** Verifies the file, and then visits its numbers in records of this length, without holding them all. */
+    void readRecords(int length, Consumer<LongBuffer> visitor) {
         try {
             if (Files.exists(file)) {
-                stored = decode(Files.readAllBytes(file));
+                scan(length, record -> {});
+                scan(length, visitor);
+                stored = Files.size(file) > Long.BYTES ? null : new long[0];
             }
         } catch (IOException e) {
             LOG.warn(
@@ -53,21 +72,43 @@ public final class RetentionAgeFile implements RetentionAgeStore {
                     file,
                     ExceptionMessages.of(e));
         }
-        return stored;
+    }
+
+    private void scan(int length, Consumer<LongBuffer> visitor) throws IOException {
+        byte[] record = new byte[length * Long.BYTES];
+        CRC32C sum = new CRC32C();
+        try (DataInputStream in = new DataInputStream(new BufferedInputStream(Files.newInputStream(file)))) {
+            long left = Files.size(file) - Long.BYTES;
+            for (; left >= record.length; left -= record.length) {
+                in.readFully(record);
+                sum.update(record);
+                visitor.accept(ByteBuffer.wrap(record).asLongBuffer());
+            }
+            if (left != 0 || in.readLong() != sum.getValue()) {
+                throw new IOException("its checksum is wrong");
+            }
+        }
     }
 
     @Override
     public void write(long[] numbers) {
-        if (mayWrite.getAsBoolean() && next.getAndSet(numbers) == null) {
-            thread.execute(() -> store(Objects.requireNonNull(next.getAndSet(null))));
+        writePages(() -> List.of(numbers).iterator());
+    }
+
+    /** Like {@link #write}, for more numbers than should be in memory. The writing thread fetches the pages. */
+    void writePages(Supplier<Iterator<long[]>> pages) {
+        if (mayWrite.getAsBoolean() && next.getAndSet(() -> store(pages.get())) == null) {
+            thread.execute(() -> Objects.requireNonNull(next.getAndSet(null)).run());
         }
     }
 
-    private void store(long[] numbers) {
+    private void store(Iterator<long[]> pages) {
+        long[] first = pages.hasNext() ? pages.next() : new long[0];
+        boolean isAll = !pages.hasNext();
         try {
-            if (!Arrays.equals(numbers, stored)) {
-                DurableFiles.write(file, encode(numbers));
-                stored = numbers;
+            if (!isAll || !Arrays.equals(first, stored)) {
+                DurableFiles.write(file, out -> encode(first, pages, out));
+                stored = isAll ? first : null;
             }
         } catch (IOException e) {
             if (!Thread.currentThread().isInterrupted()) {
@@ -79,21 +120,18 @@ public final class RetentionAgeFile implements RetentionAgeStore {
         }
     }
 
-    private static byte[] encode(long[] numbers) {
-        int length = numbers.length * Long.BYTES;
-        ByteBuffer bytes = ByteBuffer.allocate(length + Long.BYTES);
-        bytes.asLongBuffer().put(numbers);
-        CRC32C sum = new CRC32C();
-        sum.update(bytes.array(), 0, length);
-        return bytes.putLong(length, sum.getValue()).array();
+    private static void encode(long[] first, Iterator<long[]> rest, OutputStream out) throws IOException {
+        CheckedOutputStream summed = new CheckedOutputStream(out, new CRC32C());
+        summed.write(bytes(first));
+        while (rest.hasNext()) {
+            summed.write(bytes(rest.next()));
+        }
+        out.write(bytes(summed.getChecksum().getValue()));
     }
 
-    private static long[] decode(byte[] bytes) throws IOException {
-        long[] numbers = new long[Math.max(0, bytes.length / Long.BYTES - 1)];
-        ByteBuffer.wrap(bytes).asLongBuffer().get(numbers);
-        if (!Arrays.equals(encode(numbers), bytes)) {
-            throw new IOException("its checksum is wrong");
-        }
-        return numbers;
+    private static byte[] bytes(long... numbers) {
+        ByteBuffer bytes = ByteBuffer.allocate(numbers.length * Long.BYTES);
+        bytes.asLongBuffer().put(numbers);
+        return bytes.array();
     }
 }

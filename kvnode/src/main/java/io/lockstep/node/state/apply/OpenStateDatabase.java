@@ -191,7 +191,7 @@ final class OpenStateDatabase {
     }
 
     /** All leases in the database, ignoring the unwritten batch. */
-    List<Lease> leases() {
+    Iterable<Lease> leases() {
         return new LeaseReader(database).all();
     }
 }

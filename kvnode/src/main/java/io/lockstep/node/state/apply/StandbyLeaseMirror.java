@@ -113,7 +113,7 @@ final class StandbyLeaseMirror {
                     .filter(id -> !ids.contains(id) && table.isWithoutKeys(id))
                     .forEach(table::remove);
         }
-        List<Lease> leases = table.reader().all();
+        Iterable<Lease> leases = table.reader().all();
         events.loaded(leases);
         // Restart each lease, or those that this member already tracks would keep their age.
         leases.forEach(events::begins);

@@ -1,7 +1,5 @@
 package io.lockstep.node.state.lease;
 
-import java.util.List;
-
 /** A listener for changes of leases. The apply thread calls it, so it must neither block nor throw. */
 public interface LeaseListener {
     /** A listener that ignores all events. */
@@ -9,8 +7,10 @@ public interface LeaseListener {
 
     /**
      * Replaces all known leases. Called at startup, after a snapshot is installed, and when this site begins to lead.
+     *
+     * @param all reads the table each time that it is iterated; valid only during this call
      */
-    default void loaded(List<Lease> all) {}
+    default void loaded(Iterable<Lease> all) {}
 
     /** Reports that a lease was granted or renewed, so its TTL starts now. */
     default void begins(Lease lease) {}

@@ -1,5 +1,6 @@
 package io.lockstep.node.state.lease;
 
+import com.google.common.collect.FluentIterable;
 import com.google.protobuf.ByteString;
 import io.lockstep.node.error.KvError;
 import io.lockstep.node.error.KvException;
@@ -10,6 +11,9 @@ import io.lockstep.proto.log.LeaseRecord;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Reads the lease table of a view, or as the current command sees it. */
@@ -20,6 +24,7 @@ public final class LeaseReader {
     private static final long MAX_LIST_BYTES = 64 << 20;
 
     private static final int KEY_OVERHEAD_BYTES = 48;
+    private static final int PAGE_LEASES = 1_000;
 
     private final RowReader reader;
 
@@ -33,24 +38,37 @@ public final class LeaseReader {
         return record == null ? Optional.empty() : Optional.of(LeaseRows.lease(id, record));
     }
 
-    /** Returns all leases, sorted by unsigned id. */
-    public List<Lease> all() {
-        List<Lease> found = new ArrayList<>();
-        try (Cursor rows = reader.cursor(ColumnFamily.LEASE, FIRST, null)) {
-            for (; rows.valid(); rows.next()) {
-                found.add(LeaseRows.lease(LeaseRows.idOf(rows.key()), LeaseRows.parse(rows.value())));
-            }
-        }
-        return found;
+    /**
+     * Returns all leases, sorted by unsigned id. They are read a page at a time while the caller iterates, so the result
+     * is valid only as long as this reader. The caller may change leases that it has seen.
+     */
+    public FluentIterable<Lease> all() {
+        return matching(record -> true);
     }
 
-    /** Returns the leases that have no keys attached, sorted by unsigned id. */
-    public List<Lease> withoutKeys() {
+    /** Like {@link #all}, but returns only the leases that have no keys attached. */
+    public FluentIterable<Lease> withoutKeys() {
+        return matching(record -> record.getKeys() == 0);
+    }
+
+    private FluentIterable<Lease> matching(Predicate<LeaseRecord> wanted) {
+        Iterable<List<Lease>> pages =
+                () -> Stream.iterate(page(FIRST, wanted), page -> !page.isEmpty(), page -> pageAfter(page, wanted))
+                        .iterator();
+        return FluentIterable.concat(pages);
+    }
+
+    private List<Lease> pageAfter(List<Lease> page, Predicate<LeaseRecord> wanted) {
+        byte[] last = LeaseRows.lease(page.get(page.size() - 1).id());
+        return page.size() < PAGE_LEASES ? List.of() : page(RowReader.successor(last), wanted);
+    }
+
+    private List<Lease> page(byte[] from, Predicate<LeaseRecord> wanted) {
         List<Lease> found = new ArrayList<>();
-        try (Cursor rows = reader.cursor(ColumnFamily.LEASE, FIRST, null)) {
-            for (; rows.valid(); rows.next()) {
+        try (Cursor rows = reader.cursor(ColumnFamily.LEASE, from, null)) {
+            for (; rows.valid() && found.size() < PAGE_LEASES; rows.next()) {
                 LeaseRecord record = LeaseRows.parse(rows.value());
-                if (record.getKeys() == 0) {
+                if (wanted.test(record)) {
                     found.add(LeaseRows.lease(LeaseRows.idOf(rows.key()), record));
                 }
             }
@@ -72,8 +90,18 @@ public final class LeaseReader {
      * @throws KvException.Rejected LEASE_LIST_TOO_LONG
      */
     public List<ByteString> keys(long id) {
-        long bytes = 0;
         List<ByteString> found = new ArrayList<>();
+        forEachKey(id, found::add);
+        return found;
+    }
+
+    /**
+     * Visits the keys that {@link #keys} returns, and fails like it.
+     *
+     * @return the memory that a list of them would take
+     */
+    public long forEachKey(long id, Consumer<ByteString> visitor) {
+        long bytes = 0;
         try (Cursor rows = reader.cursor(ColumnFamily.LEASE_KEY, LeaseRows.lease(id), LeaseRows.afterKeysOf(id))) {
             for (; rows.valid(); rows.next()) {
                 byte[] key = LeaseRows.userKeyOf(rows.key());
@@ -81,9 +109,9 @@ public final class LeaseReader {
                 if (bytes > MAX_LIST_BYTES) {
                     throw new KvException.Rejected(KvError.LEASE_LIST_TOO_LONG);
                 }
-                found.add(ByteString.copyFrom(key));
+                visitor.accept(ByteString.copyFrom(key));
             }
         }
-        return found;
+        return bytes;
     }
 }

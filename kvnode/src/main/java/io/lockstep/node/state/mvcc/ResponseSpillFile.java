@@ -2,6 +2,7 @@ package io.lockstep.node.state.mvcc;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.CodedOutputStream;
+import com.google.protobuf.MessageLite;
 import com.google.protobuf.WireFormat;
 import io.lockstep.api.RangeResponse;
 import io.lockstep.node.base.loops.DaemonThreads;
@@ -88,6 +89,11 @@ public final class ResponseSpillFile implements AutoCloseable {
 
     void addRow(ByteString encoded) {
         addRow(encoded.toByteArray());
+    }
+
+    void addFields(MessageLite fields) {
+        byte[] encoded = fields.toByteArray();
+        add(encoded, encoded.length);
     }
 
     /** Appends a copy of a section that is already in the file. */

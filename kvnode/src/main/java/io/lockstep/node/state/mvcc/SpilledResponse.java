@@ -12,6 +12,7 @@ import java.nio.ByteBuffer;
 import java.nio.channels.ReadableByteChannel;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -33,6 +34,18 @@ public final class SpilledResponse implements ReadableByteChannel {
 
     SpilledResponse(ResponseSpillFile file) {
         this.file = file;
+    }
+
+    /**
+     * Writes a response that ends with a long list.
+     *
+     * @param parts passes on messages of the response's type, in the order of their fields
+     */
+    public static SpilledResponse ofParts(ResponseSpillFile file, Consumer<Consumer<MessageLite>> parts) {
+        long from = file.position();
+        parts.accept(file::addFields);
+        file.flush();
+        return new SpilledResponse(file).add(new Section(from, file.position()));
     }
 
     SpilledResponse add(MessageLite fields) {

@@ -217,7 +217,9 @@ class LeaseExpirerTest {
         ticking.begins(lease(77, 600, 0));
         ticking.begins(lease(-5, 600, 0));
         ticking.begins(lease(9, 500, 0));
-        assertThat(ticking.byEnd(List.of(-5L, 4711L, 9L, 77L))).containsExactly(4711L, 9L, 77L, -5L);
+        long[] ids = {-5, 4711, 9, 77};
+        ticking.sortByEnd(ids);
+        assertThat(ids).containsExactly(4711L, 9L, 77L, -5L);
     }
 
     @Test

@@ -10,6 +10,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -29,15 +30,20 @@ class LeaseAgePersisterTest {
     }
 
     private long hoursLeftAfterAnHour(Lease lease, SiteRecord site) {
+        LeaseClock clock = runForAnHour(List.of(lease), site);
+        return TimeUnit.NANOSECONDS.toHours(clock.remainingNanos(lease.id()).orElseThrow());
+    }
+
+    private LeaseClock runForAnHour(List<Lease> all, SiteRecord site) {
         nowNanos = 0;
         LeaseClock clock = new LeaseClock(() -> nowNanos);
-        clock.loaded(List.of(lease));
+        clock.loaded(all);
         LeaseAgePersister ages =
                 new LeaseAgePersister(clock, new RetentionAgeFile(file, () -> true, Runnable::run), site);
         ages.onTick(nowNanos, site);
         nowNanos = TimeUnit.HOURS.toNanos(1);
         ages.onTick(nowNanos, site);
-        return TimeUnit.NANOSECONDS.toHours(clock.remainingNanos(lease.id()).orElseThrow());
+        return clock;
     }
 
     @Test
@@ -65,5 +71,19 @@ class LeaseAgePersisterTest {
         Files.write(file, bytes);
 
         assertThat(hoursLeftAfterAnHour(LEASE, LEADS)).isEqualTo(2);
+    }
+
+    @Test
+    void restart_withSeveralPagesOfLeases_keepsTheAgeOfEachLongOne() {
+        List<Lease> all = LongStream.rangeClosed(1, 4_500)
+                .mapToObj(id -> new Lease(id, id > 2_500 ? 60 : 3 * 3600, id, 0))
+                .toList();
+        runForAnHour(all, LEADS);
+
+        LeaseClock clock = runForAnHour(all, LEADS);
+
+        assertThat(all.subList(0, 2_500))
+                .allMatch(lease -> clock.remainingNanos(lease.id()).orElseThrow() == TimeUnit.HOURS.toNanos(1));
+        assertThat(file).hasSize(2_500 * 48 + 8);
     }
 }

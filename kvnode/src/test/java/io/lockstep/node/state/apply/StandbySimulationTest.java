@@ -13,7 +13,6 @@ import io.lockstep.api.mvcc.Event;
 import io.lockstep.api.mvcc.KeyValue;
 import io.lockstep.node.error.KvError;
 import io.lockstep.node.state.lease.Lease;
-import io.lockstep.node.state.lease.LeaseReader;
 import io.lockstep.node.state.mvcc.ReadView;
 import io.lockstep.proto.log.Command;
 import io.lockstep.proto.log.Follow;
@@ -304,7 +303,7 @@ class StandbySimulationTest {
                 .filter(kv -> kv.getLease() != 0)
                 .collect(groupingBy(KeyValue::getLease, mapping(KeyValue::getKey, toList())));
         Map<Long, List<ByteString>> found = new HashMap<>();
-        for (Lease lease : standby.read(view -> view.leases(LeaseReader::all))) {
+        for (Lease lease : standby.read(view -> view.leases(table -> table.all().toList()))) {
             found.put(lease.id(), standby.read(view -> view.leases(table -> table.keys(lease.id()))));
         }
         assertThat(found).isEqualTo(expected);

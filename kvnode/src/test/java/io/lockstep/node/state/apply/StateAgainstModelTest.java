@@ -6,7 +6,6 @@ import com.google.protobuf.ByteString;
 import io.lockstep.api.RangeRequest;
 import io.lockstep.node.error.KvException;
 import io.lockstep.node.state.lease.Lease;
-import io.lockstep.node.state.lease.LeaseReader;
 import io.lockstep.node.state.mvcc.RangeResult;
 import io.lockstep.node.state.mvcc.ReadView;
 import io.lockstep.proto.log.Command;
@@ -180,7 +179,7 @@ class StateAgainstModelTest {
         try (ReadView view = node.state.acquireView()) {
             assertThat(view.revision()).isEqualTo(model.revision());
             assertThat(view.compactRevision()).isEqualTo(model.compactRevision());
-            assertThat(view.<List<Lease>>leases(LeaseReader::all)).isEqualTo(model.leases());
+            assertThat(view.<List<Lease>>leases(table -> table.all().toList())).isEqualTo(model.leases());
             for (Lease lease : model.leases()) {
                 assertThat(view.<List<ByteString>>leases(table -> table.keys(lease.id())))
                         .isEqualTo(model.keysOf(lease.id()));

@@ -1,5 +1,6 @@
 package io.lockstep.node.state.apply;
 
+import com.google.common.collect.FluentIterable;
 import com.google.protobuf.ByteString;
 import io.lockstep.api.CompactionRequest;
 import io.lockstep.api.DeleteRangeRequest;
@@ -115,8 +116,8 @@ final class StateHarness implements AutoCloseable {
             public LeaseListener leases() {
                 return new LeaseListener() {
                     @Override
-                    public void loaded(List<Lease> all) {
-                        leaseEvents.add("all: " + all.stream().map(Lease::id).toList());
+                    public void loaded(Iterable<Lease> all) {
+                        leaseEvents.add("all: " + FluentIterable.from(all).transform(Lease::id));
                     }
 
                     @Override

@@ -26,7 +26,6 @@ import io.lockstep.api.TxnResponse;
 import io.lockstep.api.mvcc.KeyValue;
 import io.lockstep.node.error.KvException;
 import io.lockstep.node.state.lease.Lease;
-import io.lockstep.node.state.lease.LeaseReader;
 import io.lockstep.node.state.mvcc.ReadView;
 import io.lockstep.proto.log.Command;
 import io.lockstep.proto.log.ExpireLease;
@@ -114,7 +113,7 @@ final class Transcript {
     /** Every lease with its keys. */
     private String leases() {
         try (ReadView view = node.state.acquireView()) {
-            List<Lease> all = view.leases(LeaseReader::all);
+            List<Lease> all = view.leases(table -> table.all().toList());
             return all.isEmpty()
                     ? "none"
                     : all.stream().map(lease -> show(lease, view)).collect(Collectors.joining("\n"));

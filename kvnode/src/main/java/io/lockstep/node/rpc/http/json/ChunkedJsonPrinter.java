@@ -142,7 +142,8 @@ public final class ChunkedJsonPrinter implements AutoCloseable {
                 .newBuilderForType()
                 .mergeFrom(one.build().toByteString())
                 .build());
-        text.append(json, field.getName().length() + "{\"\":".length(), json.length() - 1);
+        int bracket = field.isRepeated() ? 1 : 0;
+        text.append(json, field.getName().length() + "{\"\":".length() + bracket, json.length() - 1 - bracket);
     }
 
     /** Deletes the answer's file. */
