@@ -26,6 +26,9 @@ public final class Compactor {
     /** About how many bytes a compaction step reads. Values count too: RocksDB must read them to skip them. */
     private static final long BYTES_A_STEP = 8 << 20;
 
+    /** A step is written in pieces of this size, because one revision may have changed millions of keys. */
+    private static final long PIECE_BYTES = 1 << 20;
+
     /** Less deleted history is not worth a merge. */
     private static final long MIN_DEAD_BYTES = 256 << 10;
 
@@ -138,9 +141,8 @@ public final class Compactor {
         long bytes = 0;
         long last = doneTo;
         byte[] head = new byte[HistoryRow.HEAD_BYTES + LargeValues.HEAD_BYTES];
-        try (Cursor changes = database.longScan(
-                ColumnFamily.HISTORY, HistoryRow.firstKeyOf(doneTo), HistoryRow.firstKeyOf(target + 1))) {
-            for (; changes.valid(); changes.next()) {
+        try (PiecewiseScan scan = new PiecewiseScan(doneTo, target, mutations)) {
+            for (Cursor changes = scan.rows; changes.valid(); changes = scan.next()) {
                 int rowBytes = changes.copyValue(head);
                 HistoryRow change = HistoryRow.decode(changes.key(), head);
                 if (change.revision() > last) {
@@ -164,12 +166,6 @@ public final class Compactor {
                 if (change.landmark()) {
                     mutations.delete(ColumnFamily.LANDMARKS, HistoryIndexKey.of(change.userKey(), change.revision()));
                 }
-                if (mutations.sizeBytes() > BYTES_A_STEP) {
-                    // Write part of the deletions now, because one revision may have changed millions of keys. That is
-                    // safe even if the rest is never written: nobody reads what is compacted.
-                    database.write(mutations);
-                    mutations.clear();
-                }
             }
             return target;
         }
@@ -180,12 +176,45 @@ public final class Compactor {
      * the space of the deleted keys.
      */
     private void removeReplacedAt(long revision, MutationBatch mutations) {
-        try (Cursor changes = database.cursor(
-                ColumnFamily.HISTORY, HistoryRow.firstKeyOf(revision), HistoryRow.firstKeyOf(revision + 1))) {
-            for (; changes.valid(); changes.next()) {
+        try (PiecewiseScan scan = new PiecewiseScan(revision, revision, mutations)) {
+            for (Cursor changes = scan.rows; changes.valid(); changes = scan.next()) {
                 byte[] head = changes.valueHead(HistoryRow.HEAD_BYTES);
                 mutations.put(ColumnFamily.HISTORY, changes.key(), Arrays.copyOf(head, HistoryRow.headBytesIn(head)));
             }
+        }
+    }
+
+    /**
+     * Scans revisions of history, and writes the step's mutations whenever they fill a piece. A crash between two pieces
+     * loses nothing: nobody reads what is compacted, and the progress is in the last piece, so the step is repeated.
+     */
+    private final class PiecewiseScan implements AutoCloseable {
+        private final byte[] end;
+        private final MutationBatch mutations;
+        private Cursor rows;
+
+        PiecewiseScan(long first, long last, MutationBatch mutations) {
+            this.end = HistoryRow.firstKeyOf(last + 1);
+            this.mutations = mutations;
+            this.rows = database.longScan(ColumnFamily.HISTORY, HistoryRow.firstKeyOf(first), end);
+        }
+
+        /** Advances, and returns the cursor. Each piece has a new one, because a cursor pins flushed memtables. */
+        Cursor next() {
+            rows.next();
+            if (rows.valid() && mutations.sizeBytes() > PIECE_BYTES) {
+                byte[] from = rows.key();
+                rows.close();
+                database.write(mutations);
+                mutations.clear();
+                rows = database.longScan(ColumnFamily.HISTORY, from, end);
+            }
+            return rows;
+        }
+
+        @Override
+        public void close() {
+            rows.close();
         }
     }
 }
