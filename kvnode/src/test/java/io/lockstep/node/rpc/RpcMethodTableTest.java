@@ -296,6 +296,18 @@ class RpcMethodTableTest {
     }
 
     @Test
+    void deletion_withAnUnknownOutcome_hadTheLongTimeout_andIsNotProposedAgain() {
+        node.writeFailure = KvError.TIMEOUT;
+        RpcCall patient = RpcCall.begin(TimeUnit.MINUTES.toNanos(1), TimeUnit.SECONDS.toNanos(7));
+
+        assertThat(errorOf(call("etcdserverpb.KV/DeleteRange", DELETE, patient)))
+                .isEqualTo(KvError.TIMEOUT.text());
+
+        assertThat(node.proposed).extracting(Command::hasDeletionBounds).containsExactly(false);
+        assertThat(node.lastDeadlineNanos - System.nanoTime()).isGreaterThan(TimeUnit.SECONDS.toNanos(30));
+    }
+
+    @Test
     void largeDeletion_withPreviousValuesOrWithoutSpaceOnDisk_isRefused() {
         node.deletionsAreLarge = true;
         DeleteRangeRequest previous = DELETE.toBuilder().setPrevKv(true).build();

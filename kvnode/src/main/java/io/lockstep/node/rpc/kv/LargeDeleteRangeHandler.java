@@ -19,7 +19,7 @@ import java.util.concurrent.CompletableFuture;
  * rejected.
  */
 public final class LargeDeleteRangeHandler {
-    /** The time limit of a large deletion, unless its client's is shorter. 10,000,000 keys take 30 s of CPU time. */
+    /** The time limit, unless the client's is shorter. 10,000,000 keys take 30 s of CPU time. */
     private static final Duration TIMEOUT = Duration.ofMinutes(5);
 
     /** The limits of a large deletion. The text of {@link KvError#DELETES_TOO_MUCH} repeats these numbers. */
@@ -65,6 +65,7 @@ public final class LargeDeleteRangeHandler {
         if (!mayBeLarge(request)) {
             return writes.submit(usual, ack, call);
         }
+        call.extend(TIMEOUT); // also for the ordinary command: after an unknown outcome, no large one may follow
         long bytes = space.diskBytes(request);
         if (bytes > SURELY_LARGE_BYTES && log.allSupport(FEATURE_LEVEL)) {
             return deleteLarge(request, bytes, ack, call);
@@ -90,7 +91,6 @@ public final class LargeDeleteRangeHandler {
                             + " MiB more of the disk: free some of it, or delete smaller ranges and compact in"
                             + " between"));
         }
-        call.extend(TIMEOUT);
         return writes.submit(Command.newBuilder().setDeleteRange(request).setDeletionBounds(BOUNDS), ack, call);
     }
 }
