@@ -1,5 +1,6 @@
 package io.lockstep.node.serve.watch;
 
+import com.google.common.primitives.Longs;
 import io.lockstep.node.state.mvcc.ChangeChunk;
 import java.time.Duration;
 
@@ -29,10 +30,14 @@ public record WatchLimits(
     private static final int MESSAGE_BYTES = 64 << 10;
 
     public static WatchLimits of(int maxMessageBytes, Duration progressInterval) {
+        long heap = Runtime.getRuntime().maxMemory();
+        // A revision's events take up to three times their size. One put and the value before it must always fit.
+        long affordable = Longs.max(heap / 10, (heap - (128L << 20)) / 4, 3L * maxMessageBytes);
+        long revisionBytes = Math.min(64L << 20, affordable);
         return new WatchLimits(
-                32L << 20,
-                Runtime.getRuntime().maxMemory() / 8,
-                new ChangeChunk.Limit(10_000, 1 << 20, 64L << 20),
+                revisionBytes / 2,
+                heap / 8,
+                new ChangeChunk.Limit(10_000, 1 << 20, revisionBytes),
                 4096,
                 4L << 20,
                 Math.min(MESSAGE_BYTES, maxMessageBytes),
