@@ -10,7 +10,7 @@ import java.util.Objects;
  * key. Only that thread uses it, and nothing else writes those rows.
  */
 final class MetaRowCache {
-    private static final long MAX_BYTES = 8 << 20;
+    private static final long MAX_BYTES = Math.min(8 << 20, Runtime.getRuntime().maxMemory() / 48);
 
     /** The memory of a row in addition to its key and value. */
     private static final int ROW_OVERHEAD_BYTES = 128;

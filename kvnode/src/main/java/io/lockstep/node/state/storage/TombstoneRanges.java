@@ -45,6 +45,9 @@ final class TombstoneRanges {
     private static final int MIN_TOMBSTONES = 128;
 
     private static final int MAX_RANGES = 256;
+
+    /** A range with longer bounds is not recorded, so that all together take at most 2 MiB. */
+    private static final int MAX_BOUNDS_BYTES = 8 << 10;
     /** After this many puts into a range, its keys count as being in use again, and the range is dropped. */
     private static final int MAX_CUTS = 6;
 
@@ -248,6 +251,7 @@ final class TombstoneRanges {
         List<EmptyRange> next = new ArrayList<>(ranges);
         next.subList(from, to).clear();
         next.addAll(from, by);
+        next.removeIf(range -> range.from.length + range.to.length > MAX_BOUNDS_BYTES);
         if (next.size() > MAX_RANGES) {
             next.remove(oldest(next));
         }
