@@ -34,6 +34,11 @@ public enum KvError {
             Code.UNKNOWN,
             "lockstep: the transaction was carried out, but its answer takes more memory or time than there is: read"
                     + " fewer keys in it"),
+    /** The message adds the revision that has the values. */
+    PREVIOUS_VALUES_LOST(
+            Code.UNKNOWN,
+            "lockstep: the write was carried out, so do not repeat it, but its previous values do not fit into this"
+                    + " member's memory"),
     TXN_READS_TOO_LONG(
             Code.INVALID_ARGUMENT,
             "lockstep: the transaction changed nothing, and its reads take more than a second: read fewer keys in it"),

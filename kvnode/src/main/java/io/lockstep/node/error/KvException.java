@@ -67,5 +67,10 @@ public abstract sealed class KvException extends RuntimeException {
         public Unknown(KvError error) {
             super(error, error.text());
         }
+
+        /** Appends a detail to the error's text. */
+        public Unknown(KvError error, String detail) {
+            super(error, error.text() + ": " + detail);
+        }
     }
 }

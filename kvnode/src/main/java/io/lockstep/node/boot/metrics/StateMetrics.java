@@ -6,7 +6,6 @@ import io.lockstep.node.rpc.CallbackMetrics;
 import io.lockstep.node.rpc.ReadViewProvider;
 import io.lockstep.node.state.apply.AppliedChanges;
 import io.lockstep.node.state.apply.ReplicatedState;
-import io.lockstep.node.state.mvcc.KeyChange;
 import io.lockstep.node.state.mvcc.ReadView;
 import io.prometheus.metrics.core.metrics.Counter;
 import io.prometheus.metrics.core.metrics.Histogram;
@@ -67,10 +66,6 @@ public final class StateMetrics {
     }
 
     public void changed(AppliedChanges applied) {
-        long written = 0;
-        for (KeyChange change : applied.changes()) {
-            written += change.put() == null ? 0 : 1;
-        }
-        puts.inc(written);
+        puts.inc(applied.puts());
     }
 }

@@ -126,10 +126,6 @@ public final class AckLevelWriter {
     }
 
     private AckedWrite done(CommandResult result) {
-        if (result.rejection() == KvError.ANSWER_LOST) {
-            // The write was executed and only its response is missing, so it must not be reported as rejected.
-            throw new KvException.Unknown(KvError.ANSWER_LOST);
-        }
         result.requireAccepted();
         return new AckedWrite(
                 headers.of(result),

@@ -9,9 +9,18 @@ import java.util.List;
  * @param after the revision before the batch
  * @param to the revision after the batch; the same if no key changed
  * @param changes the changed keys, ordered by revision and by position within it; see {@link #areOnDisk}
+ * @param puts the number of keys that were put
  */
-public record AppliedChanges(long after, long to, List<KeyChange> changes) {
-    /** Whether the changes must be read from history, because the batch made a large deletion or skipped revisions. */
+public record AppliedChanges(long after, long to, List<KeyChange> changes, long puts) {
+    public AppliedChanges(long after, long to, List<KeyChange> changes) {
+        this(
+                after,
+                to,
+                changes,
+                changes.stream().filter(change -> change.put() != null).count());
+    }
+
+    /** Whether the changes must be read from history, because the batch was too large for memory or skipped revisions. */
     public boolean areOnDisk() {
         return to != after && changes.isEmpty();
     }

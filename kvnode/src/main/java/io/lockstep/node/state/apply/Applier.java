@@ -159,6 +159,7 @@ final class Applier {
         }
         long bytes = state.batchBytes();
         int commands = commandsInBatch;
+        long puts = state.batchPuts();
         RevisionBounds before = published;
         long beginNanos = setup.nanoTime().getAsLong();
         List<KeyChange> changes = views.writeAndPublish(reached);
@@ -167,7 +168,7 @@ final class Applier {
         hasUnpublished = false;
         batchIsClosed = false;
         commandsInBatch = 0;
-        report(new AppliedChanges(before.current(), published.current(), changes), writeNanos);
+        report(new AppliedChanges(before.current(), published.current(), changes, puts), writeNanos);
         ClusterFingerprint cluster = cluster();
         boolean changesCluster = !cluster.equals(publishedCluster);
         housekeeping.written(

@@ -10,6 +10,7 @@ import io.lockstep.node.state.lease.LeaseLimits;
 import io.lockstep.node.state.lease.LeaseTable;
 import io.lockstep.node.state.mvcc.ChangeStamp;
 import io.lockstep.node.state.mvcc.MvccWriter;
+import io.lockstep.node.state.mvcc.PreviousValues;
 import io.lockstep.node.state.mvcc.WriteTxnRangeReader;
 import io.lockstep.node.state.share.ShareTable;
 import io.lockstep.node.state.storage.ApplyBatch;
@@ -49,8 +50,13 @@ final class CommandExecutor {
     /** Whether this node answers the current command. If not, the response omits previous values and range results. */
     private boolean answered;
 
-    /** The reads of the current command's transactions. A batch may have many. */
-    private final List<WriteTxnRangeReader> reads = new ArrayList<>();
+    /** The reads and the previous values of the current write, if it may have any. */
+    private @Nullable WriteTxnRangeReader reads;
+
+    private @Nullable PreviousValues previous;
+
+    /** The tasks that release the memory of the current command's response. A batch may have many. */
+    private final List<Runnable> releases = new ArrayList<>();
 
     private long changedBytes;
     private int level;
@@ -115,12 +121,16 @@ final class CommandExecutor {
         }
         try {
             Message response = atomically(command);
-            KvError unanswered = whyUnanswered(command);
-            return new Outcome(unanswered == null ? response : null, unanswered, "", takeReads());
+            KvException unanswered = whyUnanswered();
+            return unanswered == null ? new Outcome(response, null, "", takeReleases()) : outcomeOf(unanswered);
         } catch (KvException.Rejected e) {
-            String detail = e.error().detailIn(String.valueOf(e.getMessage()));
-            return new Outcome(null, e.error(), detail, takeReads());
+            return outcomeOf(e);
         }
+    }
+
+    private Outcome outcomeOf(KvException failure) {
+        String detail = failure.error().detailIn(String.valueOf(failure.getMessage()));
+        return new Outcome(null, failure.error(), detail, takeReleases());
     }
 
     /** A standby keeps its source's stamps (invariant A6). */
@@ -157,6 +167,8 @@ final class CommandExecutor {
      * @throws KvException.Rejected after undoing its changes
      */
     Message atomically(Command command) {
+        reads = null;
+        previous = null;
         try {
             alarms.requireAllowed(command);
             sites.requireAllowed(command);
@@ -177,12 +189,18 @@ final class CommandExecutor {
 
     /**
      * Returns an error if the command that was just executed has read more than its response can hold. The error is
-     * ANSWER_LOST only if the command has changed something; otherwise the caller can be sure that nothing happened.
+     * unknown only if the command has changed something; otherwise the caller can be sure that nothing happened.
      */
     @Nullable
-    KvError whyUnanswered(Command command) {
-        KvError shortage = command.hasTxn() ? reads.get(reads.size() - 1).shortage() : null;
-        return shortage != null && changedBytes > 0 ? KvError.ANSWER_LOST : shortage;
+    KvException whyUnanswered() {
+        KvError shortage = reads == null ? null : reads.shortage();
+        if (shortage != null) {
+            return changedBytes > 0 ? new KvException.Unknown(KvError.ANSWER_LOST) : new KvException.Failed(shortage);
+        }
+        if (previous != null && previous.areLost()) {
+            return new KvException.Unknown(KvError.PREVIOUS_VALUES_LOST, "read them at revision " + (revision() - 1));
+        }
+        return null;
     }
 
     /** How much the command that was just executed has changed. All members count the same. */
@@ -194,14 +212,22 @@ final class CommandExecutor {
         return writer.revisions().current();
     }
 
-    /** Returns the task that releases the memory of the command's reads. */
-    private Runnable takeReads() {
-        if (reads.isEmpty()) {
+    private Runnable takeReleases() {
+        if (releases.isEmpty()) {
             return () -> {};
         }
-        List<WriteTxnRangeReader> taken = List.copyOf(reads);
-        reads.clear();
-        return () -> taken.forEach(WriteTxnRangeReader::close);
+        List<Runnable> taken = List.copyOf(releases);
+        releases.clear();
+        return () -> taken.forEach(Runnable::run);
+    }
+
+    /** Returns null if no client of this node wants previous values. */
+    private @Nullable PreviousValues previousValues(boolean wanted) {
+        if (answered && wanted) {
+            previous = new PreviousValues();
+            releases.add(previous::close);
+        }
+        return previous;
     }
 
     Message batch(Command command) {
@@ -216,12 +242,13 @@ final class CommandExecutor {
     }
 
     Message put(Command command) {
+        PreviousValues answer = previousValues(command.getPut().getPrevKv());
         if (!command.hasTtlLease()) {
-            return keys.put(command.getPut(), answered).build();
+            return keys.put(command.getPut(), answer).build();
         }
         return leases.withLease(
                 command.getTtlLease(),
-                id -> keys.put(command.getPut().toBuilder().setLease(id).build(), answered)
+                id -> keys.put(command.getPut().toBuilder().setLease(id).build(), answer)
                         .setLease(id)
                         .build());
     }
@@ -232,13 +259,15 @@ final class CommandExecutor {
             return keys.deleteLarge(command.getDeleteRange(), command.getDeletionBounds())
                     .build();
         }
-        return keys.deleteRange(command.getDeleteRange(), answered).build();
+        PreviousValues answer = previousValues(command.getDeleteRange().getPrevKv());
+        return keys.deleteRange(command.getDeleteRange(), answer).build();
     }
 
     Message txn(Command command) {
         WriteTxnRangeReader own = new WriteTxnRangeReader(writer, setup.nanoTime());
-        reads.add(own);
-        return new TxnExecutor(writer, keys, own, answered).execute(command.getTxn());
+        reads = own;
+        releases.add(own::close);
+        return new TxnExecutor(writer, keys, own, previousValues(true)).execute(command.getTxn());
     }
 
     void recordWrites(Command command) {

@@ -12,8 +12,8 @@ import org.jspecify.annotations.Nullable;
  * @param revision the store's revision right after this command, not after its batch
  * @param term the term of the log entry that held the command
  * @param response the API's response without its top header (nested headers carry the revision only)
- * @param rejection why every member rejected the command; or why this member can't build the response of a
- *     transaction, which is ANSWER_LOST if that has changed something
+ * @param rejection why every member rejected the command; or why this member can't build the response. If the
+ *     command has changed something, that is ANSWER_LOST or PREVIOUS_VALUES_LOST
  * @param detail what exactly was wrong; empty if there is nothing to add to the rejection's text
  * @param applyNanos how long this member took to execute the command
  * @param delivered must be run once, after the response is delivered or dropped: until then its memory counts as used
@@ -41,6 +41,10 @@ public record CommandResult(
     public @Nullable KvException refusal() {
         if (rejection == null) {
             return null;
+        }
+        if (rejection == KvError.ANSWER_LOST || rejection == KvError.PREVIOUS_VALUES_LOST) {
+            // The write was executed and only its response is missing, so it must not be reported as rejected.
+            return detail.isEmpty() ? new KvException.Unknown(rejection) : new KvException.Unknown(rejection, detail);
         }
         boolean mayRetryWork = rejection == KvError.SITE_FOLLOWS
                 || rejection == KvError.SITE_SUPERSEDED

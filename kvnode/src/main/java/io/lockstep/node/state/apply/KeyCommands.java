@@ -13,15 +13,18 @@ import io.lockstep.node.state.lease.LeaseTable;
 import io.lockstep.node.state.mvcc.KeyRange;
 import io.lockstep.node.state.mvcc.LargeDeletion;
 import io.lockstep.node.state.mvcc.MvccWriter;
+import io.lockstep.node.state.mvcc.PreviousValues;
 import io.lockstep.node.state.mvcc.StoredKeyValue;
 import io.lockstep.proto.batch.CounterArithmetic;
 import io.lockstep.proto.log.DeletionBounds;
 import io.lockstep.proto.write.AddRequest;
 import io.lockstep.proto.write.AddResponse;
-import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Executes puts, deletions (both also within transactions), additions and compactions. The responses have no header. */
+/**
+ * Executes puts, deletions (both also within transactions), additions and compactions. The responses have no header.
+ * A null {@code answer} means that another member answers, so no previous values are needed.
+ */
 @ApplyThread
 final class KeyCommands {
     private final MvccWriter writer;
@@ -33,7 +36,7 @@ final class KeyCommands {
     }
 
     /** Executes a put outside a transaction. As in etcd, the lease is checked before the old value. */
-    PutResponse.Builder put(PutRequest put, boolean answer) {
+    PutResponse.Builder put(PutRequest put, @Nullable PreviousValues answer) {
         requireKey(put.getKey());
         requireLease(put.getLease());
         StoredKeyValue old = writer.newest(put.getKey());
@@ -53,21 +56,21 @@ final class KeyCommands {
     }
 
     /** Executes a put of a transaction, after {@link #check}. */
-    PutResponse.Builder checkedPut(PutRequest put, boolean answer) {
+    PutResponse.Builder checkedPut(PutRequest put, @Nullable PreviousValues answer) {
         StoredKeyValue old = writer.newest(put.getKey());
         // Only a malformed transaction, which deletes the key first, can fail here after the check.
         requireOldIfKept(put, old);
         return write(put, old, answer);
     }
 
-    private PutResponse.Builder write(PutRequest put, @Nullable StoredKeyValue old, boolean answer) {
+    private PutResponse.Builder write(PutRequest put, @Nullable StoredKeyValue old, @Nullable PreviousValues answer) {
         ByteString value = put.getIgnoreValue() && old != null ? old.value() : put.getValue();
         long lease = put.getIgnoreLease() && old != null ? old.lease() : put.getLease();
         int storedBytes = writer.put(put.getKey(), value, lease, old);
         leases.moved(put.getKey(), load(old), new LeaseTable.Attachment(lease, storedBytes));
         PutResponse.Builder response = PutResponse.newBuilder();
-        if (answer && put.getPrevKv() && old != null) {
-            response.setPrevKv(old.message());
+        if (answer != null && put.getPrevKv() && old != null) {
+            answer.add(old, response::setPrevKv);
         }
         return response;
     }
@@ -102,7 +105,7 @@ final class KeyCommands {
                             .setLease(old == null ? lease : old.lease())
                             .build(),
                     old,
-                    false);
+                    null);
         }
         return sum;
     }
@@ -134,26 +137,26 @@ final class KeyCommands {
     /** Deletes a range that may not fit in memory, and so never returns {@code prev_kv}. Needs a batch to itself. */
     DeleteRangeResponse.Builder deleteLarge(DeleteRangeRequest delete, DeletionBounds bounds) {
         LeaseTable.RangeDetachment leased = leases.newRangeDetachment(bounds.getMaxLeases());
+        KeyRange range = KeyRange.of(delete.getKey(), delete.getRangeEnd());
         long deleted = writer.deleteLarge(
-                KeyRange.of(delete.getKey(), delete.getRangeEnd()),
+                range,
                 new LargeDeletion.Bounds(bounds.getMaxKeys(), bounds.getMaxBytes()),
                 old -> leased.add(old.key(), load(old)));
-        leased.finish();
+        leased.finish(range.start(), range.upperBound());
         return DeleteRangeResponse.newBuilder().setDeleted(deleted);
     }
 
-    DeleteRangeResponse.Builder deleteRange(DeleteRangeRequest delete, boolean answer) {
-        List<StoredKeyValue> deleted = writer.delete(KeyRange.of(delete.getKey(), delete.getRangeEnd()));
-        for (StoredKeyValue old : deleted) {
+    DeleteRangeResponse.Builder deleteRange(DeleteRangeRequest delete, @Nullable PreviousValues answer) {
+        DeleteRangeResponse.Builder response = DeleteRangeResponse.newBuilder();
+        long deleted = writer.delete(KeyRange.of(delete.getKey(), delete.getRangeEnd()), old -> {
             if (old.lease() != 0) {
                 leases.detach(ByteString.copyFrom(old.key()), load(old));
             }
-        }
-        DeleteRangeResponse.Builder response = DeleteRangeResponse.newBuilder().setDeleted(deleted.size());
-        if (answer && delete.getPrevKv()) {
-            deleted.forEach(old -> response.addPrevKvs(old.message()));
-        }
-        return response;
+            if (answer != null && delete.getPrevKv()) {
+                answer.add(old, response::addPrevKvs);
+            }
+        });
+        return response.setDeleted(deleted);
     }
 
     CompactionResponse compact(CompactionRequest request) {

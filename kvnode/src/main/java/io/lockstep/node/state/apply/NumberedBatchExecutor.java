@@ -117,11 +117,11 @@ final class NumberedBatchExecutor {
                 BatchMessages.result(executor.atomically(write)).setRevision(executor.revision());
         leftBytes -= executor.changedBytes();
         outcomes.add(StoredWriteOutcomes.of(result));
-        KvError unanswered = executor.whyUnanswered(write); // of this member only, so it is not among the outcomes
-        if (unanswered == KvError.ANSWER_LOST) {
-            result.setUnanswered(StoredWriteOutcomes.error(new KvException.Unknown(unanswered)));
+        KvException unanswered = executor.whyUnanswered(); // of this member only, so it is not among the outcomes
+        if (unanswered instanceof KvException.Unknown) {
+            result.setUnanswered(StoredWriteOutcomes.error(unanswered));
         } else if (unanswered != null) {
-            result.setRejected(StoredWriteOutcomes.error(new KvException.Failed(unanswered)));
+            result.setRejected(StoredWriteOutcomes.error(unanswered));
         }
         response.addResults(result);
     }

@@ -20,7 +20,7 @@ import java.util.List;
 
 /**
  * The open database of the state, with its unwritten changes and everything that is derived from it. Installing a
- * snapshot replaces the whole object. Apply thread only, except for {@link #use}, {@link #database},
+ * snapshot replaces the whole object. Apply thread only, except for {@link #use}, {@link #ifWhole}, {@link #database},
  * {@link #compactor}, {@link #writers} and {@link #level}.
  */
 final class OpenStateDatabase {
@@ -29,6 +29,7 @@ final class OpenStateDatabase {
     /** The unwritten changes. They overlay the database, so that each command sees the changes of earlier ones. */
     private final ApplyBatch batch;
 
+    private final FallbackCheckpoint fallback;
     private final MvccWriter writer;
     private final CommandExecutor executor;
     private final Compactor compactor;
@@ -51,7 +52,8 @@ final class OpenStateDatabase {
         this.setup = setup;
         this.database = database;
         LargeDeletion.removeUnfinished(database, stored.revisions());
-        this.batch = new ApplyBatch(database);
+        this.fallback = new FallbackCheckpoint(database, setup.directory());
+        this.batch = new ApplyBatch(database, setup.limits().batch().pieceBytes(), fallback);
         this.writer =
                 new MvccWriter(batch, stored.revisions(), setup.limits().batch().commandChangeBytes());
         this.executor = new CommandExecutor(setup, batch, writer);
@@ -107,6 +109,11 @@ final class OpenStateDatabase {
 
     long batchBytes() {
         return batch.sizeBytes();
+    }
+
+    /** The number of keys that the unwritten batch puts. */
+    long batchPuts() {
+        return writer.puts();
     }
 
     /** Whether the batch must be written before the next command. */
@@ -167,6 +174,18 @@ final class OpenStateDatabase {
             return true;
         } finally {
             database.release();
+        }
+    }
+
+    /** See {@link FallbackCheckpoint#ifWhole}. */
+    boolean ifWhole(Runnable work) {
+        return fallback.ifWhole(work);
+    }
+
+    /** Closes the database, without the batch that a failure may have left unwritten. */
+    void close() {
+        try (database) {
+            writer.discardBatch();
         }
     }
 

@@ -16,7 +16,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Locking: between a write and the publication of its view, the database is ahead of every view, and no thread may
  * take a snapshot or a checkpoint. So the apply thread writes and publishes under this object's lock, which
- * housekeeping and backups take as well.
+ * housekeeping and backups take as well. The pieces of a large batch are written without the lock, so these threads
+ * also ask {@link OpenStateDatabase#ifWhole}.
  */
 final class ReadViewPublisher {
     private record Superseded(SnapshotReadView view, long atNanos) {}
@@ -50,6 +51,7 @@ final class ReadViewPublisher {
     synchronized List<KeyChange> writeAndPublish(AppliedPosition reached) {
         List<KeyChange> changes = live.write(reached);
         replaceNewest(live.newView());
+        notifyAll();
         return changes;
     }
 
@@ -66,7 +68,7 @@ final class ReadViewPublisher {
     synchronized void refresh() {
         SnapshotReadView view = newest;
         if (view != null) {
-            replaceNewest(view.withSnapshot(live.database().snapshot()));
+            live.ifWhole(() -> replaceNewest(view.withSnapshot(live.database().snapshot())));
         }
     }
 
@@ -90,7 +92,17 @@ final class ReadViewPublisher {
      * meanwhile.
      */
     synchronized Checkpoint checkpoint(Path target) {
-        live.database().checkpoint(target);
+        while (!live.ifWhole(() -> live.database().checkpoint(target))) {
+            if (newest == null) {
+                throw new IllegalStateException("the state is closed");
+            }
+            try {
+                wait();
+            } catch (InterruptedException e) {
+                Thread.currentThread().interrupt();
+                throw new IllegalStateException("interrupted while a large command is applied", e);
+            }
+        }
         return new Checkpoint(acquire(), StateFormatVersion.of(live.level().inUse()));
     }
 
@@ -139,5 +151,6 @@ final class ReadViewPublisher {
         }
         superseded.forEach(old -> old.view().cutOff());
         superseded.clear();
+        notifyAll();
     }
 }

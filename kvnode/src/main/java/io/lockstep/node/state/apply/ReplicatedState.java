@@ -417,7 +417,7 @@ public final class ReplicatedState implements AutoCloseable {
             last.accept(housekeeping);
         } finally {
             views.close();
-            views.live().database().close();
+            views.live().close();
             databases.close();
         }
     }

@@ -15,7 +15,6 @@ import io.lockstep.node.state.share.VisibleKeyWriter;
 import io.lockstep.node.state.storage.ApplyBatch;
 import io.lockstep.node.state.storage.ColumnFamily;
 import io.lockstep.node.state.storage.Cursor;
-import io.lockstep.node.state.storage.RowReader;
 import io.lockstep.proto.log.Command;
 import io.lockstep.proto.log.FollowSource;
 import io.lockstep.proto.log.SetSite;
@@ -58,12 +57,12 @@ final class ShareCommands implements VisibleKeyWriter {
         if (table.shares().isEmpty()) {
             return;
         }
-        for (KeyChange change : writer.commandChanges()) {
+        writer.forEachCommandChange(change -> {
             if (table.isShared(change.key())) {
                 table.recordWrite(writeOf(change), command);
                 writer.requireWithinBound(batch.commandBytes());
             }
-        }
+        });
     }
 
     private static ShareTable.Write writeOf(KeyChange change) {
@@ -76,15 +75,15 @@ final class ShareCommands implements VisibleKeyWriter {
     }
 
     /**
-     * Rejects a large deletion that has shared keys in its range. Each of those needs a row, and the rows of one
-     * command must fit into memory.
+     * Rejects a large deletion that has shared keys in its range. Each of those needs a row, which a range
+     * deletion does not write.
      */
     void requireNoSharedKeys(DeleteRangeRequest delete) {
         KeyRange range = KeyRange.of(delete.getKey(), delete.getRangeEnd());
         for (Share share : table.shares()) {
             byte[] prefix = share.getPrefix().toByteArray();
             byte[] from = Arrays.compareUnsigned(prefix, range.start()) > 0 ? prefix : range.start();
-            byte[] to = range.single() ? RowReader.successor(range.start()) : range.end();
+            byte[] to = range.upperBound();
             if (to != null && Arrays.compareUnsigned(from, to) >= 0) {
                 continue;
             }

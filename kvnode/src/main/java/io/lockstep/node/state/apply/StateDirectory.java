@@ -24,7 +24,7 @@ import java.util.stream.Stream;
  * <p>Files are replaced as a whole, never changed in place. A new state is complete before CURRENT names it, and CURRENT is written before
  * FORMAT. So a directory with neither holds no state yet, whatever a crash has left in it, and one with FORMAT but without CURRENT is
  * damaged. An installed state is complete and synchronised before CURRENT names it. A database that CURRENT does not name is a leftover of
- * an interrupted install, and is deleted at the next start.
+ * an interrupted install or {@link FallbackCheckpoint}, and is deleted at the next start.
  */
 final class StateDirectory {
     private static final String FORMAT_FILE = DataDirEntry.STATE_FORMAT.fileName();
@@ -33,6 +33,9 @@ final class StateDirectory {
     private static final String REPAIR =
             "if the directory has just one db-N, write that name into CURRENT; otherwise see docs/operate/recovery.md";
     private static final Pattern DATABASE_NAME = Pattern.compile("db-(\\d{1,18})");
+
+    /** Includes the name under which RocksDB builds a checkpoint. */
+    private static final Pattern LEFTOVER_NAME = Pattern.compile(DATABASE_NAME.pattern() + "(\\.tmp)?");
 
     private final Path directory;
 
@@ -132,7 +135,7 @@ final class StateDirectory {
 
     private List<Path> databases() {
         try (Stream<Path> entries = Files.list(directory)) {
-            return entries.filter(entry -> DATABASE_NAME
+            return entries.filter(entry -> LEFTOVER_NAME
                             .matcher(entry.getFileName().toString())
                             .matches())
                     .sorted()
@@ -170,6 +173,15 @@ final class StateDirectory {
             PosixFiles.linkOrCopy(file, copy);
         } else {
             Files.copy(file, copy);
+        }
+    }
+
+    /** Makes the names of the databases durable. */
+    void sync() {
+        try {
+            PosixFiles.sync(directory);
+        } catch (IOException e) {
+            throw new UncheckedIOException("cannot sync " + directory, e);
         }
     }
 

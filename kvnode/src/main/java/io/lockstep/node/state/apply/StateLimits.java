@@ -1,5 +1,6 @@
 package io.lockstep.node.state.apply;
 
+import com.google.common.primitives.Longs;
 import io.lockstep.node.base.admission.MemoryPlan;
 import io.lockstep.node.state.writer.DeduplicationLimits;
 import java.time.Duration;
@@ -18,8 +19,17 @@ public record StateLimits(
      * @param commands a batch ends after this many commands
      * @param commandChangeBytes the most that one command may change. It decides outcomes, so it must be the same on
      *     every member: only tests override the default
+     * @param pieceBytes a larger batch is written in pieces of this size. A piece takes up to three times as much heap
      */
-    public record Batch(long bytes, int commands, long commandChangeBytes) {}
+    public record Batch(long bytes, int commands, long commandChangeBytes, long pieceBytes) {
+        public Batch(long bytes, int commands, long commandChangeBytes) {
+            this(
+                    bytes,
+                    commands,
+                    commandChangeBytes,
+                    Longs.constrainToRange(Runtime.getRuntime().maxMemory() / 20, 8 * MIB, 128 * MIB));
+        }
+    }
 
     /**
      * Memtables are flushed in the background at the latest when one of these limits is reached.

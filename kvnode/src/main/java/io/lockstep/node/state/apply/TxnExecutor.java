@@ -9,8 +9,10 @@ import io.lockstep.api.TxnResponse;
 import io.lockstep.node.error.KvError;
 import io.lockstep.node.error.KvException;
 import io.lockstep.node.state.mvcc.MvccWriter;
+import io.lockstep.node.state.mvcc.PreviousValues;
 import io.lockstep.node.state.mvcc.TxnPlan;
 import io.lockstep.node.state.mvcc.WriteTxnRangeReader;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Executes one transaction in etcd's order. First the comparisons choose the branches. Then all puts in the chosen
@@ -22,9 +24,11 @@ final class TxnExecutor {
     private final MvccWriter writer;
     private final KeyCommands keys;
     private final WriteTxnRangeReader reads;
-    private final boolean answer;
 
-    TxnExecutor(MvccWriter writer, KeyCommands keys, WriteTxnRangeReader reads, boolean answer) {
+    /** Null if another member answers. */
+    private final @Nullable PreviousValues answer;
+
+    TxnExecutor(MvccWriter writer, KeyCommands keys, WriteTxnRangeReader reads, @Nullable PreviousValues answer) {
         this.writer = writer;
         this.keys = keys;
         this.reads = reads;
@@ -58,8 +62,8 @@ final class TxnExecutor {
                 TxnResponse.Builder nested = run(plan.nested().get(nestedPlan++));
                 // As in etcd, the header of a nested transaction is empty.
                 response.addResponsesBuilder().setResponseTxn(nested.setHeader(ResponseHeader.getDefaultInstance()));
-            } else if (!answer && op.hasRequestPut()) {
-                keys.checkedPut(op.getRequestPut(), false);
+            } else if (answer == null && op.hasRequestPut()) {
+                keys.checkedPut(op.getRequestPut(), null);
             } else {
                 response.addResponses(step(op));
             }
@@ -72,7 +76,7 @@ final class TxnExecutor {
         switch (op.getRequestCase()) {
             case REQUEST_RANGE -> {
                 // A checked range can't fail, so only the member that answers the client has to read it.
-                RangeResponse.Builder read = answer ? reads.read(op.getRequestRange()) : null;
+                RangeResponse.Builder read = answer != null ? reads.read(op.getRequestRange()) : null;
                 if (read != null) {
                     response.setResponseRange(read);
                 }

@@ -9,6 +9,7 @@ import io.lockstep.node.state.storage.ColumnFamily;
 import io.lockstep.node.state.storage.Cursor;
 import io.lockstep.node.state.storage.RowReader;
 import io.lockstep.proto.log.LeaseRecord;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -157,9 +158,13 @@ public final class LeaseTable {
 
     /**
      * Detaches the keys of a deleted range that has too many keys to hold in memory. The affected rows of each lease
-     * are contiguous, so it is enough to remember the first and the last key.
+     * are contiguous, so a range tombstone deletes them. Those stay in memory, so their number and size are bounded, and
+     * other rows are deleted one by one.
      */
     public final class RangeDetachment {
+        private static final int MAX_RANGES = 10_000;
+        private static final int MAX_BOUNDS_BYTES = 512;
+
         private final int maxLeases;
         private final Map<Long, Share> shares = new TreeMap<>();
 
@@ -168,7 +173,7 @@ public final class LeaseTable {
         }
 
         /**
-         * Adds a deleted key. Keys must be added in ascending order.
+         * Adds a deleted key.
          *
          * @throws KvException.Rejected DELETES_TOO_MUCH if the keys belong to too many leases
          */
@@ -178,40 +183,37 @@ public final class LeaseTable {
                 if (shares.size() >= maxLeases) {
                     throw new KvException.Rejected(KvError.DELETES_TOO_MUCH);
                 }
-                share = new Share(key);
+                share = new Share();
                 shares.put(before.lease(), share);
             }
-            share.last = key;
             share.keys++;
             share.bytes += cost(key.length, before);
         }
 
-        /** Updates the leases, after the last key has been added. */
-        public void finish() {
+        /** Updates the leases, after all keys of {@code [from, to)} have been added. A null end means no bound. */
+        public void finish(byte[] from, byte @Nullable [] to) {
+            List<Runnable> rangeDeletions = new ArrayList<>();
             shares.forEach((lease, share) -> {
                 weigh(lease, -share.keys, -share.bytes);
-                byte[] first = LeaseRows.key(lease, share.first);
-                if (share.keys == 1) {
-                    batch.delete(ColumnFamily.LEASE_KEY, first);
+                byte[] first = LeaseRows.key(lease, from);
+                byte[] end = to == null ? LeaseRows.afterKeysOf(lease) : LeaseRows.key(lease, to);
+                if (share.keys > 1
+                        && rangeDeletions.size() < MAX_RANGES
+                        && end != null
+                        && first.length + end.length <= MAX_BOUNDS_BYTES) {
+                    rangeDeletions.add(() -> batch.deleteRange(ColumnFamily.LEASE_KEY, first, end));
                 } else {
-                    byte[] last = LeaseRows.key(lease, share.last);
-                    batch.deleteRange(ColumnFamily.LEASE_KEY, first, RowReader.successor(last));
+                    batch.deleteEach(ColumnFamily.LEASE_KEY, first, end);
                 }
             });
+            rangeDeletions.forEach(Runnable::run); // last, because they keep the family's rows from being spilled
         }
     }
 
     /** The keys of one lease within the deleted range. */
     private static final class Share {
-        private final byte[] first;
-        private byte[] last;
         private int keys;
         private long bytes;
-
-        Share(byte[] first) {
-            this.first = first;
-            this.last = first;
-        }
     }
 
     /** Starts to detach the keys of a large deletion, which must be the only command in its batch. */

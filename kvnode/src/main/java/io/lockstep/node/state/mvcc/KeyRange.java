@@ -1,6 +1,7 @@
 package io.lockstep.node.state.mvcc;
 
 import com.google.protobuf.ByteString;
+import io.lockstep.node.state.storage.RowReader;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
@@ -28,6 +29,11 @@ public record KeyRange(byte[] start, byte @Nullable [] end, boolean single) {
     /** Returns whether the key is in this range. Must not be called for a single key. */
     boolean contains(byte[] key) {
         return Arrays.compareUnsigned(start, key) <= 0 && (end == null || Arrays.compareUnsigned(key, end) < 0);
+    }
+
+    /** Returns the exclusive end, also for a single key; null if the range is unbounded. */
+    public byte @Nullable [] upperBound() {
+        return single ? RowReader.successor(start) : end;
     }
 
     boolean isEmpty() {

@@ -60,7 +60,7 @@ public final class LargeDeletion {
     /** Deletes the keys. Returns the range from the first deleted key to the last, or null if there were none. */
     @Nullable
     KeyRange delete(KeyRange range) {
-        byte[] end = range.single() ? RowReader.successor(range.start()) : range.end();
+        byte[] end = range.upperBound();
         if (range.isEmpty()) {
             return null;
         }

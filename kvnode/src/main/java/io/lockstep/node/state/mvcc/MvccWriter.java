@@ -8,13 +8,10 @@ import io.lockstep.node.error.KvError;
 import io.lockstep.node.error.KvException;
 import io.lockstep.node.state.storage.ApplyBatch;
 import io.lockstep.node.state.storage.ColumnFamily;
+import io.lockstep.node.state.storage.Cursor;
 import io.lockstep.node.state.storage.LargeValues;
-import java.util.ArrayList;
-import java.util.Arrays;
-import java.util.Collections;
+import io.lockstep.node.state.storage.RowReader;
 import java.util.List;
-import java.util.Set;
-import java.util.TreeSet;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -26,16 +23,7 @@ public final class MvccWriter {
     private final ApplyBatch batch;
     private final long maxCommandChangeBytes;
     private RevisionBounds revisions;
-    /** The keys that the current command has changed. A key may not change twice in one revision. */
-    private final Set<byte[]> changedKeys = new TreeSet<>(Arrays::compareUnsigned);
-
-    /** The changes of the current command, and those of the commands committed since the last {@link #endBatch}. */
-    private final List<KeyChange> commandChanges = new ArrayList<>();
-
-    private List<KeyChange> committedChanges = new ArrayList<>();
-
-    /** The changes passed to {@link #countHidden} since the last {@link #endBatch}. */
-    private List<KeyChange> hiddenChanges = new ArrayList<>();
+    private final BatchChanges changes;
 
     /** The key counts of the database, without the current batch. */
     private RangeCountIndex counts;
@@ -53,6 +41,7 @@ public final class MvccWriter {
     public MvccWriter(ApplyBatch batch, RevisionBounds revisions, long maxCommandChangeBytes) {
         this.batch = batch;
         this.revisions = revisions;
+        this.changes = new BatchChanges(batch);
         this.maxCommandChangeBytes = maxCommandChangeBytes;
         this.counts = RangeCountIndex.read(batch);
         this.stamps = new ClockRegressionIndex(batch.written(), revisions.current());
@@ -91,7 +80,7 @@ public final class MvccWriter {
     }
 
     private boolean hasChanged() {
-        return !changedKeys.isEmpty() || commandDeletedRange;
+        return changes.commandSize() > 0 || commandDeletedRange;
     }
 
     long nextRevision() {
@@ -114,18 +103,14 @@ public final class MvccWriter {
     }
 
     private long count(KeyRange range) {
-        return counts.count(range, batch.written()) + added(committedChanges, range) + added(commandChanges, range);
+        long[] count = {counts.count(range, batch.written())};
+        changes.forEachAdded((key, added) -> count[0] += range.contains(key) ? added : 0);
+        return count[0];
     }
 
-    private static int added(List<KeyChange> changes, KeyRange range) {
-        int added = 0;
-        for (KeyChange change : changes) {
-            if (RangeCountIndex.added(change) != 0
-                    && range.contains(change.key().toByteArray())) {
-                added += RangeCountIndex.added(change);
-            }
-        }
-        return added;
+    /** Returns how many keys were put since the last {@link #endBatch}. */
+    public long puts() {
+        return changes.puts();
     }
 
     /** Returns the key counts as of the last {@link #endBatch}. */
@@ -169,11 +154,11 @@ public final class MvccWriter {
      */
     public int store(KeyValue kv, @Nullable StoredKeyValue old) {
         byte[] userKey = kv.getKey().toByteArray();
-        noteChange(userKey);
+        requireUnchanged(userKey);
         byte[] encoded = kv.toByteArray();
         batch.put(ColumnFamily.CURRENT, userKey, rowOf(kv, encoded));
         recordChange(userKey, kv, encoded.length, old);
-        commandChanges.add(new KeyChange(nextRevision(), kv.getKey(), kv, old, stamp));
+        changes.add(userKey, new KeyChange(nextRevision(), kv.getKey(), kv, old, stamp));
         return encoded.length;
     }
 
@@ -182,22 +167,82 @@ public final class MvccWriter {
             return encoded;
         }
         byte[] rest = kv.toBuilder().clearValue().build().toByteArray();
-        return LargeValues.store(batch, LargeValues.address(nextRevision(), changedKeys.size() - 1), encoded, rest);
+        return LargeValues.store(batch, LargeValues.address(nextRevision(), changes.commandSize()), encoded, rest);
     }
 
     /**
-     * Deletes the keys of a range, and returns their last versions in key order.
+     * Deletes the keys of a range, and returns their number.
      *
+     * @param deleted gets each key's last version, in key order. What it changes counts only for later steps
      * @throws KvException.Rejected if a key changes twice or the command changes too much; the caller must then roll
      *     back the command
      */
-    public List<StoredKeyValue> delete(KeyRange range) {
-        List<StoredKeyValue> doomed = newestOf(range);
-        for (StoredKeyValue old : doomed) {
-            remove(UnsafeByteOperations.unsafeWrap(old.key()), old);
-            requireWithinBound(batch.commandBytes());
+    public long delete(KeyRange range, Consumer<StoredKeyValue> deleted) {
+        if (range.single()) {
+            return deleteOne(UnsafeByteOperations.unsafeWrap(range.start()), deleted);
         }
-        return doomed;
+        int before = changes.commandSize();
+        KeyRange present = range.isEmpty() ? null : checkDeletion(range);
+        if (present != null) {
+            batch.forEachRow(ColumnFamily.CURRENT, present.start(), present.end(), (key, row) -> {
+                StoredKeyValue old = StoredKeyValue.onDemand(batch, row);
+                remove(UnsafeByteOperations.unsafeWrap(key), old);
+                deleted.accept(old);
+                return true;
+            });
+        }
+        return changes.commandSize() - before;
+    }
+
+    private long deleteOne(ByteString key, Consumer<StoredKeyValue> deleted) {
+        StoredKeyValue old = newest(key);
+        if (old == null) {
+            return 0;
+        }
+        remove(key, old);
+        requireWithinBound(batch.commandBytes());
+        deleted.accept(old);
+        return 1;
+    }
+
+    /**
+     * Checks a deletion by a scan that keeps nothing. The order of the rules decides the error, so
+     * it is the same in all releases: first the stored size of the whole range, and then for each key in turn, whether
+     * it changes twice, and the size of the changes so far.
+     *
+     * @return the range from the first key to the last, or null if there are none
+     */
+    private @Nullable KeyRange checkDeletion(KeyRange range) {
+        long storedBytes = 0;
+        long changedBytes = batch.commandBytes();
+        boolean changesTwice = false;
+        byte[] head = new byte[LargeValues.HEAD_BYTES];
+        try (Cursor rows = batch.cursor(ColumnFamily.CURRENT, range.start(), range.end())) {
+            if (!rows.valid()) {
+                return null;
+            }
+            byte[] first = rows.key();
+            byte[] key = first;
+            for (; rows.valid(); rows.next()) {
+                key = rows.key();
+                int rowBytes = rows.copyValue(head);
+                int pairBytes = LargeValues.isStub(head) ? LargeValues.sizeIn(head) : rowBytes;
+                storedBytes += pairBytes;
+                changedBytes += deletionBytes(key, pairBytes);
+                changesTwice = changesTwice || changes.commandHas(nextRevision(), key);
+                requireWithinBound(changesTwice ? storedBytes : changedBytes);
+            }
+            if (changesTwice) {
+                throw new KvException.Rejected(KvError.DUPLICATE_KEY);
+            }
+            return new KeyRange(first, RowReader.successor(key), false);
+        }
+    }
+
+    /** Returns what {@link #remove} adds to the size of a command: a tombstone, a row of history and a landmark. */
+    private static long deletionBytes(byte[] key, int pairBytes) {
+        long historyBytes = (long) Long.BYTES + key.length + HistoryRow.NUMBERS_BYTES + pairBytes;
+        return key.length + historyBytes + HistoryIndexKey.of(key, 0).length + 3L * ApplyBatch.ROW_OVERHEAD_BYTES;
     }
 
     /**
@@ -208,10 +253,10 @@ public final class MvccWriter {
      */
     public void remove(ByteString key, @Nullable StoredKeyValue old) {
         byte[] userKey = key.toByteArray();
-        noteChange(userKey);
+        requireUnchanged(userKey);
         batch.delete(ColumnFamily.CURRENT, userKey);
         recordChange(userKey, KeyValue.getDefaultInstance(), 0, old);
-        commandChanges.add(new KeyChange(nextRevision(), key, null, old, stamp));
+        changes.add(userKey, new KeyChange(nextRevision(), key, null, old, stamp));
     }
 
     /**
@@ -248,29 +293,9 @@ public final class MvccWriter {
         commandDeletedRange = true;
     }
 
-    private List<StoredKeyValue> newestOf(KeyRange range) {
-        if (range.single()) {
-            byte[] row = batch.get(ColumnFamily.CURRENT, range.start());
-            return row == null ? List.of() : List.of(StoredKeyValue.onDemand(batch, row));
-        }
-        List<StoredKeyValue> found = new ArrayList<>();
-        if (range.isEmpty()) {
-            return found;
-        }
-        long bytes = 0;
-        try (LatestRevisionScan scan = new LatestRevisionScan(batch, range)) {
-            while (scan.advance()) {
-                StoredKeyValue kv = StoredKeyValue.onDemand(batch, scan.row());
-                bytes += kv.sizeBytes();
-                requireWithinBound(bytes);
-                found.add(kv);
-            }
-        }
-        return found;
-    }
-
-    private void noteChange(byte[] userKey) {
-        if (!changedKeys.add(userKey)) {
+    /** A key may not change twice in one revision. */
+    private void requireUnchanged(byte[] userKey) {
+        if (changes.commandHas(nextRevision(), userKey)) {
             throw new KvException.Rejected(KvError.DUPLICATE_KEY);
         }
     }
@@ -282,7 +307,7 @@ public final class MvccWriter {
         HistoryRow change = HistoryRow.of(
                 nextRevision(),
                 userKey,
-                changedKeys.size() - 1,
+                changes.commandSize(),
                 newBytes,
                 old == null ? 0 : old.sizeBytes(),
                 kv.getVersion());
@@ -296,9 +321,9 @@ public final class MvccWriter {
         }
     }
 
-    /** Returns the changes of the current command so far, except those of a large deletion. */
-    public List<KeyChange> commandChanges() {
-        return Collections.unmodifiableList(commandChanges);
+    /** Visits the changes of the current command so far, in order, except those of a large deletion. */
+    public void forEachCommandChange(Consumer<KeyChange> visitor) {
+        changes.forEachOfCommand(nextRevision(), visitor);
     }
 
     /** @throws KvException.Rejected COMMAND_CHANGES_TOO_MUCH if one command may not change so many bytes */
@@ -334,40 +359,34 @@ public final class MvccWriter {
             stamps.note(nextRevision(), stamp.millis());
         }
         revisions = revisionsWithin();
-        changedKeys.clear();
         commandDeletedRange = false;
-        committedChanges.addAll(commandChanges);
-        commandChanges.clear();
+        changes.commitCommand();
         batch.commitCommand();
     }
 
     /** Rolls back the changes of the current command, because it was rejected. */
     public void rollBackCommand() {
-        changedKeys.clear();
         commandDeletedRange = false;
         countsAfterDeletion = null;
-        commandChanges.clear();
+        changes.rollBackCommand();
         batch.rollBackCommand();
     }
 
     /**
      * Adds the new key counts to the batch. Must be called just before the batch is written.
      *
-     * @return the changes committed since the last call, in order, except those of a large deletion. The caller owns
-     * the list
+     * @return the changes committed since the last call, in order; none if they did not fit into memory
      */
     public List<KeyChange> endBatch() {
-        List<KeyChange> counted = committedChanges;
-        if (!hiddenChanges.isEmpty()) {
-            counted = hiddenChanges;
-            counted.addAll(committedChanges);
-            hiddenChanges = new ArrayList<>();
-        }
-        counts = countsAfterDeletion == null ? counts.after(counted, batch) : countsAfterDeletion;
+        counts = countsAfterDeletion == null ? counts.after(changes::forEachAdded, batch) : countsAfterDeletion;
         countsAfterDeletion = null;
-        List<KeyChange> taken = committedChanges;
-        committedChanges = new ArrayList<>();
-        return taken;
+        return changes.take();
+    }
+
+    /** See {@link ApplyBatch#discard}. */
+    public void discardBatch() {
+        batch.discard();
+        changes.take();
     }
 
     // The remaining methods serve only StandbyCopyWriter, and ordinary writes never call them.
@@ -382,6 +401,6 @@ public final class MvccWriter {
 
     /** Includes a change in the key counts, without reporting it to watchers. */
     void countHidden(KeyChange change) {
-        hiddenChanges.add(change);
+        changes.addHidden(change);
     }
 }

@@ -1,6 +1,7 @@
 package io.lockstep.node.state.mvcc;
 
 import com.google.common.primitives.Ints;
+import com.google.common.primitives.Longs;
 import io.lockstep.node.state.storage.ApplyBatch;
 import io.lockstep.node.state.storage.ColumnFamily;
 import io.lockstep.node.state.storage.Cursor;
@@ -12,6 +13,7 @@ import java.util.BitSet;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.IntUnaryOperator;
+import java.util.function.ObjIntConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,6 +28,9 @@ public final class RangeCountIndex {
     private static final int PIECE_KEYS = 256;
     /** The approximate limit for the number of pieces. Beyond it, the pieces grow instead. */
     private static final int PIECES = 4096;
+
+    /** With long keys there are fewer pieces, so that the fences take a small multiple of this. */
+    private static final long FENCE_BYTES = 1 << 20;
 
     private static final byte[] FIRST_KEY = new byte[0];
 
@@ -115,23 +120,26 @@ public final class RangeCountIndex {
         return count;
     }
 
-    /** Returns the counts after the given changes, which the batch holds, and adds the changed counts to the batch. */
-    RangeCountIndex after(List<KeyChange> changes, ApplyBatch batch) {
+    /**
+     * Returns the counts after the changes that the batch holds, and adds the changed counts to the batch.
+     *
+     * @param changes passes each key to its argument, with its effect on the number of keys
+     */
+    RangeCountIndex after(Consumer<ObjIntConsumer<byte[]>> changes, ApplyBatch batch) {
         BitSet touched = new BitSet();
-        int[] changed = keys;
-        for (KeyChange change : changes) {
-            int added = added(change);
+        int[][] changed = {keys};
+        changes.accept((key, added) -> {
             if (added != 0) {
-                changed = changed == keys ? keys.clone() : changed;
-                int piece = pieceOf(change.key().toByteArray());
-                changed[piece] += added;
+                changed[0] = touched.isEmpty() ? keys.clone() : changed[0];
+                int piece = pieceOf(key);
+                changed[0][piece] += added;
                 touched.set(piece);
             }
-        }
+        });
         if (touched.isEmpty()) {
             return this;
         }
-        RangeCountIndex next = new RangeCountIndex(fences, changed, smallest, largest);
+        RangeCountIndex next = new RangeCountIndex(fences, changed[0], smallest, largest);
         touched.stream().forEach(piece -> putRow(batch, fences[piece], next.keys[piece]));
         return touched.stream().anyMatch(next::isOutOfShape) ? next.reshaped(batch) : next;
     }
@@ -253,11 +261,14 @@ public final class RangeCountIndex {
 
         RangeCountIndex counts(int smallest) {
             long all = keys.stream().mapToLong(Integer::longValue).sum();
+            long meanFenceBytes =
+                    fences.stream().mapToLong(fence -> fence.length).sum() / fences.size();
+            long pieces = Longs.constrainToRange(FENCE_BYTES / (meanFenceBytes + 1), 1, PIECES);
             return new RangeCountIndex(
                     fences.toArray(byte[][]::new),
                     keys.stream().mapToInt(Integer::intValue).toArray(),
                     smallest,
-                    (int) Math.max(smallest, all / PIECES));
+                    (int) Math.max(smallest, all / pieces));
         }
     }
 }

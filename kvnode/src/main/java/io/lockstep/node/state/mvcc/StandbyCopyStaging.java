@@ -6,14 +6,11 @@ import io.lockstep.api.mvcc.Event;
 import io.lockstep.api.mvcc.KeyValue;
 import io.lockstep.node.state.storage.ApplyBatch;
 import io.lockstep.node.state.storage.ColumnFamily;
-import io.lockstep.node.state.storage.Cursor;
 import io.lockstep.node.state.storage.LargeValues;
 import io.lockstep.node.state.storage.RowReader;
 import java.nio.charset.StandardCharsets;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
-import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -95,31 +92,23 @@ final class StandbyCopyStaging {
 
     /** Undoes as many changes of the copy as fit into one command. Returns true if none is left. */
     boolean undo(long revision, int most, StandbyCopyWriter.RollbackListener listener) {
-        List<byte[]> rows = new ArrayList<>();
-        boolean all;
-        try (Cursor changes = batch.cursor(
-                ColumnFamily.HISTORY, HistoryRow.firstKeyOf(revision), HistoryRow.firstKeyOf(revision + 1))) {
-            long bytes = 0;
-            for (;
-                    changes.valid() && rows.size() < Math.min(most, MAX_UNDONE) && bytes < MAX_UNDONE_BYTES;
-                    changes.next()) {
-                rows.add(changes.key());
-                bytes += HistoryRow.decode(changes.key(), changes.valueHead(HistoryRow.HEAD_BYTES))
-                        .replacedBytes();
+        int[] rows = new int[1];
+        long[] bytes = new long[1];
+        byte[] end = HistoryRow.firstKeyOf(revision + 1);
+        return batch.forEachRow(ColumnFamily.HISTORY, HistoryRow.firstKeyOf(revision), end, (rowKey, row) -> {
+            if (rows[0]++ >= Math.min(most, MAX_UNDONE) || bytes[0] >= MAX_UNDONE_BYTES) {
+                return false;
             }
-            all = !changes.valid();
-        }
-        for (byte[] rowKey : rows) {
-            undo(rowKey, listener);
-        }
-        return all;
+            bytes[0] += HistoryRow.decode(rowKey, row).replacedBytes();
+            undo(rowKey, row, listener);
+            return true;
+        });
     }
 
-    private void undo(byte[] rowKey, StandbyCopyWriter.RollbackListener listener) {
+    private void undo(byte[] rowKey, byte[] row, StandbyCopyWriter.RollbackListener listener) {
         byte[] userKey = HistoryRow.userKeyIn(rowKey);
-        byte[] row = batch.get(ColumnFamily.HISTORY, rowKey);
         byte[] placed = batch.get(ColumnFamily.CURRENT, userKey);
-        byte[] visible = row == null ? null : HistoryRow.replacedIn(row);
+        byte[] visible = HistoryRow.replacedIn(row);
         store(userKey, visible);
         batch.delete(ColumnFamily.HISTORY, rowKey);
         batch.delete(ColumnFamily.LANDMARKS, HistoryIndexKey.of(userKey, HistoryRow.revisionIn(rowKey)));
@@ -139,7 +128,7 @@ final class StandbyCopyStaging {
         if (copiedRevision == hidden) {
             // Delete the history rows that the copy wrote at the copied revision. Compaction removes those at an
             // earlier one. Their landmarks stay, but no read reaches them.
-            batch.deleteRange(ColumnFamily.HISTORY, HistoryRow.firstKeyOf(hidden), HistoryRow.firstKeyOf(hidden + 1));
+            batch.deleteEach(ColumnFamily.HISTORY, HistoryRow.firstKeyOf(hidden), HistoryRow.firstKeyOf(hidden + 1));
         }
         int sub = 0;
         for (Event event : events) {

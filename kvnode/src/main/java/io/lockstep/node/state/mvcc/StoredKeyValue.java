@@ -2,7 +2,6 @@ package io.lockstep.node.state.mvcc;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.CodedInputStream;
-import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.UnsafeByteOperations;
 import com.google.protobuf.WireFormat;
 import io.lockstep.api.mvcc.KeyValue;
@@ -71,17 +70,25 @@ public final class StoredKeyValue {
         return kv;
     }
 
+    /** Reads a large value, and keeps it. */
     void readValue() {
+        if (!isWhole) {
+            encoded = withValue().encoded;
+            isWhole = true;
+            source = null;
+            parsed(this);
+        }
+    }
+
+    /** Does not keep a large value, because a batch may hold thousands of stubs. */
+    private StoredKeyValue withValue() {
         if (isWhole) {
-            return;
+            return this;
         }
         if (source == null) {
             throw new IllegalStateException("the large value of revision " + modRevision + " was not read");
         }
-        encoded = LargeValues.whole(source, row);
-        isWhole = true;
-        source = null;
-        parsed(this);
+        return whole(source, row);
     }
 
     private static StoredKeyValue parsed(StoredKeyValue kv) {
@@ -169,8 +176,8 @@ public final class StoredKeyValue {
 
     /** Returns the value without copying it. */
     public ByteString value() {
-        readValue();
-        return UnsafeByteOperations.unsafeWrap(encoded, valueStart, valueEnd - valueStart);
+        StoredKeyValue kv = withValue();
+        return UnsafeByteOperations.unsafeWrap(kv.encoded, kv.valueStart, kv.valueEnd - kv.valueStart);
     }
 
     byte[] row() {
@@ -178,8 +185,7 @@ public final class StoredKeyValue {
     }
 
     byte[] encoded() {
-        readValue();
-        return encoded;
+        return withValue().encoded;
     }
 
     /** Returns the stored size of the whole pair. */
@@ -202,10 +208,13 @@ public final class StoredKeyValue {
         return parse(encodedString());
     }
 
+    /** The key and the value share the given bytes. */
     static KeyValue parse(ByteString encoded) {
         try {
-            return KeyValue.parseFrom(encoded);
-        } catch (InvalidProtocolBufferException e) {
+            CodedInputStream in = encoded.newCodedInput();
+            in.enableAliasing(true);
+            return KeyValue.parseFrom(in);
+        } catch (IOException e) {
             throw new UncheckedIOException("a stored key-value pair does not parse", e);
         }
     }

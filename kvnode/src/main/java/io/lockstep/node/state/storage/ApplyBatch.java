@@ -2,18 +2,17 @@ package io.lockstep.node.state.storage;
 
 import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.Deque;
-import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
-import java.util.TreeMap;
+import java.util.function.BiPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The changes of one batch of commands, overlaid on the database so that each command sees the changes of earlier ones.
- * The batch becomes one atomic write. A command that is rejected halfway is undone row by row.
+ * The batch becomes one atomic write. A command that is rejected halfway is undone row by row. A batch that outgrows its
+ * memory is <i>spilled</i>: see {@link SpilledBatch}.
  *
  * <p>Apply thread only. No other thread changes {@link ColumnFamily#CURRENT}, so the cached rows of that family stay valid.
  */
@@ -21,41 +20,69 @@ public final class ApplyBatch implements RowReader {
     /** Marks a deleted row. It is compared by identity, so it differs even from an empty value. */
     static final byte[] DELETED = new byte[0];
 
-    /** The memory that a row needs in addition to its key and value: tree node, arrays and undo entry. */
-    private static final int ROW_OVERHEAD_BYTES = 64;
+    /** What a row counts in addition to its key and value. It decides outcomes; the real overhead is twice as much. */
+    public static final int ROW_OVERHEAD_BYTES = 64;
 
-    private record Undo(ColumnFamily family, byte[] key, byte @Nullable [] before) {}
+    /** How much {@link #forEachRow} reads at a time. */
+    private static final int CHUNK_BYTES = 1 << 20;
 
-    /** A deletion of {@code [from, to)}. Rows that the same batch puts into the range survive. */
-    private record DeletedRange(ColumnFamily family, byte[] from, byte[] to) {}
-
-    private final Database database;
-    private final Map<ColumnFamily, NavigableMap<byte[], byte[]>> changes = new EnumMap<>(ColumnFamily.class);
-    private final RowCache recent;
-    private final MetaRowCache frequent = new MetaRowCache();
-
-    private final Deque<Undo> undo = new ArrayDeque<>();
-    private final List<DeletedRange> deletedRanges = new ArrayList<>();
-    private final List<SstIngestWriter> sortedRows = new ArrayList<>();
-    private long sizeBytes;
-    private long commandBytes;
-
-    public ApplyBatch(Database database) {
-        this.database = database;
-        this.recent = database.recent();
-        for (ColumnFamily family : ColumnFamily.values()) {
-            changes.put(family, new TreeMap<>(Arrays::compareUnsigned));
+    /** @param before the row's earlier change in memory, or null if there was none */
+    record Undo(ColumnFamily family, byte[] key, byte @Nullable [] before) {
+        void applyTo(RowChanges changes) {
+            if (before == null) {
+                changes.of(family).remove(key);
+            } else {
+                changes.of(family).put(key, before);
+            }
         }
     }
 
-    /** Returns the state without the changes of this batch. */
+    private final Database database;
+    private final long pieceBytes;
+    private final SpillGuard guard;
+    private final RowChanges changes = new RowChanges();
+    private final MetaRowCache frequent = new MetaRowCache();
+    private final Deque<Undo> undo = new ArrayDeque<>();
+    private final List<SstIngestWriter> sortedRows = new ArrayList<>();
+    private @Nullable SpilledBatch spilled;
+    private long sizeBytes;
+    private long commandBytes;
+
+    /** The size of the rows that were changed since the last piece, and the current command's part of that. */
+    private long heldBytes;
+
+    private long commandHeldBytes;
+
+    /** Creates a batch that stays in memory until it is written. */
+    public ApplyBatch(Database database) {
+        this(database, Long.MAX_VALUE, () -> false);
+    }
+
+    /** Creates a batch that is written in pieces if it exceeds {@code pieceBytes}. */
+    public ApplyBatch(Database database, long pieceBytes, SpillGuard guard) {
+        this.database = database;
+        this.pieceBytes = pieceBytes;
+        this.guard = guard;
+    }
+
+    /** Returns the state without the changes of this batch. The reader is valid until the next change. */
     public RowReader written() {
-        return database;
+        return spilled == null ? database : spilled.beforeBatch();
+    }
+
+    /** Whether the batch has outgrown its memory. Callers must then keep nothing on the heap for each change. */
+    public boolean isSpilled() {
+        return spilled != null;
+    }
+
+    /** Returns an empty journal, which the caller must close. */
+    public KeyJournal newJournal() {
+        return new KeyJournal(database.directory());
     }
 
     @Override
     public byte @Nullable [] get(ColumnFamily family, byte[] key) {
-        byte[] changed = changesOf(family).get(key);
+        byte[] changed = changes.of(family).get(key);
         if (changed != null) {
             return changed == DELETED ? null : changed;
         }
@@ -64,14 +91,14 @@ public final class ApplyBatch implements RowReader {
 
     @Override
     public byte @Nullable [] getFrequent(byte[] key) {
-        byte[] changed = changesOf(ColumnFamily.META).get(key);
+        byte[] changed = changes.of(ColumnFamily.META).get(key);
         byte[] value = changed != null ? changed : frequent.get(key, database);
         return value == DELETED ? null : value;
     }
 
     @Override
     public Cursor cursor(ColumnFamily family, byte[] from, byte @Nullable [] to) {
-        NavigableMap<byte[], byte[]> changed = changesOf(family);
+        NavigableMap<byte[], byte[]> changed = changes.of(family);
         if (changed.isEmpty()) {
             return database.cursor(family, from, to);
         }
@@ -81,12 +108,39 @@ public final class ApplyBatch implements RowReader {
     }
 
     /**
+     * Visits the rows of {@code [from, to)} as long as the visitor returns true. Unlike with a cursor, the visitor may
+     * change the batch, except for the rows that it has yet to visit.
+     *
+     * @return false if the visitor has ended the scan
+     */
+    public boolean forEachRow(
+            ColumnFamily family, byte[] from, byte @Nullable [] to, BiPredicate<byte[], byte[]> visitor) {
+        for (byte[] next = from; next != null; ) {
+            List<Map.Entry<byte[], byte[]>> chunk = new ArrayList<>();
+            try (Cursor rows = cursor(family, next, to)) {
+                for (long bytes = 0; rows.valid() && bytes < CHUNK_BYTES; rows.next()) {
+                    Map.Entry<byte[], byte[]> row = Map.entry(rows.key(), rows.value());
+                    chunk.add(row);
+                    bytes += rowBytes(row.getKey(), row.getValue());
+                }
+                next = rows.valid() ? rows.key() : null;
+            }
+            for (Map.Entry<byte[], byte[]> row : chunk) {
+                if (!visitor.test(row.getKey(), row.getValue())) {
+                    return false;
+                }
+            }
+        }
+        return true;
+    }
+
+    /**
      * Opens a cursor for a long scan that should not fill the block cache.
      *
      * @throws IllegalStateException if the batch has changed this family, because the cursor would miss those changes
      */
     public Cursor longScan(ColumnFamily family, byte[] from, byte @Nullable [] to) {
-        if (!changesOf(family).isEmpty()) {
+        if (!changes.of(family).isEmpty()) {
             throw new IllegalStateException("scanning a large range needs an empty write batch");
         }
         return database.longScan(family, from, to);
@@ -104,12 +158,23 @@ public final class ApplyBatch implements RowReader {
 
     /** Deletes the stored rows of {@code [from, to)}. They stay visible until the batch is written. */
     public void deleteRange(ColumnFamily family, byte[] from, byte[] to) {
-        deletedRanges.add(new DeletedRange(family, from, to));
+        changes.deleteRange(family, from, to);
     }
 
-    /** Returns whether the batch must be written before the next command, which would otherwise miss some changes. */
+    /** Deletes the rows of {@code [from, to)} one by one. Unlike after {@link #deleteRange}, the family can be spilled. */
+    public void deleteEach(ColumnFamily family, byte[] from, byte @Nullable [] to) {
+        forEachRow(family, from, to, (key, value) -> {
+            delete(family, key);
+            return true;
+        });
+    }
+
+    /**
+     * Returns whether the batch must be written before the next command, which would otherwise miss some changes. A
+     * spilled batch must be written too, so that it delays backups no longer than necessary.
+     */
     public boolean mustBeWritten() {
-        return !deletedRanges.isEmpty() || !sortedRows.isEmpty();
+        return changes.deletesRanges() || !sortedRows.isEmpty() || spilled != null;
     }
 
     public void put(ColumnFamily family, byte[] key, byte[] value) {
@@ -125,7 +190,7 @@ public final class ApplyBatch implements RowReader {
      * whether there was one. An open cursor may continue.
      */
     public boolean deleteIfChanged(ColumnFamily family, byte[] key) {
-        boolean changed = changesOf(family).containsKey(key);
+        boolean changed = changes.of(family).containsKey(key);
         if (changed) {
             delete(family, key);
         }
@@ -133,9 +198,31 @@ public final class ApplyBatch implements RowReader {
     }
 
     private void change(ColumnFamily family, byte[] key, byte[] value) {
-        byte[] before = changesOf(family).put(key, value);
+        byte[] before = changes.of(family).put(key, value);
         undo.push(new Undo(family, key, before));
-        count(key.length + value.length + ROW_OVERHEAD_BYTES);
+        int bytes = rowBytes(key, value);
+        count(bytes);
+        heldBytes += bytes;
+        commandHeldBytes += bytes;
+        // Key counts are also computed while a database is opened, when no guard may begin.
+        if (heldBytes > pieceBytes && family != ColumnFamily.KEY_COUNTS) {
+            spill();
+        }
+    }
+
+    static int rowBytes(byte[] key, byte[] value) {
+        return key.length + value.length + ROW_OVERHEAD_BYTES;
+    }
+
+    private void spill() {
+        if (spilled == null && guard.begin()) {
+            spilled = new SpilledBatch(database, frequent);
+        }
+        if (spilled != null) {
+            spilled.writePiece(changes, undo, heldBytes);
+        }
+        heldBytes = 0;
+        commandHeldBytes = 0;
     }
 
     /** Adds to the size of the current command, for memory that it holds outside this batch. */
@@ -160,87 +247,67 @@ public final class ApplyBatch implements RowReader {
 
     /** Commits the current command's changes to this batch. Further changes belong to the next command. */
     public void commitCommand() {
+        if (spilled != null) {
+            spilled.commitCommand();
+        }
         undo.clear();
         commandBytes = 0;
+        commandHeldBytes = 0;
     }
 
     /** Rolls back the current command's changes. */
     public void rollBackCommand() {
-        while (!undo.isEmpty()) {
-            Undo last = undo.pop();
-            if (last.before() == null) {
-                changesOf(last.family()).remove(last.key());
-            } else {
-                changesOf(last.family()).put(last.key(), last.before());
-            }
+        undo.forEach(row -> row.applyTo(changes));
+        if (spilled != null) {
+            spilled.rollBackCommand();
         }
         sizeBytes -= commandBytes;
-        commandBytes = 0;
+        heldBytes -= commandHeldBytes;
         forgetRanges();
+        commitCommand();
     }
 
     private void forgetRanges() {
-        deletedRanges.clear();
+        changes.forgetRanges();
         sortedRows.forEach(SstIngestWriter::close);
         sortedRows.clear();
     }
 
     /** Writes all changes atomically, and empties the batch. */
     public void write() {
-        TombstoneRanges deleted = database.deleted();
-        NavigableMap<byte[], byte[]> current = changesOf(ColumnFamily.CURRENT);
-        current.forEach((key, value) -> {
-            if (value != DELETED) {
-                deleted.beforePut(key);
-            }
-        });
+        if (!sortedRows.isEmpty()) {
+            ingest();
+        }
+        changes.write(database, frequent, heldBytes);
+        if (spilled != null) {
+            guard.end();
+        }
+        discard();
+    }
+
+    private void ingest() {
         boolean ingestsCurrent = sortedRows.stream().anyMatch(rows -> rows.family() == ColumnFamily.CURRENT);
         if (ingestsCurrent) {
             database.flush(); // the ingested rows are durable at once, so the rows that they hide must be too
         }
         sortedRows.forEach(SstIngestWriter::ingest);
-        try (MutationBatch mutations = new MutationBatch(database, Math.toIntExact(sizeBytes))) {
-            deletedRanges.forEach(range -> mutations.deleteRange(range.family(), range.from(), range.to()));
-            changes.forEach((family, rows) -> rows.forEach((key, value) -> {
-                if (value == DELETED) {
-                    mutations.delete(family, key);
-                } else {
-                    mutations.put(family, key, value);
-                }
-            }));
-            database.write(mutations);
-        }
-        if (mustBeWritten()) {
-            frequent.clear();
-        }
-        changesOf(ColumnFamily.META).forEach(frequent::written);
-        List<DeletedRange> ofCurrent = deletedRanges.stream()
-                .filter(range -> range.family() == ColumnFamily.CURRENT)
-                .toList();
-        try (RowCache.Write write = recent.newWrite()) {
-            if (ingestsCurrent || !ofCurrent.isEmpty()) {
+        if (ingestsCurrent) {
+            try (RowCache.Write write = database.recent().newWrite()) {
                 write.forgetAll();
             }
-            current.forEach((key, value) -> write.put(key, value == DELETED ? null : value));
         }
-        ofCurrent.forEach(range -> deleted.afterDeleteRange(range.from(), range.to(), recent.writes()));
-        current.forEach((key, value) -> {
-            if (value == DELETED) {
-                deleted.afterDelete(key, recent.writes());
-            }
-        });
-        changes.values().forEach(Map::clear);
-        forgetRanges();
-        undo.clear();
-        sizeBytes = 0;
-        commandBytes = 0;
     }
 
-    private NavigableMap<byte[], byte[]> changesOf(ColumnFamily family) {
-        NavigableMap<byte[], byte[]> rows = changes.get(family);
-        if (rows == null) {
-            throw new IllegalStateException("no such column family: " + family);
+    /** Empties the batch and releases its files. Pieces that are written stay, so the database must be closed next. */
+    public void discard() {
+        if (spilled != null) {
+            spilled.close();
+            spilled = null;
         }
-        return rows;
+        changes.clear();
+        forgetRanges();
+        commitCommand();
+        sizeBytes = 0;
+        heldBytes = 0;
     }
 }

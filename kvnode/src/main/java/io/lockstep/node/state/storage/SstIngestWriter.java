@@ -23,8 +23,11 @@ import org.rocksdb.SstFileWriter;
  * database.
  */
 public final class SstIngestWriter implements AutoCloseable {
-    private static final long TABLE_BYTES = 64 << 20;
-    private static final String PREFIX = "incoming-";
+    /** A table's index and filter are in memory until it is complete. With long keys they are as large as its rows. */
+    private static final long TABLE_BYTES = 16 << 20;
+
+    /** Marks the temporary files in a database's directory. */
+    static final String PREFIX = "incoming-";
 
     private final Database database;
     private final ColumnFamily family;

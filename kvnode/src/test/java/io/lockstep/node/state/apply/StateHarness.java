@@ -47,6 +47,10 @@ final class StateHarness implements AutoCloseable {
     final List<Long> replacedAt = new ArrayList<>();
     final ReplicatedState state;
     Runnable beforeResults = () -> {};
+
+    /** Runs within a command, after a lease's keys are deleted. */
+    Runnable onLeaseEnded = () -> {};
+
     long nowNanos;
     /** By how much the clock goes on with each look at it. */
     long nanosALook;
@@ -128,6 +132,7 @@ final class StateHarness implements AutoCloseable {
                     @Override
                     public void ended(long id) {
                         leaseEvents.add("ended: " + id);
+                        onLeaseEnded.run();
                     }
                 };
             }

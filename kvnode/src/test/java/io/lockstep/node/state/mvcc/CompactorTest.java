@@ -10,6 +10,7 @@ import io.lockstep.node.state.storage.Database;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -75,6 +76,21 @@ class CompactorTest {
             assertThat(steps).isLessThan(20);
             compactor.step(target);
         }
+    }
+
+    @Test
+    void compaction_ofARevisionOfManyPieces_missesNoRow() {
+        List<String> keys = IntStream.range(100, 400)
+                .mapToObj(key -> "k" + key + "x".repeat(10_000))
+                .toList();
+        keys.forEach(store::put);
+        store.writer.delete(KeyRange.of(ByteString.copyFromUtf8("k"), ByteString.copyFromUtf8("l")), old -> {});
+        store.writer.commitCommand();
+        store.batch.write();
+
+        compact(1_000, 310);
+        assertThat(history()).isEqualTo(keys.stream().map(key -> 310 + key).toList());
+        assertThat(landmarks()).isEmpty();
     }
 
     @Test

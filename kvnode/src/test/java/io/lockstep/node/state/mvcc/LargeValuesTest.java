@@ -92,7 +92,7 @@ class LargeValuesTest {
                 writer.rollBackCommand();
             }
         } else if (choice < 14) {
-            writer.delete(KeyRange.of(key, random.nextBoolean() ? ByteString.EMPTY : key(KEYS)));
+            writer.delete(KeyRange.of(key, random.nextBoolean() ? ByteString.EMPTY : key(KEYS)), old -> {});
         } else if (choice == 14) {
             writer.deleteLarge(KeyRange.of(key, key(KEYS)), new LargeDeletion.Bounds(100, 10_000), leased -> {});
         } else if (choice == 15 && writer.newest(key) != null) {
@@ -239,9 +239,11 @@ class LargeValuesTest {
     void putsAndDeletions_readNoValue() {
         putTwiceAndLoseTheValues();
 
-        assertThat(apart.writer.delete(KeyRange.of(key(0), key(KEYS)))).hasSize(1);
+        assertThat(apart.writer.delete(KeyRange.of(key(0), key(KEYS)), old -> {}))
+                .isOne();
         apart.writer.rollBackCommand();
-        assertThat(apart.writer.delete(KeyRange.of(key(0), ByteString.EMPTY))).hasSize(1);
+        assertThat(apart.writer.delete(KeyRange.of(key(0), ByteString.EMPTY), old -> {}))
+                .isOne();
         apart.writer.rollBackCommand();
         apart.put("k0");
         assertThat(apart.writer.newest(key(0)).version()).isEqualTo(3);

@@ -71,7 +71,10 @@ class RangeCountIndexTest {
     }
 
     private void write() {
-        counts = counts.after(changes, batch);
+        counts = counts.after(
+                visitor -> changes.forEach(
+                        change -> visitor.accept(change.key().toByteArray(), RangeCountIndex.added(change))),
+                batch);
         batch.write();
         changes.clear();
     }

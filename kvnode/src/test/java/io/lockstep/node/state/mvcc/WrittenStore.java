@@ -31,7 +31,7 @@ final class WrittenStore implements AutoCloseable {
     }
 
     void delete(String key) {
-        writer.delete(KeyRange.of(ByteString.copyFromUtf8(key), ByteString.EMPTY));
+        writer.delete(KeyRange.of(ByteString.copyFromUtf8(key), ByteString.EMPTY), old -> {});
         writer.commitCommand();
     }
 

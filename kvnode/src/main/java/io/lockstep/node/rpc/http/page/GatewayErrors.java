@@ -4,6 +4,7 @@ import com.google.gson.JsonObject;
 import io.grpc.Status;
 import io.lockstep.node.error.KvError;
 import io.netty.handler.codec.http.HttpResponseStatus;
+import java.util.stream.Stream;
 
 /**
  * Converts a gRPC status to an HTTP status and a JSON body. etcd's own releases and Debian's builds use different JSON
@@ -18,8 +19,8 @@ public final class GatewayErrors {
         addStatus(error, status);
         // Clients and proxies retry a request after a status of 500, and would execute this one again.
         boolean happened = status.getCode() == Status.Code.UNKNOWN
-                && (text(status).startsWith(KvError.ANSWER_LOST.text())
-                        || text(status).startsWith(KvError.ANSWER_GONE.text()));
+                && Stream.of(KvError.ANSWER_LOST, KvError.PREVIOUS_VALUES_LOST, KvError.ANSWER_GONE)
+                        .anyMatch(lost -> text(status).startsWith(lost.text()));
         return HttpEndpointResponse.json(
                 happened ? HttpResponseStatus.GONE : httpStatus(status.getCode()), error.toString());
     }
