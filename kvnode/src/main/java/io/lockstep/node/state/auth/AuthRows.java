@@ -2,8 +2,6 @@ package io.lockstep.node.state.auth;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
-import com.google.protobuf.Message;
-import com.google.protobuf.Parser;
 import io.lockstep.api.auth.Role;
 import io.lockstep.api.auth.User;
 import io.lockstep.node.state.storage.ApplyBatch;
@@ -12,8 +10,6 @@ import io.lockstep.node.state.storage.Cursor;
 import io.lockstep.node.state.storage.RowReader;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
-import java.util.NavigableMap;
-import java.util.TreeMap;
 
 /** Reads and writes the auth column family: {@code user/<name>}, {@code role/<name>}, and one row of settings. */
 final class AuthRows {
@@ -34,27 +30,19 @@ final class AuthRows {
                 settings == null ? ByteBuffer.allocate(9).putLong(1, FIRST_REVISION) : ByteBuffer.wrap(settings);
         boolean enabled = in.get() != 0;
         long revision = in.getLong();
-        try {
-            return new Permissions(
-                    enabled,
-                    revision,
-                    rows(reader, USERS, USERS_END, User.parser()),
-                    rows(reader, ROLES, ROLES_END, Role.parser()));
+        Permissions loaded = Permissions.NONE.withSettings(enabled, revision);
+        try (Cursor users = reader.cursor(ColumnFamily.AUTH, USERS.toByteArray(), USERS_END.toByteArray());
+                Cursor roles = reader.cursor(ColumnFamily.AUTH, ROLES.toByteArray(), ROLES_END.toByteArray())) {
+            for (; users.valid(); users.next()) {
+                loaded = loaded.withUser(User.parseFrom(users.value()));
+            }
+            for (; roles.valid(); roles.next()) {
+                loaded = loaded.withRole(Role.parseFrom(roles.value()));
+            }
         } catch (InvalidProtocolBufferException e) {
             throw new IllegalStateException("a stored user or role does not parse", e);
         }
-    }
-
-    private static <M extends Message> NavigableMap<ByteString, M> rows(
-            RowReader reader, ByteString from, ByteString to, Parser<M> parser) throws InvalidProtocolBufferException {
-        NavigableMap<ByteString, M> found = new TreeMap<>(UserAndRoleNames.ORDER);
-        try (Cursor rows = reader.cursor(ColumnFamily.AUTH, from.toByteArray(), to.toByteArray())) {
-            for (; rows.valid(); rows.next()) {
-                ByteString name = ByteString.copyFrom(rows.key()).substring(from.size());
-                found.put(name, parser.parseFrom(rows.value()));
-            }
-        }
-        return found;
+        return loaded;
     }
 
     static void putSettings(ApplyBatch batch, boolean enabled, long revision) {

@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import io.lockstep.api.AuthDisableResponse;
 import io.lockstep.api.AuthEnableResponse;
 import io.lockstep.api.AuthenticateResponse;
+import io.lockstep.api.auth.Role;
 import io.lockstep.api.auth.User;
 import io.lockstep.node.error.KvError;
 import io.lockstep.node.error.KvException;
@@ -46,8 +47,24 @@ public final class AuthTable {
         return roles;
     }
 
-    ApplyBatch batch() {
-        return batch;
+    void putUser(User user) {
+        AuthRows.putUser(batch, user);
+        permissions = permissions.withUser(user);
+    }
+
+    void deleteUser(ByteString name) {
+        AuthRows.deleteUser(batch, name);
+        permissions = permissions.withoutUser(name);
+    }
+
+    void putRole(Role role) {
+        AuthRows.putRole(batch, role);
+        permissions = permissions.withRole(role);
+    }
+
+    void deleteRole(ByteString name) {
+        AuthRows.deleteRole(batch, name);
+        permissions = permissions.withoutRole(name);
     }
 
     public AuthEnableResponse enable() {
@@ -84,10 +101,10 @@ public final class AuthTable {
     /** Replaces all users and roles. Users stay logged in if their password is the same. */
     public void replace(SiteUsers next) {
         SiteUsers before = permissions.all();
-        before.getUsersList().forEach(user -> AuthRows.deleteUser(batch, user.getName()));
-        before.getRolesList().forEach(role -> AuthRows.deleteRole(batch, role.getName()));
-        next.getUsersList().forEach(user -> AuthRows.putUser(batch, user));
-        next.getRolesList().forEach(role -> AuthRows.putRole(batch, role));
+        before.getUsersList().forEach(user -> deleteUser(user.getName()));
+        before.getRolesList().forEach(role -> deleteRole(role.getName()));
+        next.getUsersList().forEach(this::putUser);
+        next.getRolesList().forEach(this::putRole);
         settle(next.getEnabled(), permissions.revision() + 1);
         for (User user : before.getUsersList()) {
             User now = permissions.user(user.getName());
@@ -100,14 +117,14 @@ public final class AuthTable {
         }
     }
 
-    /** Advances the auth revision and reloads the permissions, after rows of users or roles have changed. */
+    /** Advances the auth revision, after users or roles have changed. */
     void changed() {
         settle(permissions.enabled(), permissions.revision() + 1);
     }
 
     private void settle(boolean enabled, long revision) {
         AuthRows.putSettings(batch, enabled, revision);
-        permissions = AuthRows.load(batch);
+        permissions = permissions.withSettings(enabled, revision);
     }
 
     void ended(ByteString user) {

@@ -1,18 +1,19 @@
 package io.lockstep.node.state.auth;
 
 import io.lockstep.api.auth.Permission;
+import io.lockstep.api.auth.Role;
 import java.util.List;
 
 /**
- * The combined permissions of all of a user's roles.
+ * The combined permissions of one role, or of all of a user's roles.
  *
  * @param root whether the user has the root role, which permits everything
  */
 record EffectivePermissions(boolean root, KeyIntervals read, KeyIntervals write) {
-    static EffectivePermissions of(boolean root, List<Permission> permissions) {
+    static EffectivePermissions of(Role role) {
         KeyIntervals.Builder read = new KeyIntervals.Builder();
         KeyIntervals.Builder write = new KeyIntervals.Builder();
-        for (Permission permission : permissions) {
+        for (Permission permission : role.getKeyPermissionList()) {
             switch (permission.getPermType()) {
                 case READ -> read.add(permission.getKey(), permission.getRangeEnd());
                 case WRITE -> write.add(permission.getKey(), permission.getRangeEnd());
@@ -24,6 +25,13 @@ record EffectivePermissions(boolean root, KeyIntervals read, KeyIntervals write)
                 case UNRECOGNIZED -> {}
             }
         }
-        return new EffectivePermissions(root, read.build(), write.build());
+        return new EffectivePermissions(false, read.build(), write.build());
+    }
+
+    static EffectivePermissions union(boolean root, List<EffectivePermissions> roles) {
+        return new EffectivePermissions(
+                root,
+                KeyIntervals.union(roles.stream().map(EffectivePermissions::read)),
+                KeyIntervals.union(roles.stream().map(EffectivePermissions::write)));
     }
 }

@@ -5,7 +5,9 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -33,12 +35,22 @@ final class KeyIntervals {
         }
     }
 
-    private final List<Interval> granted;
-    /** The merged intervals by their start. No two of them overlap or touch. */
-    private final TreeMap<ByteString, Interval> merged = new TreeMap<>(BYTES);
+    /**
+     * The ranges of one role.
+     *
+     * @param merged the merged intervals by their start. No two of them overlap or touch
+     */
+    private record Part(List<Interval> granted, NavigableMap<ByteString, Interval> merged) {}
 
-    private KeyIntervals(List<Interval> granted) {
-        this.granted = granted;
+    private final List<Part> parts;
+
+    private KeyIntervals(List<Part> parts) {
+        this.parts = parts;
+    }
+
+    /** Shares the intervals instead of copying them, since a role may have many users and many permissions. */
+    static KeyIntervals union(Stream<KeyIntervals> all) {
+        return new KeyIntervals(all.flatMap(each -> each.parts.stream()).toList());
     }
 
     static final class Builder {
@@ -50,14 +62,14 @@ final class KeyIntervals {
 
         KeyIntervals build() {
             granted.sort((a, b) -> BYTES.compare(a.start(), b.start()));
-            KeyIntervals intervals = new KeyIntervals(List.copyOf(granted));
-            granted.forEach(intervals::merge);
-            return intervals;
+            NavigableMap<ByteString, Interval> merged = new TreeMap<>(BYTES);
+            granted.forEach(next -> merge(merged, next));
+            return new KeyIntervals(granted.isEmpty() ? List.of() : List.of(new Part(List.copyOf(granted), merged)));
         }
     }
 
     /** Adds an interval. Intervals must be added in the order of their starts. */
-    private void merge(Interval next) {
+    private static void merge(NavigableMap<ByteString, Interval> merged, Interval next) {
         Map.@Nullable Entry<ByteString, Interval> last = merged.lastEntry();
         if (last == null || !reaches(last.getValue().end(), next.start())) {
             merged.put(next.start(), next);
@@ -71,19 +83,38 @@ final class KeyIntervals {
         if (asked.holdsNothing()) {
             return holdBothEnds(asked);
         }
-        Map.@Nullable Entry<ByteString, Interval> around = merged.floorEntry(asked.start());
-        return around != null && compareEnds(around.getValue().end(), asked.end()) >= 0;
+        ByteString reached = asked.start();
+        while (reached != null && compareEnds(reached, asked.end()) < 0) {
+            Interval around = around(reached);
+            if (around == null) {
+                return false;
+            }
+            reached = around.end();
+        }
+        return true;
+    }
+
+    /** Returns the interval that reaches furthest among those that contain the key, or null. */
+    private @Nullable Interval around(ByteString key) {
+        Interval furthest = null;
+        for (Part part : parts) {
+            Map.@Nullable Entry<ByteString, Interval> floor = part.merged().floorEntry(key);
+            if (floor != null && compareEnds(floor.getValue().end(), furthest == null ? key : furthest.end()) > 0) {
+                furthest = floor.getValue();
+            }
+        }
+        return furthest;
     }
 
     /** Returns whether all keys of a lease are covered, with one lookup for each interval instead of each key. */
     boolean coverAll(long lease, LeaseKeyLookup keys) {
         ByteString key = keys.next(lease, ByteString.EMPTY);
         while (key != null) {
-            Map.@Nullable Entry<ByteString, Interval> around = merged.floorEntry(key);
-            if (around == null || !cover(key, ByteString.EMPTY)) {
+            Interval around = around(key);
+            if (around == null) {
                 return false;
             }
-            ByteString end = around.getValue().end();
+            ByteString end = around.end();
             key = end == null ? null : keys.next(lease, end);
         }
         return true;
@@ -94,7 +125,8 @@ final class KeyIntervals {
      * contains both ends.
      */
     private boolean holdBothEnds(Interval asked) {
-        return granted.stream()
+        return parts.stream()
+                .flatMap(part -> part.granted().stream())
                 .anyMatch(grant -> asked.end() != null
                         && BYTES.compare(grant.start(), asked.end()) < 0
                         && (grant.end() == null || BYTES.compare(grant.end(), asked.start()) > 0));

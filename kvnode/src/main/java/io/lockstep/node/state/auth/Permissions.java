@@ -1,46 +1,82 @@
 package io.lockstep.node.state.auth;
 
+import com.google.common.base.Suppliers;
 import com.google.protobuf.ByteString;
-import io.lockstep.api.auth.Permission;
 import io.lockstep.api.auth.Role;
 import io.lockstep.api.auth.User;
 import io.lockstep.node.error.KvError;
 import io.lockstep.node.error.KvException;
 import io.lockstep.proto.site.SiteUsers;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
-import java.util.NavigableMap;
-import java.util.TreeMap;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** The users and roles at one applied index, and whether auth is enabled. Immutable, so any thread may use it. */
 public final class Permissions {
     /** The permissions of a new cluster: no users, no roles, and auth disabled. */
-    public static final Permissions NONE = new Permissions(
-            false,
-            AuthRows.FIRST_REVISION,
-            new TreeMap<>(UserAndRoleNames.ORDER),
-            new TreeMap<>(UserAndRoleNames.ORDER));
+    public static final Permissions NONE =
+            new Permissions(false, AuthRows.FIRST_REVISION, new Tables(new NameMap<>(), new NameMap<>(), 0));
+
+    /** A role with its key ranges, which are merged when they are first needed, and shared by all of its users. */
+    private record IndexedRole(Role role, Supplier<EffectivePermissions> grants) {}
+
+    private record Tables(NameMap<User> users, NameMap<IndexedRole> roles, long heapBytes) {}
 
     private final boolean enabled;
     private final long revision;
-    private final NavigableMap<ByteString, User> users;
-    private final NavigableMap<ByteString, Role> roles;
+    private final Tables tables;
     /** Caches each user's combined grants. The first thread that needs an entry computes it. */
     private final ConcurrentSkipListMap<ByteString, EffectivePermissions> grants =
             new ConcurrentSkipListMap<>(UserAndRoleNames.ORDER);
 
-    Permissions(
-            boolean enabled,
-            long revision,
-            NavigableMap<ByteString, User> users,
-            NavigableMap<ByteString, Role> roles) {
+    private Permissions(boolean enabled, long revision, Tables tables) {
         this.enabled = enabled;
         this.revision = revision;
-        this.users = Collections.unmodifiableNavigableMap(users);
-        this.roles = Collections.unmodifiableNavigableMap(roles);
+        this.tables = tables;
+    }
+
+    Permissions withSettings(boolean isEnabled, long newRevision) {
+        return new Permissions(isEnabled, newRevision, tables);
+    }
+
+    Permissions withUser(User user) {
+        long growth = AuthMemory.ofUser(user) - bytesOfUser(user.getName());
+        return with(tables.users().with(user.getName(), user), tables.roles(), growth);
+    }
+
+    Permissions withoutUser(ByteString name) {
+        return with(tables.users().without(name), tables.roles(), -bytesOfUser(name));
+    }
+
+    Permissions withRole(Role role) {
+        var indexed = new IndexedRole(role, Suppliers.memoize(() -> EffectivePermissions.of(role)));
+        long growth = AuthMemory.ofRole(role) - bytesOfRole(role.getName());
+        return with(tables.users(), tables.roles().with(role.getName(), indexed), growth);
+    }
+
+    Permissions withoutRole(ByteString name) {
+        return with(tables.users(), tables.roles().without(name), -bytesOfRole(name));
+    }
+
+    private Permissions with(NameMap<User> users, NameMap<IndexedRole> roles, long growthBytes) {
+        return new Permissions(enabled, revision, new Tables(users, roles, heapBytes() + growthBytes));
+    }
+
+    private long bytesOfUser(ByteString name) {
+        User known = user(name);
+        return known == null ? 0 : AuthMemory.ofUser(known);
+    }
+
+    private long bytesOfRole(ByteString name) {
+        IndexedRole known = tables.roles().get(name);
+        return known == null ? 0 : AuthMemory.ofRole(known.role());
+    }
+
+    /** Returns the estimate of {@link AuthMemory} for all users and roles. */
+    public long heapBytes() {
+        return tables.heapBytes();
     }
 
     public boolean enabled() {
@@ -54,39 +90,44 @@ public final class Permissions {
 
     /** Returns the user, or null. The result contains the password hash, so keep it out of responses and logs. */
     public @Nullable User user(String name) {
-        return users.get(UserAndRoleNames.of(name));
+        return tables.users().get(UserAndRoleNames.of(name));
     }
 
     @Nullable
     User user(ByteString name) {
-        return users.get(name);
+        return tables.users().get(name);
     }
 
     public @Nullable Role role(String name) {
-        return roles.get(UserAndRoleNames.of(name));
+        IndexedRole found = tables.roles().get(UserAndRoleNames.of(name));
+        return found == null ? null : found.role();
     }
 
-    NavigableMap<ByteString, User> users() {
-        return users;
+    List<User> users() {
+        return tables.users().values();
+    }
+
+    private List<Role> roles() {
+        return tables.roles().values().stream().map(IndexedRole::role).toList();
     }
 
     /** Returns all users and roles for a standby. The result contains password hashes, so never log it. */
     public SiteUsers all() {
         return SiteUsers.newBuilder()
                 .setEnabled(enabled)
-                .addAllUsers(users.values())
-                .addAllRoles(roles.values())
+                .addAllUsers(users())
+                .addAllRoles(roles())
                 .build();
     }
 
     /** Returns the names of all users, sorted by their bytes. */
     public List<String> userNames() {
-        return users.keySet().stream().map(ByteString::toStringUtf8).toList();
+        return users().stream().map(user -> user.getName().toStringUtf8()).toList();
     }
 
     /** Returns the names of all roles, sorted by their bytes. */
     public List<String> roleNames() {
-        return roles.keySet().stream().map(ByteString::toStringUtf8).toList();
+        return roles().stream().map(role -> role.getName().toStringUtf8()).toList();
     }
 
     /**
@@ -144,15 +185,15 @@ public final class Permissions {
     }
 
     private EffectivePermissions grantsOf(User user) {
-        List<Permission> all = new ArrayList<>();
+        List<EffectivePermissions> all = new ArrayList<>();
         boolean root = false;
         for (ByteString name : user.getRolesList().asByteStringList()) {
             root |= name.equals(UserAndRoleNames.ROOT);
-            Role role = roles.get(name);
+            IndexedRole role = tables.roles().get(name);
             if (role != null) {
-                all.addAll(role.getKeyPermissionList());
+                all.add(role.grants().get());
             }
         }
-        return EffectivePermissions.of(root, all);
+        return EffectivePermissions.union(root, all);
     }
 }

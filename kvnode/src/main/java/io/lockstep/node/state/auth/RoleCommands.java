@@ -40,7 +40,7 @@ public final class RoleCommands {
         AuthTable.refuseIf(
                 table.permissions().enabled() && name.equals(UserAndRoleNames.ROOT), KvError.INVALID_AUTH_MANAGEMENT);
         existing(request.getRole());
-        AuthRows.deleteRole(table.batch(), name);
+        table.deleteRole(name);
         table.users().forgetRole(name);
         table.changed();
         return AuthRoleDeleteResponse.getDefaultInstance();
@@ -98,7 +98,7 @@ public final class RoleCommands {
         return stored(withPermissions(role, kept), AuthRoleRevokePermissionResponse.getDefaultInstance());
     }
 
-    private static boolean sameRange(Permission permission, ByteString key, ByteString rangeEnd) {
+    static boolean sameRange(Permission permission, ByteString key, ByteString rangeEnd) {
         return permission.getKey().equals(key) && permission.getRangeEnd().equals(rangeEnd);
     }
 
@@ -114,7 +114,7 @@ public final class RoleCommands {
     }
 
     private <R> R stored(Role role, R response) {
-        AuthRows.putRole(table.batch(), role);
+        table.putRole(role);
         table.changed();
         return response;
     }

@@ -53,7 +53,7 @@ public final class UserCommands {
         AuthTable.refuseIf(
                 table.permissions().enabled() && name.equals(UserAndRoleNames.ROOT), KvError.INVALID_AUTH_MANAGEMENT);
         existing(request.getName());
-        AuthRows.deleteUser(table.batch(), name);
+        table.deleteUser(name);
         table.ended(name);
         table.changed();
         return AuthUserDeleteResponse.getDefaultInstance();
@@ -89,10 +89,11 @@ public final class UserCommands {
 
     /** Removes a deleted role from all users. The caller must then call {@link AuthTable#changed}. */
     void forgetRole(ByteString role) {
-        for (User user : table.permissions().users().values()) {
-            List<ByteString> roles = new ArrayList<>(user.getRolesList().asByteStringList());
-            if (roles.remove(role)) {
-                AuthRows.putUser(table.batch(), withRoles(user, roles));
+        for (User user : table.permissions().users()) {
+            if (user.getRolesList().asByteStringList().contains(role)) {
+                List<ByteString> roles = new ArrayList<>(user.getRolesList().asByteStringList());
+                roles.remove(role);
+                table.putUser(withRoles(user, roles));
             }
         }
     }
@@ -108,7 +109,7 @@ public final class UserCommands {
     }
 
     private <R> R stored(User user, R response) {
-        AuthRows.putUser(table.batch(), user);
+        table.putUser(user);
         table.changed();
         return response;
     }

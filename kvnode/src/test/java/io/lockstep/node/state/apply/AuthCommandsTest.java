@@ -23,6 +23,7 @@ import io.lockstep.api.TxnRequest;
 import io.lockstep.api.auth.Permission;
 import io.lockstep.node.error.KvError;
 import io.lockstep.node.state.auth.AuthEvent;
+import io.lockstep.node.state.auth.AuthMemory;
 import io.lockstep.node.state.auth.Permissions;
 import io.lockstep.node.state.mvcc.ReadView;
 import io.lockstep.proto.log.Command;
@@ -365,5 +366,41 @@ class AuthCommandsTest {
                 .map(CommandResult::rejection)
                 .toList();
         assertThat(outcomes).containsExactly(null, null, KvError.USER_EMPTY);
+    }
+
+    @Test
+    void change_ofOneUser_reloadsNoOtherUserOrRole() {
+        enable();
+        Permissions before = permissions();
+
+        assertThat(as("root", userAdd("v"))).isNull();
+
+        assertThat(permissions().user("u")).isSameAs(before.user("u"));
+        assertThat(permissions().role("r")).isSameAs(before.role("r"));
+        assertThat(before.user("v")).isNull();
+    }
+
+    @Test
+    void changes_ofEachKind_growTheEstimateAsPredicted_andEqualWhatARestartLoads() {
+        Command.Builder roleAdd =
+                Command.newBuilder().setRoleAdd(AuthRoleAddRequest.newBuilder().setName("r"));
+        for (Command.Builder command : List.of(
+                userAdd("u"), userAdd("v"), roleAdd, grantRole("u", "r"), grant("r", Permission.Type.READ, "a", "c"))) {
+            long predicted = permissions().heapBytes() + AuthMemory.growth(command, permissions());
+            run(command);
+            assertThat(permissions().heapBytes()).isEqualTo(predicted);
+            assertThat(AuthMemory.growth(command, permissions())).isZero();
+        }
+        run(Command.newBuilder()
+                .setRoleDelete(AuthRoleDeleteRequest.newBuilder().setRole("r")));
+        run(Command.newBuilder()
+                .setUserDelete(AuthUserDeleteRequest.newBuilder().setName("v")));
+        Permissions before = permissions();
+
+        close();
+        open();
+
+        assertThat(permissions().all()).isEqualTo(before.all());
+        assertThat(permissions().heapBytes()).isEqualTo(before.heapBytes()).isEqualTo(AuthMemory.bytesOf(before.all()));
     }
 }

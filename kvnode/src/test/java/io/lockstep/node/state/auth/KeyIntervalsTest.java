@@ -3,8 +3,12 @@ package io.lockstep.node.state.auth;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
+import java.util.BitSet;
+import java.util.List;
+import java.util.Random;
 import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class KeyIntervalsTest {
@@ -91,5 +95,31 @@ class KeyIntervalsTest {
         assertThat(covers("a..n", "m", "c")).isTrue();
         assertThat(covers("c..z", "m", "c")).isFalse();
         assertThat(covers("a..d d..z", "m", "c")).isFalse();
+    }
+
+    @Test
+    void union_ofRandomRoles_coversExactlyTheRangesWithoutAGap() {
+        Random random = new Random(1);
+        for (int round = 0; round < 200; round++) {
+            BitSet granted = new BitSet();
+            List<KeyIntervals.Builder> roles =
+                    Stream.generate(KeyIntervals.Builder::new).limit(3).toList();
+            for (int grant = 0; grant < 6; grant++) {
+                int from = random.nextInt(1, 12);
+                int to = from + random.nextInt(1, 4);
+                granted.set(from, to);
+                roles.get(random.nextInt(3)).add(oneByte(from), oneByte(to));
+            }
+            KeyIntervals union = KeyIntervals.union(roles.stream().map(KeyIntervals.Builder::build));
+            for (int from = 1; from < 15; from++) {
+                for (int to = from + 1; to <= 15; to++) {
+                    assertThat(union.cover(oneByte(from), oneByte(to))).isEqualTo(granted.nextClearBit(from) >= to);
+                }
+            }
+        }
+    }
+
+    private static ByteString oneByte(int value) {
+        return ByteString.copyFrom(new byte[] {(byte) value});
     }
 }

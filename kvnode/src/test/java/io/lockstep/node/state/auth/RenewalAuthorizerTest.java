@@ -7,8 +7,6 @@ import io.lockstep.api.auth.User;
 import io.lockstep.proto.forward.KeepAlive;
 import io.lockstep.proto.forward.RenewRequest;
 import java.util.List;
-import java.util.TreeMap;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class RenewalAuthorizerTest {
@@ -23,11 +21,11 @@ class RenewalAuthorizerTest {
     private final RenewRequest request = at(3, ANN).request(List.of(OF_ANN));
 
     private static RenewalAuthorizer at(long revision, User... users) {
-        TreeMap<ByteString, User> byName = new TreeMap<>(UserAndRoleNames.ORDER);
-        Stream.of(users).forEach(user -> byName.put(user.getName(), user));
-        return new RenewalAuthorizer(
-                new Permissions(true, revision, byName, new TreeMap<>(UserAndRoleNames.ORDER)),
-                (lease, from) -> ByteString.copyFromUtf8("key"));
+        Permissions permissions = Permissions.NONE.withSettings(true, revision);
+        for (User user : users) {
+            permissions = permissions.withUser(user);
+        }
+        return new RenewalAuthorizer(permissions, (lease, from) -> ByteString.copyFromUtf8("key"));
     }
 
     @Test
