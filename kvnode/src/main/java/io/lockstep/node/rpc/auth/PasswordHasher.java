@@ -7,6 +7,7 @@ import io.lockstep.node.base.admission.AdmissionControl;
 import io.lockstep.node.base.admission.Budget;
 import io.lockstep.node.base.admission.BudgetLimits;
 import io.lockstep.node.base.admission.ClientId;
+import io.lockstep.node.base.admission.MemoryPlan;
 import io.lockstep.node.error.KvError;
 import io.lockstep.node.error.KvException;
 import java.nio.charset.StandardCharsets;
@@ -30,7 +31,7 @@ public final class PasswordHasher implements AutoCloseable {
     public static final Duration TIMEOUT = Duration.ofSeconds(40);
 
     private static final int MAX_WAITING = 16_384;
-    private static final long MAX_WAITING_BYTES = 16 << 20;
+    private static final long MAX_WAITING_BYTES = MemoryPlan.ofThisProcess().scaled(16 << 20);
 
     private static final BCrypt.Version VERSION = BCrypt.Version.VERSION_2A;
 
@@ -61,7 +62,7 @@ public final class PasswordHasher implements AutoCloseable {
     /** @param cost 4 to 31: each step doubles the work */
     public PasswordHasher(int cost, AdmissionControl admission) {
         this.cost = cost;
-        int count = Math.max(1, Runtime.getRuntime().availableProcessors() / 2);
+        int count = Math.max(1, MemoryPlan.ofThisProcess().processors() / 2);
         threads = new ThreadPoolExecutor(count, count, 10, TimeUnit.SECONDS, new ArrayBlockingQueue<>(count), task -> {
             Thread thread = new Thread(task, "lockstep-passwords");
             thread.setDaemon(true);

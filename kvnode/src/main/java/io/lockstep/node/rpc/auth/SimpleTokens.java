@@ -1,7 +1,10 @@
 package io.lockstep.node.rpc.auth;
 
+import com.google.common.collect.Interner;
+import com.google.common.collect.Interners;
 import com.google.protobuf.ByteString;
 import io.lockstep.api.auth.User;
+import io.lockstep.node.base.admission.MemoryPlan;
 import io.lockstep.node.state.auth.AuthEvent;
 import io.lockstep.node.state.auth.Permissions;
 import io.lockstep.node.state.auth.Principal;
@@ -25,8 +28,8 @@ import org.jspecify.annotations.Nullable;
  * thread adds.
  */
 public final class SimpleTokens implements AuthTokenProvider {
-    /** Above this number the user with the most tokens loses its least recently used one. */
-    static final int MAX_TOKENS = 100_000;
+    /** Above this number the user with the most tokens loses its least recently used one. Each takes 220 bytes. */
+    static final int MAX_TOKENS = (int) MemoryPlan.ofThisProcess().scaled(100_000);
 
     private static final int LETTERS = 24;
     private static final String ALPHABET = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz";
@@ -39,6 +42,9 @@ public final class SimpleTokens implements AuthTokenProvider {
 
     /** The same tokens in the same order, for each user that has any. Guarded by {@link #byHash}. */
     private final Map<String, Set<ByteString>> byUser = new HashMap<>();
+
+    /** Each log-in brings its own copy of the name, which may be long. */
+    private final Interner<String> names = Interners.newWeakInterner();
 
     private static final class Known {
         private final AuthEvent.LoggedIn in;
@@ -112,8 +118,9 @@ public final class SimpleTokens implements AuthTokenProvider {
                             .iterator()
                             .next());
                 }
-                tokensOf(in.user()).add(in.tokenHash());
-                byHash.put(in.tokenHash(), new Known(in, nanoTime.getAsLong()));
+                var kept = new AuthEvent.LoggedIn(names.intern(in.user()), in.tokenHash(), in.password());
+                tokensOf(kept.user()).add(in.tokenHash());
+                byHash.put(in.tokenHash(), new Known(kept, nanoTime.getAsLong()));
             } else if (event instanceof AuthEvent.UserTokensRevoked ended) {
                 tokensOf(ended.user()).forEach(byHash::remove);
                 byUser.remove(ended.user());

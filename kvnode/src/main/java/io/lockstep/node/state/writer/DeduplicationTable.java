@@ -1,5 +1,6 @@
 package io.lockstep.node.state.writer;
 
+import com.google.common.hash.Hashing;
 import com.google.protobuf.Empty;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.lockstep.node.error.KvError;
@@ -42,10 +43,28 @@ public final class DeduplicationTable {
     private static final byte[] ROWS_END = bytes("writer0");
     private static final byte[] FORGOTTEN_ROW = bytes("writers_forgotten");
 
-    /** A row without its outcomes. */
-    private record Known(long position, String user, long sequence, int weight) {
+    /** A row without its outcomes. A user's name may have any length, so 128 bits of its hash stand for it. */
+    private record Known(long position, long userHigh, long userLow, long sequence, int weight) {
         static Known of(WriterRecord row) {
-            return new Known(row.getPosition(), row.getUser(), row.getSequence(), StoredWriteOutcomes.weight(row));
+            ByteBuffer user = hash(row.getUser());
+            return new Known(
+                    row.getPosition(),
+                    user.getLong(),
+                    user.getLong(),
+                    row.getSequence(),
+                    StoredWriteOutcomes.weight(row));
+        }
+
+        boolean isOf(String name) {
+            ByteBuffer user = hash(name);
+            return user.getLong() == userHigh && user.getLong() == userLow;
+        }
+
+        private static ByteBuffer hash(String user) {
+            return ByteBuffer.wrap(
+                    user.isEmpty()
+                            ? new byte[2 * Long.BYTES]
+                            : Hashing.sha256().hashBytes(bytes(user)).asBytes());
         }
     }
 
@@ -103,7 +122,7 @@ public final class DeduplicationTable {
         if (known == null) {
             return null;
         }
-        if (!known.user().equals(user)) {
+        if (!known.isOf(user)) {
             throw new KvException.Rejected(KvError.WRITER_OF_OTHER_USER);
         }
         if (asked.getSequence() < known.sequence()) {

@@ -73,4 +73,13 @@ class SimpleTokensTest {
         assertThat(isKnown(first)).isTrue();
         assertThat(isKnown(second)).isFalse();
     }
+
+    @Test
+    void tokens_ofOneUser_shareOneCopyOfItsName() {
+        String first = logIn(ByteString.copyFromUtf8("ann").toStringUtf8());
+        String second = logIn(ByteString.copyFromUtf8("ann").toStringUtf8());
+
+        assertThat(tokens.principal(second, users).user())
+                .isSameAs(tokens.principal(first, users).user());
+    }
 }
