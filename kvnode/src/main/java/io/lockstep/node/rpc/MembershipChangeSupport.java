@@ -1,5 +1,6 @@
 package io.lockstep.node.rpc;
 
+import io.lockstep.node.base.admission.MemberHeaps;
 import java.util.concurrent.CompletableFuture;
 
 /** This node's view of the other members, and of membership changes. Any thread may call, and no method blocks. */
@@ -23,4 +24,7 @@ public interface MembershipChangeSupport {
 
     /** The highest number of learners that the cluster may have. */
     int maxLearners();
+
+    /** The sizes of the members, which limit what all of them must hold. */
+    MemberHeaps heaps();
 }

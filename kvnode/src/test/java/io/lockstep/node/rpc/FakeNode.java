@@ -18,6 +18,7 @@ import io.lockstep.api.TxnResponse;
 import io.lockstep.api.mvcc.KeyValue;
 import io.lockstep.node.base.admission.AdmissionControl;
 import io.lockstep.node.base.admission.ClientId;
+import io.lockstep.node.base.admission.MemberHeaps;
 import io.lockstep.node.base.admission.TestAdmission;
 import io.lockstep.node.error.KvError;
 import io.lockstep.node.error.KvException;
@@ -162,6 +163,8 @@ public final class FakeNode
 
     public LargeResponseSpooler spooler = noLongAnswers();
 
+    public volatile MemberHeaps heaps = new MemberHeaps(new MemberHeaps.Heap("self", 448 << 20, true), List.of());
+
     /** What views carry. */
     public volatile Permissions permissions = Permissions.NONE;
 
@@ -237,6 +240,11 @@ public final class FakeNode
     @Override
     public CompletableFuture<Long> renew(long lease, ClientId client) {
         return CompletableFuture.completedFuture(0L);
+    }
+
+    @Override
+    public MemberHeaps heaps() {
+        return heaps;
     }
 
     @Override

@@ -38,6 +38,7 @@ public enum DataDirEntry {
     SNAPSHOT("raft/snapshot", OF_THE_LOG),
     REVISION_AGES("raft/revision-ages", OF_THE_LOG),
     LEASE_AGES("raft/lease-ages", OF_THE_LOG),
+    MEMBER_HEAPS("raft/member-heaps", OF_THE_LOG),
     /** The members' boot ids, which reveal a disk that was rolled back. */
     RUNS("raft/runs", OF_THE_LOG),
     VOTE("raft/vote"),

@@ -1,12 +1,16 @@
 package io.lockstep.node.boot.wiring;
 
 import io.lockstep.api.CompactionRequest;
+import io.lockstep.node.base.admission.MemoryPlan;
 import io.lockstep.node.base.layout.DataDirEntry;
 import io.lockstep.node.base.loops.DaemonThreads;
 import io.lockstep.node.config.NodeConfig;
 import io.lockstep.node.config.Upkeep;
 import io.lockstep.node.error.KvException;
+import io.lockstep.node.raft.RaftGroup;
 import io.lockstep.node.raft.SnapshotCoordinator;
+import io.lockstep.node.serve.members.MemberHeapExchange;
+import io.lockstep.node.serve.members.MemberHeapFile;
 import io.lockstep.node.serve.propose.Proposer;
 import io.lockstep.node.serve.upkeep.AutoCompaction;
 import io.lockstep.node.serve.upkeep.EarlySnapshotTrigger;
@@ -26,7 +30,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Builds the six maintenance tasks of a member, owns their threads, and passes the clock's ticks on to them.
+ * Builds the seven maintenance tasks of a member, owns their threads, and passes the clock's ticks on to them.
  *
  * <ul>
  *   <li>{@link DiskSpaceAdapter} checks the quota and the free disk space.
@@ -35,6 +39,7 @@ import org.slf4j.LoggerFactory;
  *   <li>{@link EarlySnapshotTrigger} takes a snapshot early if that frees disk space.
  *   <li>{@link AutoCompaction} compacts the history.
  *   <li>{@link LeaseAgePersister} saves the ages of leases for the next start.
+ *   <li>{@link MemberHeapExchange} learns and saves the sizes of the other members.
  * </ul>
  */
 final class MaintenanceTasks implements AutoCloseable {
@@ -44,6 +49,7 @@ final class MaintenanceTasks implements AutoCloseable {
 
     final DiskSpaceAdapter space;
     final Defragmenter defragmenter;
+    final MemberHeapExchange heaps;
     private final AlarmProposer alarms;
     private final EarlySnapshotTrigger renewal;
     private final Optional<AutoCompaction> compaction;
@@ -80,6 +86,18 @@ final class MaintenanceTasks implements AutoCloseable {
                 ageFile(DataDirEntry.REVISION_AGES, storage, replication));
         this.leaseAges = new LeaseAgePersister(
                 storage.leaseClock, ageFile(DataDirEntry.LEASE_AGES, storage, replication), state.site());
+        this.heaps = exchangeHeaps(storage, replication.group);
+    }
+
+    private MemberHeapExchange exchangeHeaps(StorageStage storage, RaftGroup group) {
+        MemberHeapExchange exchange = new MemberHeapExchange(
+                storage.identity.memberId(),
+                MemoryPlan.ofThisProcess().heapBytes(),
+                group.messenger(),
+                new MemberHeapFile(
+                        DataDirEntry.MEMBER_HEAPS.in(storage.directory), () -> group.durableTerm() > 0, thread));
+        group.messenger().handle(MemberHeapExchange.KIND, exchange::answer);
+        return exchange;
     }
 
     /**
@@ -113,6 +131,7 @@ final class MaintenanceTasks implements AutoCloseable {
         space.onTick(nowNanos);
         compaction.ifPresent(rule -> rule.onTick(nowNanos));
         leaseAges.onTick(nowNanos, state.site());
+        heaps.onTick(nowNanos, state.level().members());
         alarms.onTick();
     }
 

@@ -2,6 +2,7 @@ package io.lockstep.node.boot.wiring;
 
 import com.google.common.primitives.Longs;
 import com.google.protobuf.ByteString;
+import io.lockstep.node.base.admission.MemberHeaps;
 import io.lockstep.node.datadir.identity.NodeIdentity;
 import io.lockstep.node.error.KvError;
 import io.lockstep.node.error.KvException;
@@ -12,6 +13,7 @@ import io.lockstep.node.raft.RaftLeadership;
 import io.lockstep.node.raft.RaftMembers;
 import io.lockstep.node.rpc.CallbackMetrics;
 import io.lockstep.node.rpc.MembershipChangeSupport;
+import io.lockstep.node.serve.members.MemberHeapExchange;
 import io.lockstep.node.serve.members.MembershipReconciler;
 import io.lockstep.node.serve.propose.Proposer;
 import io.lockstep.node.state.apply.MembershipQuorumChecks;
@@ -48,16 +50,18 @@ final class MembershipAdapter implements MembershipChangeSupport, MembershipReco
     private final ReplicatedState state;
     private final Proposer proposer;
     private final int maxLearners;
+    private final MemberHeapExchange heaps;
     private final SecureRandom random = new SecureRandom();
     /** Calls that wait for a member change. Guarded by itself: callers add them, and the clock thread removes them. */
     private final List<Wait> waiting = new ArrayList<>();
 
-    MembershipAdapter(StorageStage storage, ReplicationStage replication, int maxLearners) {
+    MembershipAdapter(StorageStage storage, ReplicationStage replication, int maxLearners, MemberHeapExchange heaps) {
         this.memberId = storage.identity.memberId();
         this.group = replication.group;
         this.state = storage.state;
         this.proposer = replication.proposer;
         this.maxLearners = maxLearners;
+        this.heaps = heaps;
         group.messenger().handle(READY, (from, payload) -> answerReady(payload));
     }
 
@@ -253,5 +257,10 @@ final class MembershipAdapter implements MembershipChangeSupport, MembershipReco
     @Override
     public int maxLearners() {
         return maxLearners;
+    }
+
+    @Override
+    public MemberHeaps heaps() {
+        return heaps.heaps();
     }
 }

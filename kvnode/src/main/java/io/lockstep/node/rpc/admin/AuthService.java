@@ -25,6 +25,7 @@ import io.lockstep.api.AuthUserListResponse;
 import io.lockstep.api.ResponseHeader;
 import io.lockstep.api.auth.Role;
 import io.lockstep.api.auth.User;
+import io.lockstep.api.auth.UserAddOptions;
 import io.lockstep.node.error.KvError;
 import io.lockstep.node.error.KvException;
 import io.lockstep.node.rpc.AccessRule;
@@ -51,12 +52,14 @@ import org.jspecify.annotations.Nullable;
 public final class AuthService {
     private final ReadExecutor reads;
     private final AckLevelWriter writes;
+    private final AuthSizeLimit sizeLimit;
     private final PasswordHasher passwords;
     private final AuthenticateHandler authenticateHandler;
 
     public AuthService(NodeServices services, ReadExecutor reads, AckLevelWriter writes) {
         this.reads = reads;
         this.writes = writes;
+        this.sizeLimit = new AuthSizeLimit(services);
         this.passwords = services.authentication().passwords();
         this.authenticateHandler = new AuthenticateHandler(services.authentication(), reads, writes);
     }
@@ -133,7 +136,9 @@ public final class AuthService {
     }
 
     private <R extends Message> CompletableFuture<R> write(Command.Builder command, RpcCall call) {
-        return writes.submit(command, Ack.ACK_QUORUM, call).thenApply(AuthService::withHeader);
+        return sizeLimit
+                .admit(command, () -> writes.submit(command, Ack.ACK_QUORUM, call))
+                .thenApply(AuthService::withHeader);
     }
 
     /** Returns the response with its header set. All responses of this service have a field named {@code header}. */
@@ -162,6 +167,11 @@ public final class AuthService {
 
     private CompletableFuture<AuthUserAddResponse> userAdd(AuthUserAddRequest request, RpcCall call) {
         AuthUserAddRequest.Builder hashed = request.toBuilder().clearPassword().clearHashedPassword();
+        if (request.hasOptions()) {
+            // The options are stored whole, so their unknown fields would take memory that no limit counts.
+            hashed.setOptions(UserAddOptions.newBuilder()
+                    .setNoPassword(request.getOptions().getNoPassword()));
+        }
         return hashed(
                 request.getOptions().getNoPassword() ? "" : request.getPassword(),
                 call,

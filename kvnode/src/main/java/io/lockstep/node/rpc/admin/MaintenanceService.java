@@ -47,11 +47,13 @@ public final class MaintenanceService {
     private final NodeServices services;
     private final ReadExecutor reads;
     private final AckLevelWriter writes;
+    private final AlarmCountLimit alarmLimit;
 
     public MaintenanceService(NodeServices services, ReadExecutor reads, AckLevelWriter writes) {
         this.services = services;
         this.reads = reads;
         this.writes = writes;
+        this.alarmLimit = new AlarmCountLimit(services.status());
     }
 
     public List<RpcDefinition> rpcs() {
@@ -82,7 +84,8 @@ public final class MaintenanceService {
             throw new KvException.Rejected(KvError.ALARM_UNKNOWN);
         }
         if (request.getAction() != AlarmRequest.AlarmAction.GET) {
-            return writes.submit(Command.newBuilder().setAlarm(request), Ack.ACK_QUORUM, call)
+            return alarmLimit
+                    .admit(request, () -> writes.submit(Command.newBuilder().setAlarm(request), Ack.ACK_QUORUM, call))
                     .thenApply(done -> done.responseOr(AlarmResponse.getDefaultInstance()).toBuilder()
                             .setHeader(done.header())
                             .build());

@@ -9,6 +9,9 @@ import java.util.List;
 
 /** Validates the peer URLs in a request that adds or updates a member. */
 final class PeerUrlValidator {
+    /** Ample for any host name. Every member holds the URL, and reads it again with each change of the members. */
+    private static final int MAX_CHARS = 1_024;
+
     private PeerUrlValidator() {}
 
     /**
@@ -28,6 +31,11 @@ final class PeerUrlValidator {
     }
 
     private static String check(String text) {
+        if (text.length() > MAX_CHARS) {
+            throw new KvException.Rejected(
+                    KvError.MEMBER_URLS_INVALID,
+                    "a URL has " + text.length() + " characters: use at most " + MAX_CHARS);
+        }
         URI url;
         try {
             url = new URI(text.strip());

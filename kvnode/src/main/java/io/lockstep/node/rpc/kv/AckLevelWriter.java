@@ -7,6 +7,7 @@ import io.lockstep.node.error.KvError;
 import io.lockstep.node.error.KvException;
 import io.lockstep.node.rpc.CallPhaseTimer.Phase;
 import io.lockstep.node.rpc.CommandSubmitter;
+import io.lockstep.node.rpc.GrowthInFlight;
 import io.lockstep.node.rpc.NodeServices;
 import io.lockstep.node.rpc.RpcCall;
 import io.lockstep.node.rpc.SecurityLog;
@@ -50,6 +51,7 @@ public final class AckLevelWriter {
     private final CommandSubmitter writes;
     private final Authorization authorization;
     private final CrossSiteAckWaiter siteAcks;
+    private final GrowthInFlight grants = new GrowthInFlight();
 
     public AckLevelWriter(NodeServices services, ResponseHeaderFactory headers, Authorization authorization) {
         this.services = services;
@@ -65,7 +67,15 @@ public final class AckLevelWriter {
                     KvError.BATCH_INVALID,
                     "lockstep-request-id is for put, delete, txn, add, and the grant and revoke of a lease: leave it out here");
         }
-        return authorization.authorizeCommand(command, call).thenCompose(signed -> submitSigned(signed, ack, call));
+        return authorization
+                .authorizeCommand(command, call)
+                .thenCompose(signed ->
+                        grants.during(LeaseCountLimit.grantsOf(signed), () -> submitSigned(signed, ack, call)));
+    }
+
+    /** Returns how many leases the unfinished writes may add. */
+    public long grantsInFlight() {
+        return grants.get();
     }
 
     private CompletableFuture<AckedWrite> submitSigned(Command.Builder command, Ack ack, RpcCall call) {

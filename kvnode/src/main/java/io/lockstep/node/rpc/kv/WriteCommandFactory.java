@@ -13,19 +13,19 @@ import io.lockstep.proto.batch.BatchMessages;
 import io.lockstep.proto.log.Command;
 import io.lockstep.proto.write.AddRequest;
 import io.lockstep.proto.write.Write;
+import java.util.function.LongSupplier;
 
 /** Checks the request of a write, and returns its command. Plain calls and batches both use it. */
 public final class WriteCommandFactory {
-    /** Each member keeps about 220 bytes of each lease in its heap, so leaked leases would end them all. */
-    private static final long MAX_LEASES = Runtime.getRuntime().maxMemory() / 512;
-
-    private final LeaseCountLimit leaseLimit = new LeaseCountLimit(MAX_LEASES);
+    private final LeaseCountLimit leaseLimit;
     private final RequestValidator checks;
     private final NodeServices node;
     private final Authorization authorization;
     private final TtlLeaseAllocator ttlLeaseAllocator = new TtlLeaseAllocator(LeaseService::anyId);
 
-    public WriteCommandFactory(RequestValidator checks, NodeServices node, Authorization authorization) {
+    public WriteCommandFactory(
+            RequestValidator checks, NodeServices node, Authorization authorization, LongSupplier grantsInFlight) {
+        this.leaseLimit = new LeaseCountLimit(node.members()::heaps, grantsInFlight);
         this.checks = checks;
         this.node = node;
         this.authorization = authorization;

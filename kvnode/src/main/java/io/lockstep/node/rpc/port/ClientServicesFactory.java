@@ -53,7 +53,7 @@ public final class ClientServicesFactory {
                 readPool);
         ReadExecutor reads = new ReadExecutor(node, headers, authorization, scans);
         AckLevelWriter writes = new AckLevelWriter(node, headers, authorization);
-        WriteCommandFactory commands = new WriteCommandFactory(checks, node, authorization);
+        WriteCommandFactory commands = new WriteCommandFactory(checks, node, authorization, writes::grantsInFlight);
         NumberedWriteService batches = new NumberedWriteService(node, reads, writes, commands);
         LeaseService leases = new LeaseService(commands, writes, reads, headers, authorization, node);
         LockWaitQueue queues = new LockWaitQueue(

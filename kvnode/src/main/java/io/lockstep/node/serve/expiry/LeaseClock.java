@@ -1,5 +1,7 @@
 package io.lockstep.node.serve.expiry;
 
+import io.lockstep.node.base.admission.MemoryPlan;
+import io.lockstep.node.base.admission.ResidentTable;
 import io.lockstep.node.state.lease.Lease;
 import io.lockstep.node.state.lease.LeaseListener;
 import java.util.BitSet;
@@ -8,12 +10,16 @@ import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import java.util.function.ObjLongConsumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The shell around {@link LeaseDeadlines}, with a clock that stands still during outages ({@link OutageDetector}). The
  * apply thread reports grants and renewals, and any thread may ask.
  */
 public final class LeaseClock implements LeaseListener {
+    private static final Logger LOG = LoggerFactory.getLogger(LeaseClock.class);
+
     /** An outage that continues is reported tick by tick, in steps below this. */
     private static final long LONG_STEP_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
 
@@ -58,7 +64,22 @@ public final class LeaseClock implements LeaseListener {
         if (leases() > 0) {
             retain(all);
         }
-        all.forEach(this::load);
+        long heapBytes = MemoryPlan.ofThisProcess().heapBytes();
+        long count = 0;
+        boolean warned = false;
+        for (Lease lease : all) {
+            load(lease);
+            count++;
+            // Warn during the load, since the rest may not fit.
+            if (!warned && ResidentTable.LEASES.hasOutgrown(heapBytes, count)) {
+                warned = true;
+                LOG.warn(
+                        "there are more leases than the {} that a heap of {} MiB is meant for, so no more are granted:"
+                                + " give this member more memory, and raise -Xmx in LOCKSTEP_JVM_OPTIONS",
+                        ResidentTable.LEASES.capacity(heapBytes),
+                        heapBytes >> 20);
+            }
+        }
     }
 
     private void retain(Iterable<Lease> all) {

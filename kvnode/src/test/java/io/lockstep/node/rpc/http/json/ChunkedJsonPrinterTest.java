@@ -3,6 +3,7 @@ package io.lockstep.node.rpc.http.json;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
+import io.lockstep.api.LeaseTimeToLiveResponse;
 import io.lockstep.api.RangeRequest;
 import io.lockstep.api.RequestOp;
 import io.lockstep.api.ResponseHeader;
@@ -10,9 +11,11 @@ import io.lockstep.api.TxnRequest;
 import io.lockstep.api.TxnResponse;
 import io.lockstep.node.state.mvcc.ReadView;
 import io.lockstep.node.state.mvcc.ResponseSpillFile;
+import io.lockstep.node.state.mvcc.SpilledResponse;
 import io.lockstep.node.state.mvcc.StoredKeys;
 import java.io.IOException;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -64,6 +67,20 @@ class ChunkedJsonPrinterTest {
                 }
                 view.close();
             }
+        }
+    }
+
+    @Test
+    void listOfScalars_inPieces_isTheTextOfTheWhole() throws IOException {
+        LeaseTimeToLiveResponse whole = LeaseTimeToLiveResponse.newBuilder()
+                .setID(7)
+                .addKeys(ByteString.copyFromUtf8("a"))
+                .addKeys(ByteString.copyFromUtf8("b"))
+                .build();
+        ResponseSpillFile file = ResponseSpillFile.create(temp.resolve("answer"), bytes -> {});
+        try (var json =
+                new ChunkedJsonPrinter(SpilledResponse.ofParts(file, parts -> parts.accept(whole)), whole, false)) {
+            assertThat(text(json)).isEqualTo(GatewayJson.print(whole));
         }
     }
 
