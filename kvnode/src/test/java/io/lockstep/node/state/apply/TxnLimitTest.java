@@ -9,6 +9,9 @@ import io.lockstep.api.RangeRequest;
 import io.lockstep.api.RequestOp;
 import io.lockstep.api.TxnRequest;
 import io.lockstep.node.error.KvError;
+import io.lockstep.node.error.KvException;
+import io.lockstep.node.state.mvcc.ResponseMemoryBudget;
+import io.lockstep.proto.log.Command;
 import java.nio.file.Path;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
@@ -122,6 +125,25 @@ class TxnLimitTest {
                     .setVersion(7);
 
             assertThat(node.run(StateHarness.txn(failing)).rejection()).isEqualTo(KvError.TXN_READS_TOO_LONG);
+        }
+    }
+
+    @Test
+    void previousValues_thatDoNotFit_areLeftInHistory_andTheErrorNamesTheirRevision() {
+        try (StateHarness node = new StateHarness(temp.resolve("state"))) {
+            long revision = node.run(StateHarness.put("k", "x".repeat(1 << 20))).revision();
+            Command.Builder deletion = StateHarness.delete("k");
+            deletion.getDeleteRangeBuilder().setPrevKv(true);
+
+            ResponseMemoryBudget.unread(1L << 40);
+            try {
+                assertThat(node.run(deletion).refusal())
+                        .isInstanceOf(KvException.Unknown.class)
+                        .hasMessage(KvError.PREVIOUS_VALUES_LOST.text() + ": read them at revision " + revision);
+            } finally {
+                ResponseMemoryBudget.unread(-(1L << 40));
+            }
+            assertThat(node.state.revision()).isEqualTo(revision + 1);
         }
     }
 
