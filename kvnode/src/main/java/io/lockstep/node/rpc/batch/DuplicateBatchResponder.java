@@ -1,9 +1,9 @@
 package io.lockstep.node.rpc.batch;
 
-import com.google.protobuf.ByteString;
 import io.lockstep.api.RangeRequest;
 import io.lockstep.api.RangeResponse;
 import io.lockstep.api.ResponseHeader;
+import io.lockstep.node.base.admission.MemoryPlan;
 import io.lockstep.node.error.KvError;
 import io.lockstep.node.error.KvException;
 import io.lockstep.node.rpc.kv.ReadExecutor;
@@ -16,7 +16,10 @@ import java.util.function.Consumer;
 
 /** Rebuilds the response to a batch that an earlier attempt has executed. Runs on the read pool. */
 final class DuplicateBatchResponder implements ReadExecutor.Body<BatchResponse> {
-    private static final long MAX_BYTES = 64L << 20;
+    private static final long MAX_BYTES = MemoryPlan.ofThisProcess().scaled(64L << 20);
+
+    /** The memory of a pair in addition to its bytes. */
+    private static final int PAIR_BYTES = 100;
 
     private final BatchRequest request;
     private final WriterRecord known;
@@ -49,7 +52,9 @@ final class DuplicateBatchResponder implements ReadExecutor.Body<BatchResponse> 
         if (found == null) {
             throw new KvException.Rejected(KvError.ANSWER_TOO_LARGE);
         }
-        leftBytes -= found.encodedKvs().stream().mapToLong(ByteString::size).sum();
+        leftBytes -= found.encodedKvs().stream()
+                .mapToLong(pair -> (long) PAIR_BYTES + pair.size())
+                .sum();
         return found.toResponse();
     }
 }

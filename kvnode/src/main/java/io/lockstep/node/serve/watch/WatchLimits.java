@@ -1,6 +1,6 @@
 package io.lockstep.node.serve.watch;
 
-import com.google.common.primitives.Longs;
+import io.lockstep.node.base.admission.MemoryPlan;
 import io.lockstep.node.state.mvcc.ChangeChunk;
 import java.time.Duration;
 
@@ -29,14 +29,15 @@ public record WatchLimits(
     /** Large enough for little overhead, and small enough to buffer for thousands of clients that are not reading. */
     private static final int MESSAGE_BYTES = 64 << 10;
 
+    private static final long REVISION_BYTES = 64 << 20;
+
     public static WatchLimits of(int maxMessageBytes, Duration progressInterval) {
-        long heap = Runtime.getRuntime().maxMemory();
         // A revision's events take up to three times their size. One put and the value before it must always fit.
-        long affordable = Longs.max(heap / 10, (heap - (128L << 20)) / 4, 3L * maxMessageBytes);
-        long revisionBytes = Math.min(64L << 20, affordable);
+        long affordable = Math.max(MemoryPlan.ofThisProcess().scaled(REVISION_BYTES), 3L * maxMessageBytes);
+        long revisionBytes = Math.min(REVISION_BYTES, affordable);
         return new WatchLimits(
                 revisionBytes / 2,
-                heap / 8,
+                Runtime.getRuntime().maxMemory() / 8,
                 new ChangeChunk.Limit(10_000, 1 << 20, revisionBytes),
                 4096,
                 4L << 20,

@@ -1,5 +1,6 @@
 package io.lockstep.node.state.storage;
 
+import io.lockstep.node.base.admission.MemoryPlan;
 import io.lockstep.proto.file.FreeSpace;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
@@ -35,7 +36,8 @@ import org.rocksdb.WriteOptions;
  * has replaced it. The last reference closes the native handles, so they never close under a reader.
  */
 public final class Database implements RowReader, AutoCloseable {
-    private static final long LARGE_FLUSH_BYTES = 24 << 20;
+    /** 24 MiB with the full memory. Smaller memtables never reach that. */
+    private static final long LARGE_FLUSH_BYTES = MemoryPlan.ofThisProcess().storageBytes() * 3 / 32;
 
     /** The upper bound for size estimates. The few keys that could sort after it are ignored. */
     private static final byte[] LAST_KEY = new byte[64];

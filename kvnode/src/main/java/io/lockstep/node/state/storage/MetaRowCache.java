@@ -1,5 +1,6 @@
 package io.lockstep.node.state.storage;
 
+import io.lockstep.node.base.admission.MemoryPlan;
 import java.nio.ByteBuffer;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -10,7 +11,7 @@ import java.util.Objects;
  * key. Only that thread uses it, and nothing else writes those rows.
  */
 final class MetaRowCache {
-    private static final long MAX_BYTES = Math.min(8 << 20, Runtime.getRuntime().maxMemory() / 48);
+    private static final long MAX_BYTES = MemoryPlan.ofThisProcess().scaled(8 << 20);
 
     /** The memory of a row in addition to its key and value. */
     private static final int ROW_OVERHEAD_BYTES = 128;
