@@ -23,10 +23,12 @@ import io.lockstep.jepsen.workload.WorkloadCatalog;
 import io.lockstep.node.KvNode;
 import io.lockstep.node.boot.ports.TestPortAllocator;
 import io.lockstep.node.config.NodeConfig;
+import io.lockstep.node.error.KvError;
 import io.lockstep.proto.share.ChangeShareRequest;
 import io.lockstep.proto.share.Join;
 import io.lockstep.proto.share.Peer;
 import io.lockstep.proto.share.SharesGrpc;
+import java.io.IOException;
 import java.net.URLClassLoader;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -109,11 +111,7 @@ final class MixedVersionsTest {
     @ParameterizedTest
     @MethodSource("io.lockstep.jepsen.run.Release#older")
     void members_upgradedAndBackAndAgain_holdTheSameAtEachStep(Release release) throws Exception {
-        released = release.classes();
-        for (int member = 0; member < MEMBERS; member++) {
-            peers.put("m" + member, "http://" + HOST + ":" + TestPortAllocator.take());
-            clientPorts.add(TestPortAllocator.take());
-        }
+        prepare(release);
         for (int member = 0; member < MEMBERS; member++) {
             start(member, release.version);
         }
@@ -145,6 +143,32 @@ final class MixedVersionsTest {
             client.join();
         }
         judge(originNanos);
+    }
+
+    private void prepare(Release release) throws IOException {
+        released = release.classes();
+        for (int member = 0; member < MEMBERS; member++) {
+            peers.put("m" + member, "http://" + HOST + ":" + TestPortAllocator.take());
+            clientPorts.add(TestPortAllocator.take());
+        }
+    }
+
+    @Test
+    void deletions_aroundTheBoundOfACommand_haveTheSameOutcomeInBothVersions() throws Exception {
+        prepare(Release.LATEST);
+        for (int member = 0; member < MEMBERS; member++) {
+            start(member, member == 0 ? Release.LATEST.version : TODAY);
+        }
+        until(() -> useNewestLevel(0));
+        try (BoundaryDeletions deletions = new BoundaryDeletions(HOST, clientPorts)) {
+            deletions.fillToBound(1);
+            assertThat(deletions.errorsAfterPuts()).containsOnly(KvError.COMMAND_CHANGES_TOO_MUCH.text());
+            assertThat(deletions.errorsAfterPuts("x")).containsOnly(KvError.DUPLICATE_KEY.text());
+            assertThat(deletions.errorsAfterPuts("z")).containsOnly(KvError.COMMAND_CHANGES_TOO_MUCH.text());
+            deletions.fillToBound(0);
+            assertThat(deletions.delete()).isEqualTo(BoundaryDeletions.KEYS);
+        }
+        compare();
     }
 
     /** One for each member. */
