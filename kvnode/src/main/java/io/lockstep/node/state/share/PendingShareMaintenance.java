@@ -15,8 +15,8 @@ record PendingShareMaintenance(ShareRows rows, Share share, long wallMillis) {
         return share.getOrigin() == 0
                 || (SiteRollbackDetector.isEnabled(share) && share.getSecret().isEmpty())
                 || hasKeysWithoutRows()
-                || !oldConflicts(1).isEmpty()
-                || !oldDeletions(1).isEmpty();
+                || oldConflicts(1).iterator().hasNext()
+                || oldDeletions(1).iterator().hasNext();
     }
 
     /** Whether the keys that existed before the prefix was shared can be adopted or discarded now. */
@@ -28,7 +28,7 @@ record PendingShareMaintenance(ShareRows rows, Share share, long wallMillis) {
      * Rule 7: under NEWEST, a hidden version is dropped once it has been a conflict for the retention period. That
      * period restarts when the rule or the retention changes.
      */
-    List<Entry> oldConflicts(int most) {
+    Iterable<Entry> oldConflicts(int most) {
         return share.getRule() == ConflictRule.KEEP
                         || share.getConflicts() == 0
                         || !isOld(share.getTermsChangedMillis())
@@ -40,7 +40,7 @@ record PendingShareMaintenance(ShareRows rows, Share share, long wallMillis) {
      * Rule 5: a tombstone is removed once every peer has confirmed it and the retention has passed. Tombstones are
      * removed in the order of their sequence numbers, so that one number says which are gone.
      */
-    List<Entry> oldDeletions(int most) {
+    Iterable<Entry> oldDeletions(int most) {
         if (share.getDeletions() == 0) {
             return List.of();
         }

@@ -1,5 +1,6 @@
 package io.lockstep.node.state.share;
 
+import com.google.common.collect.AbstractIterator;
 import com.google.common.primitives.Bytes;
 import com.google.common.primitives.Longs;
 import com.google.protobuf.ByteString;
@@ -18,7 +19,9 @@ import io.lockstep.proto.share.Share;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
 import java.util.List;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -154,11 +157,49 @@ final class ShareRows {
         scan(index, new Entry(number + 1, ByteString.EMPTY, 0), visitor);
     }
 
-    /** Returns the first entries that have a higher number, up to the first one that does not match. */
-    List<Entry> takeAfter(Index index, long number, int most, Predicate<Entry> matches) {
-        List<Entry> taken = new ArrayList<>();
-        scanAfter(index, number, entry -> matches.test(entry) && taken.add(entry) && taken.size() < most);
-        return taken;
+    /**
+     * Returns the first entries that have a higher number, up to the first one that does not match. Keys may be long, so
+     * the entries are read a page at a time. No cursor stays open: the caller may remove the entries that it has seen.
+     */
+    Iterable<Entry> takeAfter(Index index, long number, int most, Predicate<Entry> matches) {
+        return () -> new PagedEntries(index, number, most, matches);
+    }
+
+    private final class PagedEntries extends AbstractIterator<Entry> {
+        private final Index index;
+        private final Predicate<Entry> matches;
+        private final Deque<Entry> page = new ArrayDeque<>();
+        private int left;
+
+        /** The first entry of the next page; null if there is none. */
+        private @Nullable Entry next;
+
+        PagedEntries(Index index, long after, int most, Predicate<Entry> matches) {
+            this.index = index;
+            this.matches = matches;
+            this.left = most;
+            this.next = new Entry(after + 1, ByteString.EMPTY, 0);
+        }
+
+        @Override
+        protected @Nullable Entry computeNext() {
+            Entry from = next;
+            if (page.isEmpty() && from != null) {
+                next = null;
+                PageBudget budget = new PageBudget(ShareLimits.PAGE_ROWS);
+                scan(index, from, entry -> matches.test(entry) && add(entry, budget));
+            }
+            return page.isEmpty() ? endOfData() : page.remove();
+        }
+
+        private boolean add(Entry entry, PageBudget budget) {
+            if (!budget.take(entry.key().size())) {
+                next = entry;
+                return false;
+            }
+            page.add(entry);
+            return --left > 0;
+        }
     }
 
     private static Entry entryAt(Cursor rows) {

@@ -5,7 +5,6 @@ import io.lockstep.node.state.share.ShareRows.Index;
 import io.lockstep.proto.share.Inheritance;
 import io.lockstep.proto.share.Share;
 import io.lockstep.proto.site.InheritedPage;
-import java.util.List;
 
 /**
  * Keeps a standby's copy of one shared prefix, so that the standby can continue the sharing when it begins to lead.
@@ -90,27 +89,33 @@ record StandbyShareReplica(SharedPrefixWriter prefix) {
         if (swept >= forgotten) {
             return swept;
         }
-        List<Entry> due = prefix.rows()
+        Iterable<Entry> due = prefix.rows()
                 .takeAfter(Index.DELETIONS, swept, ShareLimits.STEP_ROWS, entry -> entry.number() <= forgotten);
-        due.forEach(deletion -> prefix.forget(deletion.key()));
-        return due.size() < ShareLimits.STEP_ROWS
-                ? forgotten
-                : due.get(due.size() - 1).number();
+        int removed = 0;
+        for (Entry deletion : due) {
+            prefix.forget(deletion.key());
+            if (++removed == ShareLimits.STEP_ROWS) {
+                return deletion.number();
+            }
+        }
+        return forgotten;
     }
 
     /** Updates some keys to match their rows, at a site that has begun to lead. The last step ends the inheritance. */
     void showRows() {
         Inheritance.Builder progress = prefix.share().getInheritanceBuilder();
-        List<Entry> changes =
+        Iterable<Entry> changes =
                 prefix.rows().takeAfter(Index.CHANGES, progress.getShown(), ShareLimits.STEP_ROWS, change -> true);
+        int shown = 0;
         for (Entry change : changes) {
+            shown++;
             prefix.showInherited(change.key());
             progress.setShown(change.number());
             if (prefix.isStepFull()) {
                 return;
             }
         }
-        if (changes.size() < ShareLimits.STEP_ROWS) {
+        if (shown < ShareLimits.STEP_ROWS) {
             prefix.share().clearInheritance();
         }
     }

@@ -4,7 +4,6 @@ import io.lockstep.node.state.share.ShareRows.Entry;
 import io.lockstep.node.state.share.ShareRows.Index;
 import io.lockstep.proto.share.Peer;
 import io.lockstep.proto.share.Share;
-import java.util.List;
 import java.util.function.Predicate;
 
 /**
@@ -62,12 +61,14 @@ record UnshareSafetyCheck(ShareRows rows, Share share) {
 
     /** Whether the peer lacks a change that matters. If it lags by more rows than one scan covers, that is assumed. */
     private boolean lacks(Peer peer, Predicate<Entry> matters) {
-        List<Entry> unconfirmed =
-                rows.takeAfter(Index.CHANGES, peer.getConfirmed(), ShareLimits.SCANNED_ROWS, change -> true);
-        return unconfirmed.size() == ShareLimits.SCANNED_ROWS
-                || unconfirmed.stream()
-                        .anyMatch(change ->
-                                !PullPageBuilder.isEcho(share, change, peer.getOrigin()) && matters.test(change));
+        int scanned = 0;
+        for (Entry change : rows.takeAfter(Index.CHANGES, peer.getConfirmed(), ShareLimits.SCANNED_ROWS, any -> true)) {
+            if (!PullPageBuilder.isEcho(share, change, peer.getOrigin()) && matters.test(change)) {
+                return true;
+            }
+            scanned++;
+        }
+        return scanned == ShareLimits.SCANNED_ROWS;
     }
 
     private boolean hasOwnVersion(Entry change) {

@@ -117,4 +117,18 @@ class ShareTableTest {
 
         assertThatThrownBy(() -> delete(table, "c/more")).hasMessageContaining("20000000 deletions wait for a peer");
     }
+
+    @Test
+    void deletions_withKeysOfSeveralPages_areForgottenInOneStep() {
+        ShareTable table = table(ShareLimits.MANY_DELETIONS, 4);
+        for (int i = 0; i < 5; i++) {
+            delete(table, "c/" + i + "k".repeat(ShareLimits.PAGE_BYTES / 3));
+        }
+        batch.commitCommand();
+
+        Share after = table.collectGarbage(NOW);
+
+        assertThat(after.getForgotten()).isEqualTo(4);
+        assertThat(after.getDeletions()).isEqualTo(ShareLimits.MANY_DELETIONS + 1);
+    }
 }
