@@ -7,6 +7,7 @@ import io.lockstep.api.RequestOp;
 import io.lockstep.api.TxnRequest;
 import io.lockstep.api.mvcc.Event;
 import io.lockstep.node.state.apply.CommandDescription;
+import io.lockstep.node.state.apply.RevisionEvents;
 import io.lockstep.proto.log.BatchedWrite;
 import io.lockstep.proto.log.Command;
 import io.lockstep.proto.log.Place;
@@ -35,7 +36,7 @@ record AuditRecordExtractor(long millis, String author, Consumer<AuditRecord> re
                         .filter(BatchedWrite::hasCommand)
                         .forEach(write -> of(write.getCommand()));
             case MERGE_PAGE -> c.getMergePage().getRowsList().forEach(this::merge);
-            case FOLLOW -> follow(c.getFollow().getEventsList());
+            case FOLLOW -> follow(RevisionEvents.of(c.getFollow()));
             case PLACE -> place(c.getPlace());
             case COMPACTION -> other(action, "revision " + c.getCompaction().getRevision());
             case LEASE_GRANT ->
@@ -111,7 +112,7 @@ record AuditRecordExtractor(long millis, String author, Consumer<AuditRecord> re
         piece.getKeys().getPresentList().forEach(key -> key("place put", key.getKey(), lease(key.getLease())));
         piece.getKeys().getAbsentList().forEach(key -> key("place del", key, ""));
         if (piece.hasComplete()) {
-            follow(piece.getComplete().getEventsList());
+            follow(RevisionEvents.of(piece.getComplete()));
             other("place", "a copy of revision " + piece.getCopiedRevision());
         } else if (piece.hasUndoChanges()) {
             other("place undo", "");

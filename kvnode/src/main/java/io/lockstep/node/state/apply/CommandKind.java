@@ -149,7 +149,7 @@ public record CommandKind(
                         .withLevel(c -> SiteRoleTransitions.levelOf(c.getSetSite()));
             case FOLLOW ->
                 row(KEYS, MEMBERS_ONLY, (on, c) -> on.sites().follow(c.getFollow()))
-                        .withCost(c -> WriteQuotaCost.ofChanges(c.getFollow().getEventsList()))
+                        .withCost(c -> WriteQuotaCost.ofChanges(RevisionEvents.of(c.getFollow())))
                         .withLevel(StandbyChangeApplier::featureLevel);
             case PLACE ->
                 row(KEYS, MEMBERS_ONLY, (on, c) -> on.sites().place(c.getPlace()))

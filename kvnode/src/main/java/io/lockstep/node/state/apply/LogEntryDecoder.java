@@ -1,6 +1,9 @@
 package io.lockstep.node.state.apply;
 
+import com.google.protobuf.ByteString;
 import com.google.protobuf.CodedInputStream;
+import com.google.protobuf.UnsafeByteOperations;
+import com.google.protobuf.WireFormat;
 import io.lockstep.proto.log.CommandBatch;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -13,7 +16,10 @@ public final class LogEntryDecoder {
      * How deeply messages may be nested. No entry reaches this limit, because {@code RequestValidator} enforces a far
      * lower one on requests.
      */
-    private static final int MAX_NESTED_MESSAGES = 1_000;
+    static final int MAX_NESTED_MESSAGES = 1_000;
+
+    /** Up to this size, even an entry of tiny events fits into the smallest heap when it is parsed whole. */
+    private static final int LARGE_ENTRY_BYTES = 2 << 20;
 
     private LogEntryDecoder() {}
 
@@ -37,8 +43,31 @@ public final class LogEntryDecoder {
         return batch;
     }
 
+    /** Returns the leader's time in an entry, or 0 if it has none. It does not parse the commands. */
+    public static long timeMillis(ByteString entry) {
+        try {
+            long millis = 0;
+            CodedInputStream in = entry.newCodedInput();
+            in.skipRawBytes(1);
+            for (int tag = in.readTag(); tag != 0; tag = in.readTag()) {
+                if (WireFormat.getTagFieldNumber(tag) == CommandBatch.TIME_MILLIS_FIELD_NUMBER) {
+                    millis = in.readInt64();
+                } else {
+                    in.skipField(tag);
+                }
+            }
+            return millis;
+        } catch (IOException e) {
+            throw new ApplyException("the entry does not parse", e);
+        }
+    }
+
     private static CommandBatch parse(ByteBuffer body) {
         try {
+            if (body.remaining() > LARGE_ENTRY_BYTES) {
+                return LargeEntryParser.parse(
+                        body.hasArray() ? UnsafeByteOperations.unsafeWrap(body) : ByteString.copyFrom(body));
+            }
             CodedInputStream in = CodedInputStream.newInstance(body);
             in.setRecursionLimit(MAX_NESTED_MESSAGES);
             return CommandBatch.parseFrom(in);

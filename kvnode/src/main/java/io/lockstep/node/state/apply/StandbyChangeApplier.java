@@ -16,9 +16,7 @@ import io.lockstep.proto.log.PlacedChanges;
 import io.lockstep.proto.log.PlacedKeys;
 import io.lockstep.proto.log.SourceLease;
 import java.util.Collection;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 
 /**
  * Applies the source's changes at a standby. They keep their original revisions and versions, so that a revision means
@@ -57,7 +55,7 @@ final class StandbyChangeApplier {
      */
     void follow(Follow revision) {
         long next = writer.revisions().current() + 1;
-        List<Event> events = revision.getEventsList();
+        List<Event> events = RevisionEvents.of(revision);
         if (revision.getPreviousRevision() + 1 != next
                 || events.isEmpty()
                 || events.stream().anyMatch(event -> event.getKv().getModRevision() != next)) {
@@ -67,25 +65,8 @@ final class StandbyChangeApplier {
                             + revision.getPreviousRevision());
         }
         leases.begin(revision.getLeasesList());
-        lastOfEachKey(events).forEach(this::take);
+        RevisionEvents.lastOfEachKey(events).forEach(this::take);
         leases.endAbandoned();
-    }
-
-    /**
-     * Keeps only the last event of each key. With nested transactions etcd may change a key twice in one revision, but
-     * Lockstep stores one version per revision.
-     */
-    private static Collection<Event> lastOfEachKey(List<Event> events) {
-        if (events.size() == 1) {
-            return events;
-        }
-        Map<ByteString, Event> last = new LinkedHashMap<>();
-        for (Event event : events) {
-            ByteString key = event.getKv().getKey();
-            last.remove(key);
-            last.put(key, event);
-        }
-        return last.values();
     }
 
     private void take(Event event) {
@@ -156,7 +137,7 @@ final class StandbyChangeApplier {
         } else if (changes.getUnknown()) {
             copy.completeWithoutChanges(copiedRevision);
         } else {
-            Collection<Event> last = lastOfEachKey(changes.getEventsList());
+            Collection<Event> last = RevisionEvents.lastOfEachKey(RevisionEvents.of(changes));
             last.forEach(event -> requirePlaced(event, copiedRevision));
             copy.complete(copiedRevision, last);
         }

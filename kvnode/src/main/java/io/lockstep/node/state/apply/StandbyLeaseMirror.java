@@ -8,12 +8,11 @@ import io.lockstep.node.state.lease.LeaseTable;
 import io.lockstep.node.state.mvcc.StoredKeyValue;
 import io.lockstep.node.state.storage.ApplyBatch;
 import io.lockstep.proto.log.SourceLease;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
-import java.util.SortedSet;
 import java.util.TreeMap;
-import java.util.TreeSet;
+import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -33,8 +32,8 @@ final class StandbyLeaseMirror {
     private final LeaseListener events;
     /** The TTLs that came with the current command, in seconds, by lease id. */
     private final Map<Long, Long> ttls = new TreeMap<>();
-    /** The leases that have lost a key in the current command. */
-    private final SortedSet<Long> left = new TreeSet<>();
+    /** The leases that have lost a key in the current command, once for each key. */
+    private LongStream.Builder left = LongStream.builder();
 
     StandbyLeaseMirror(ApplyBatch batch, LeaseListener events) {
         this.table = new LeaseTable(batch, LeaseLimits.NONE);
@@ -44,7 +43,7 @@ final class StandbyLeaseMirror {
     /** Starts a command with the TTLs that it carries. The command must not be rejected after this call. */
     void begin(List<SourceLease> known) {
         ttls.clear();
-        left.clear();
+        left = LongStream.builder();
         for (SourceLease lease : known) {
             ttls.put(lease.getId(), lease.getTtl());
             if (lease.getReplaces() && table.has(lease.getId())) {
@@ -81,7 +80,8 @@ final class StandbyLeaseMirror {
 
     /** Ends the leases that have lost their last key in the command. */
     void endAbandoned() {
-        left.stream().filter(table::isWithoutKeys).forEach(this::end);
+        left.build().sorted().filter(table::isWithoutKeys).forEach(this::end);
+        left = LongStream.builder();
     }
 
     /**
@@ -102,15 +102,15 @@ final class StandbyLeaseMirror {
      * @param all whether the list is complete; if so, other leases without keys are removed
      */
     void takeOver(List<SourceLease> known, boolean all) {
-        Set<Long> ids = new TreeSet<>();
+        long[] ids = known.stream().mapToLong(SourceLease::getId).toArray();
+        Arrays.sort(ids);
         for (SourceLease lease : known) {
-            ids.add(lease.getId());
             table.grantOrChange(lease.getId(), Math.min(lease.getTtl(), LeaseTable.MAX_TTL_SECONDS));
         }
         if (all) {
             table.reader().all().stream()
                     .map(Lease::id)
-                    .filter(id -> !ids.contains(id) && table.isWithoutKeys(id))
+                    .filter(id -> Arrays.binarySearch(ids, id) < 0 && table.isWithoutKeys(id))
                     .forEach(table::remove);
         }
         Iterable<Lease> leases = table.reader().all();
