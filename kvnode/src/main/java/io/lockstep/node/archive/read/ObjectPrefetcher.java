@@ -6,6 +6,7 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import io.lockstep.node.archive.ObjectName;
 import io.lockstep.node.archive.store.DamagedObjectException;
 import io.lockstep.node.archive.store.EncryptingStore;
+import io.lockstep.node.base.admission.MemoryPlan;
 import io.lockstep.node.base.loops.DaemonThreads;
 import io.lockstep.proto.archive.LogSegment;
 import io.lockstep.proto.failure.ExceptionMessages;
@@ -25,7 +26,8 @@ import java.util.concurrent.Future;
  * round trip.
  */
 final class ObjectPrefetcher implements AutoCloseable {
-    private static final int AHEAD = 4;
+    /** An object has about 8 MiB, and the heap holds it twice while it is read. */
+    static final int AHEAD = (int) MemoryPlan.ofThisProcess().scaled(4);
 
     private final ExecutorService threads = Executors.newFixedThreadPool(AHEAD, new DaemonThreads("archive-download-"));
     private final Deque<Future<ByteString>> begun = new ArrayDeque<>();

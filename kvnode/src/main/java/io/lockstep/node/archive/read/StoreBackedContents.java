@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Answers the planner's questions from the objects of a store. */
 final class StoreBackedContents implements ArchiveContents {
-    private static final int CACHED_SEGMENTS = 3;
+    private static final int CACHED_SEGMENTS = Math.min(3, ObjectPrefetcher.AHEAD);
 
     private final EncryptingStore archiveStore;
     private final @Nullable RestorePlanExecutor executor;
@@ -88,7 +88,11 @@ final class StoreBackedContents implements ArchiveContents {
         List<AuditRecord> requests = new ArrayList<>();
         Optional<ArchivedEntry> entry = entry(segment, index);
         if (entry.isPresent()) {
-            AuditTrail.read(entry.get(), requests::add);
+            AuditTrail.read(entry.get(), request -> {
+                if (requests.isEmpty()) {
+                    requests.add(request);
+                }
+            });
         }
         return requests.stream()
                 .findFirst()

@@ -100,6 +100,6 @@ public record ArchiveSource(
     }
 
     static long millisOf(ArchivedEntry entry) {
-        return LogEntryDecoder.decode(entry.getData().asReadOnlyByteBuffer()).getTimeMillis();
+        return LogEntryDecoder.timeMillis(entry.getData());
     }
 }

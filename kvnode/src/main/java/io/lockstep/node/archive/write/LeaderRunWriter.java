@@ -9,6 +9,7 @@ import io.lockstep.node.archive.RetentionClock;
 import io.lockstep.node.archive.RetentionRound;
 import io.lockstep.node.archive.StoreObjectLister;
 import io.lockstep.node.archive.store.EncryptingStore;
+import io.lockstep.node.base.admission.MemoryPlan;
 import java.io.Closeable;
 import java.io.IOException;
 import java.time.Duration;
@@ -31,7 +32,7 @@ final class LeaderRunWriter implements Closeable {
     private static final Logger LOG = LoggerFactory.getLogger(LeaderRunWriter.class);
 
     /** The size at which an object is closed. The heap holds it three times for a moment. */
-    private static final int OBJECT_BYTES = 8 << 20;
+    private static final int OBJECT_BYTES = (int) MemoryPlan.ofThisProcess().scaled(8 << 20);
 
     /**
      * A new base is due early once the segments since the last one exceed both its size and this. Replaying this much

@@ -1,6 +1,7 @@
 package io.lockstep.node.archive.write;
 
 import com.google.protobuf.ByteString;
+import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.lockstep.node.archive.ChainTipFinder;
 import io.lockstep.node.archive.LeaderRun;
@@ -120,7 +121,9 @@ final class SegmentCutter {
      */
     private static Optional<LogSegment> read(ObjectName segment, EncryptingStore archiveStore) throws IOException {
         try {
-            return Optional.of(LogSegment.parseFrom(archiveStore.get(segment.toString())));
+            CodedInputStream in = archiveStore.get(segment.toString()).newCodedInput();
+            in.enableAliasing(true);
+            return Optional.of(LogSegment.parseFrom(in));
         } catch (DamagedObjectException | UnreadableObjectException | InvalidProtocolBufferException e) {
             if (e instanceof UnreadableObjectException whole && whole.isEncrypted() && !archiveStore.hasKey()) {
                 throw new IOException(

@@ -43,14 +43,13 @@ public final class KeyCopyStateBuilder implements AutoCloseable {
         if (kv.getLease() != 0) {
             leases.attach(kv.getKey(), new Attachment(kv.getLease(), storedBytes), rows);
         }
-        if (rows.sizeBytes() > BYTES_A_WRITE) {
-            write();
-        }
+        writeIfFull();
     }
 
     /** Records an event of the copied revision, so that a watch can start there. Events must be added in order. */
     public void changed(Event event) {
         keys.changed(event, rows);
+        writeIfFull();
     }
 
     /** The ids of the leases that the keys are attached to. The caller must {@link #grant} each of them. */
@@ -60,6 +59,7 @@ public final class KeyCopyStateBuilder implements AutoCloseable {
 
     public void grant(long lease, long ttlSeconds) {
         leases.grant(lease, ttlSeconds, rows);
+        writeIfFull();
     }
 
     /**
@@ -79,6 +79,12 @@ public final class KeyCopyStateBuilder implements AutoCloseable {
         database.flush();
         database.checkpoint(checkpoint);
         return format;
+    }
+
+    private void writeIfFull() {
+        if (rows.sizeBytes() > BYTES_A_WRITE) {
+            write();
+        }
     }
 
     private void write() {
