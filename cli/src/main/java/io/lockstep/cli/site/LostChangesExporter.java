@@ -6,6 +6,7 @@ import io.lockstep.api.WatchResponse;
 import io.lockstep.api.mvcc.Event;
 import io.lockstep.api.mvcc.Event.EventType;
 import io.lockstep.api.mvcc.KeyValue;
+import io.lockstep.cli.command.ErrorExplainer;
 import io.lockstep.cli.command.InterruptibleWait;
 import io.lockstep.cli.command.MemberNamesAndEndpoints;
 import io.lockstep.cli.output.LostChange;
@@ -20,15 +21,19 @@ import io.lockstep.cli.scan.PagedKeyReader;
 import io.lockstep.cli.usage.CommandFailed;
 import io.lockstep.client.ClientException;
 import io.lockstep.client.Consistency;
+import io.lockstep.client.KeyRange;
 import io.lockstep.client.KvClient;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.List;
+import java.util.LongSummaryStatistics;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -54,6 +59,9 @@ final class LostChangesExporter {
     private final long shared;
     private final OutputStream out;
     private long count;
+
+    /** The last revision whose changes have been printed. */
+    private long listed;
 
     private LostChangesExporter(KvClient site, long shared, OutputStream out) {
         this.site = site;
@@ -116,42 +124,90 @@ final class LostChangesExporter {
 
     /** Lists changes from the history. Returns 0, or the compact revision if compaction prevented the listing. */
     private long fromHistory(long after, long newest) {
-        if (after >= newest) {
-            return 0;
-        }
-        long listed = after;
+        listed = after;
         // The watch starts one revision early: the changes at the compact revision have no previous values.
-        try (HistoryWatch history = new HistoryWatch(site, after)) {
-            while (listed < newest) {
-                WatchResponse answer = history.next(SILENCE);
-                if (answer.getCompactRevision() > 0) {
-                    if (listed > after) {
-                        throw compactedMeanwhile();
-                    }
-                    return answer.getCompactRevision();
+        for (long from = after; listed < newest; from = listed + 1) {
+            long compacted = watch(from, newest);
+            if (compacted > 0 && (compacted > listed + 2 || !isReadable(listed))) {
+                if (listed > after) {
+                    throw compactedMeanwhile();
                 }
-                listed = list(answer.getEventsList(), listed, newest);
+                return compacted;
+            }
+            // A member also ends a watch at a revision that is too large for it, and names the one after that.
+            if (compacted == listed + 2) {
+                listLarge(++listed);
             }
         }
         return 0;
     }
 
-    /** Prints the events, and returns the last revision that has been printed. */
-    private long list(List<Event> events, long before, long newest) {
+    /** Lists what a watch delivers. Returns the compact revision with which it has ended early, or 0. */
+    private long watch(long from, long newest) {
+        try (HistoryWatch history = new HistoryWatch(site, from)) {
+            while (listed < newest) {
+                WatchResponse answer = history.next(SILENCE);
+                if (answer.getCompactRevision() > 0) {
+                    return answer.getCompactRevision();
+                }
+                list(answer.getEventsList(), newest);
+            }
+        }
+        return 0;
+    }
+
+    private boolean isReadable(long revision) {
+        try {
+            InterruptibleWait.await(site.raw()
+                    .range(PagedKeyReader.at(revision, KeyRange.single(PagedKeyReader.ZERO))
+                            .build()));
+            return true;
+        } catch (ClientException failed) {
+            if (ErrorExplainer.isCompacted(failed)) {
+                return false;
+            }
+            throw failed;
+        }
+    }
+
+    /** Lists a revision by comparing its keys with those before. Each line names the total, so that takes two passes. */
+    private void listLarge(long number) {
+        Revision revision = describe(number, changesOf(number));
+        changesOf(number).forEach(event -> print(LostChange.of(revision, event)));
+    }
+
+    private Stream<Event> changesOf(long revision) {
+        KeyMergeJoin pairs =
+                new KeyMergeJoin(new PagedKeyReader(site, revision - 1), new PagedKeyReader(site, revision));
+        return Stream.iterate(pairs.next(), Optional::isPresent, last -> pairs.next())
+                .map(Optional::orElseThrow)
+                .filter(pair -> !Objects.equals(pair.here(), pair.there()))
+                .map(pair -> event(pair.here(), pair.there()));
+    }
+
+    private static Event event(@Nullable KeyValue before, @Nullable KeyValue after) {
+        Event.Builder event =
+                before == null ? Event.newBuilder() : Event.newBuilder().setPrevKv(before);
+        return after != null
+                ? event.setKv(after).build()
+                : event.setType(EventType.DELETE)
+                        .setKv(KeyValue.newBuilder().setKey(event.getPrevKv().getKey()))
+                        .build();
+    }
+
+    private void list(List<Event> events, long newest) {
         TreeMap<Long, List<Event>> revisions = events.stream()
                 .collect(Collectors.groupingBy(
                         event -> event.getKv().getModRevision(), TreeMap::new, Collectors.toList()));
-        long listed = before;
-        for (List<Event> changes : revisions.subMap(before, false, newest, true).values()) {
+        for (List<Event> changes : revisions.subMap(listed, false, newest, true).values()) {
             listed++;
             if (changes.get(0).getKv().getModRevision() != listed
                     || changes.stream().anyMatch(LostChangesExporter::lacksPrevious)) {
                 throw compactedMeanwhile();
             }
-            Revision revision = new Revision(listed, changes.size(), isEndOfLease(changes));
+            Revision revision = describe(listed, changes.stream());
             changes.forEach(event -> print(LostChange.of(revision, event)));
         }
-        return listed;
     }
 
     private static boolean lacksPrevious(Event event) {
@@ -165,15 +221,15 @@ final class LostChangesExporter {
     }
 
     /**
-     * Returns whether these changes look like the end of a lease, which deletes the lease's keys and nothing else.
-     * History itself does not say why a key was deleted.
+     * Counts a revision's changes, and finds out whether they look like the end of a lease, which deletes the lease's
+     * keys and nothing else. History itself does not say why a key was deleted.
      */
-    private boolean isEndOfLease(List<Event> changes) {
-        long lease = changes.get(0).getPrevKv().getLease();
-        return changes.stream()
-                        .allMatch(event -> event.getType() == EventType.DELETE
-                                && event.getPrevKv().getLease() == lease)
-                && hasEnded(lease);
+    private Revision describe(long number, Stream<Event> changes) {
+        LongSummaryStatistics leases = changes.mapToLong(event ->
+                        event.getType() == EventType.DELETE ? event.getPrevKv().getLease() : 0)
+                .summaryStatistics();
+        return new Revision(
+                number, (int) leases.getCount(), leases.getMin() == leases.getMax() && hasEnded(leases.getMin()));
     }
 
     private boolean hasEnded(long lease) {

@@ -104,6 +104,21 @@ final class LostChangesExporterTest {
     }
 
     @Test
+    @Tag("full")
+    void write_revisionTooLargeForAWatch_listsItAndThoseAroundIt() {
+        for (int i = 0; i < 65; i++) {
+            site.sync().put("large/" + i, "x".repeat(1 << 20));
+        }
+        put("before", 0);
+        site.delete(KeyRange.prefix("large/")).join();
+        put("after", 0);
+
+        assertThat(LostChangesExporter.write(site, 66, Optional.empty(), OutputStream.nullOutputStream()))
+                .isEqualTo(new LostChangesExporter.Written(67, 69, 0));
+        assertThat(list(68).lines()).singleElement().asString().contains("after");
+    }
+
+    @Test
     void history_siteSendsNothing_fails() {
         try (HistoryWatch history = new HistoryWatch(site, 100)) {
             assertThatThrownBy(() -> history.next(Duration.ofMillis(50)))
