@@ -24,6 +24,9 @@ public final class KeyspacePaginator {
     /** A range that fills less than 1/FEW of a page makes the next ranges wider. */
     private static final long FEW = 4;
 
+    /** A request must hold the end of its range next to the longest key. */
+    private static final int MAX_PREFIX_BYTES = 4 << 10;
+
     private static final int MAX_BYTE = 0xff;
 
     private ByteString from;
@@ -110,7 +113,7 @@ public final class KeyspacePaginator {
 
     /** Returns the end of the range of all keys that share this key's prefix. */
     private ByteString endOf(ByteString key) {
-        int last = Math.min(prefix, key.size()) - 1;
+        int last = Math.min(Math.min(prefix, MAX_PREFIX_BYTES), key.size()) - 1;
         while (last >= 0 && (key.byteAt(last) & MAX_BYTE) == MAX_BYTE) {
             last--;
         }

@@ -43,6 +43,7 @@ final class BackgroundTasksStage {
                 clocks,
                 migrator,
                 ArchiverFactory.start(setup, storage, replication));
+        replication.heaps = upkeep.heaps::heaps;
         members = new MembershipAdapter(storage, replication, config.limits().maxLearners(), upkeep.heaps);
         parts.opened(new MembershipReconciler(members)).start();
         replication.group.answerJoins(new JoinRequestHandler(config, storage, replication)::answer);

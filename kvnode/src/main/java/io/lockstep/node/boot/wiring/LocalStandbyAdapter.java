@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.lockstep.api.RangeRequest;
 import io.lockstep.api.mvcc.KeyValue;
+import io.lockstep.node.site.follow.FollowException;
 import io.lockstep.node.site.follow.LocalStandbyNode;
 import io.lockstep.node.site.role.SourceHistoryVerifier;
 import io.lockstep.node.site.role.SourceShareCopier;
@@ -18,6 +19,7 @@ import io.lockstep.proto.log.Command;
 import io.lockstep.proto.site.SiteRecord;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /** Gives the follower of another site access to this standby's state and write path. */
@@ -65,7 +67,14 @@ record LocalStandbyAdapter(ReplicatedState state, ReplicationStage replication) 
 
     @Override
     public CompletableFuture<CommandResult> propose(Command.Builder command, long deadlineNanos) {
-        return replication.proposer.propose(command, deadlineNanos);
+        int leases = command.getFollow().getLeasesCount()
+                + command.getPlace().getKeys().getLeasesCount();
+        Optional<String> objection = leases == 0
+                ? Optional.empty()
+                : replication.localSiteContext.setup().capacity().objectionToLeases(leases);
+        return objection.isPresent()
+                ? CompletableFuture.failedFuture(new FollowException(objection.get()))
+                : replication.proposer.propose(command, deadlineNanos);
     }
 
     @Override
@@ -115,11 +124,11 @@ record LocalStandbyAdapter(ReplicatedState state, ReplicationStage replication) 
     }
 
     @Override
-    public List<KeyValue> keys(ByteString from, int limit) {
+    public List<KeyValue> keys(ByteString from, int maxBytes) {
         try (ReadView view = state.acquireView()) {
             List<KeyValue> keys = new ArrayList<>();
-            for (ByteString encoded : view.rangeWithCopy(
-                            allFrom(from).setKeysOnly(true).setLimit(limit).build())
+            for (ByteString encoded : view.chunkWithCopy(
+                            allFrom(from).setKeysOnly(true).build(), maxBytes)
                     .encodedKvs()) {
                 keys.add(KeyValue.parseFrom(encoded));
             }

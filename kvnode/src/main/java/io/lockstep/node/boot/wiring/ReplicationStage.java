@@ -2,6 +2,7 @@ package io.lockstep.node.boot.wiring;
 
 import io.lockstep.node.base.admission.AdmissionControl;
 import io.lockstep.node.base.admission.ClientId;
+import io.lockstep.node.base.admission.MemberHeaps;
 import io.lockstep.node.base.clock.MaintenanceClock;
 import io.lockstep.node.base.loops.EventLoops;
 import io.lockstep.node.boot.metrics.RaftGroupMetrics;
@@ -34,11 +35,13 @@ import io.lockstep.node.serve.read.StalenessBound;
 import io.lockstep.node.serve.read.StalenessBoundRefresher;
 import io.lockstep.node.site.role.LocalSiteContext;
 import io.lockstep.node.site.role.SiteLeadershipGuard;
+import io.lockstep.node.site.role.StandbyCapacity;
 import io.lockstep.node.site.source.RemoteSiteClients;
 import io.lockstep.node.state.mvcc.ReadView;
 import io.lockstep.proto.site.SiteRecord;
 import java.io.IOException;
 import java.util.List;
+import java.util.function.Supplier;
 
 /** The second stage of a node's start: the write path, the read gate, lease expiry, and the Raft group below them. */
 final class ReplicationStage {
@@ -66,6 +69,9 @@ final class ReplicationStage {
     final LeaderChangeNotifier leadership;
     final RaftStateMachineAdapter stateMachine;
     final RaftGroup group;
+
+    /** Set by the starting thread once the members exchange their sizes, and read by any other. */
+    volatile Supplier<MemberHeaps> heaps = () -> new MemberHeaps(MemberHeaps.Heap.assumed(""), List.of());
 
     ReplicationStage(StartupContext setup, StorageStage storage) throws IOException, RaftStartException {
         long startNanos = System.nanoTime();
@@ -102,7 +108,8 @@ final class ReplicationStage {
                 bootstrap.revision(),
                 bootstrap.level(),
                 storage::level,
-                clock);
+                clock,
+                new StandbyCapacity(storage.leaseClock::leases, () -> heaps.get()));
         localSiteContext = new LocalSiteContext(siteSetup, storage::view, proposer::propose, clientLoops::any);
         lead = parts.opened(new SiteLeadershipGuard(localSiteContext, site, gate::awaitCluster));
         probe = new StalenessBoundRefresher(gate, bound);

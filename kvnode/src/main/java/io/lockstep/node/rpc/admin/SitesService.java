@@ -31,7 +31,6 @@ import io.lockstep.proto.site.LeadSiteResponse;
 import io.lockstep.proto.site.RegisterSiteRequest;
 import io.lockstep.proto.site.SharedRowsRequest;
 import io.lockstep.proto.site.SharedRowsResponse;
-import io.lockstep.proto.site.SiteLease;
 import io.lockstep.proto.site.SiteLeasesRequest;
 import io.lockstep.proto.site.SiteLeasesResponse;
 import io.lockstep.proto.site.SiteRecord;
@@ -121,16 +120,7 @@ public final class SitesService {
     }
 
     private CompletableFuture<SiteLeasesResponse> leases(SiteLeasesRequest request, RpcCall call) {
-        return reads.local(call, ReadExecutor.Cost.SCAN, (view, header) -> {
-            SiteLeasesResponse.Builder leases =
-                    SiteLeasesResponse.newBuilder().setHeader(header).setRecord(view.site());
-            if (view.site().getRole() == Role.FOLLOWS) {
-                view.leases(table -> table.withoutKeys().toList())
-                        .forEach(lease -> leases.addLeases(
-                                SiteLease.newBuilder().setId(lease.id()).setTtl(lease.ttlSeconds())));
-            }
-            return leases.build();
-        });
+        return reads.local(call, ReadExecutor.Cost.SCAN, new KeylessLeasesRead());
     }
 
     private CompletableFuture<SharedRowsResponse> sharedRows(SharedRowsRequest request, RpcCall call) {

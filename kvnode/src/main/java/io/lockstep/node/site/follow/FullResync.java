@@ -2,9 +2,6 @@ package io.lockstep.node.site.follow;
 
 import com.google.protobuf.ByteString;
 import io.grpc.Status;
-import io.lockstep.api.KVGrpc;
-import io.lockstep.api.RangeRequest;
-import io.lockstep.api.RangeResponse;
 import io.lockstep.api.mvcc.Event;
 import io.lockstep.api.mvcc.KeyValue;
 import io.lockstep.node.site.rules.SiteState;
@@ -42,7 +39,6 @@ import org.slf4j.LoggerFactory;
  */
 final class FullResync {
     private static final Logger LOG = LoggerFactory.getLogger(FullResync.class);
-    private static final int PAGE_KEYS = 5_000;
     private static final int UNDONE_AT_ONCE = 10_000;
     private static final int MAX_STARTS = 3;
     /**
@@ -54,6 +50,7 @@ final class FullResync {
 
     private final ReplicationContext link;
     private final ResyncKeyTransfer transfer;
+    private final SourceKeyReader reader;
     /** This site's revision before the copy. */
     private final long ownRevision;
     /** Whether this site's keys may have come from another store, so that equal revisions do not prove equal values. */
@@ -69,6 +66,7 @@ final class FullResync {
 
     FullResync(ReplicationContext link) {
         this.link = link;
+        this.reader = new SourceKeyReader(link.source());
         this.transfer = new ResyncKeyTransfer(link);
         this.ownRevision = link.local().revision();
         this.fetchesAll = link.record().getCopyFirst()
@@ -94,7 +92,7 @@ final class FullResync {
                                 "the copy keeps restarting, because the source compacts its history before this site has"
                                         + " received the changes: make the source keep more history");
                     }
-                } else if (code != Status.Code.RESOURCE_EXHAUSTED || !transfer.shrink()) {
+                } else {
                     throw failed;
                 }
             }
@@ -185,8 +183,8 @@ final class FullResync {
         KeyspacePaginator ranges = new KeyspacePaginator(copiedUpTo);
         long checkpointNanos = System.nanoTime();
         for (boolean isFirstPage = true; !ranges.isComplete(); isFirstPage = false) {
-            RangeResponse page = list(ranges, revision);
-            for (KeyValue key : page.getKvsList()) {
+            List<KeyValue> page = reader.list(ranges, revision);
+            for (KeyValue key : page) {
                 compare(key, own);
                 if (System.nanoTime() - checkpointNanos > CHECKPOINT_NANOS) {
                     checkpoint(key);
@@ -196,10 +194,9 @@ final class FullResync {
                     }
                 }
             }
-            if (isFirstPage && page.getKvsCount() > 0) {
-                checkpoint(page.getKvs(page.getKvsCount() - 1)); // record progress in case the source compacts soon
+            if (isFirstPage && !page.isEmpty()) {
+                checkpoint(page.get(page.size() - 1)); // record progress in case the source compacts soon
             }
-            ranges.onPage(page, PAGE_KEYS);
         }
         deleteUpTo(null, own);
         transfer.finish();
@@ -209,17 +206,6 @@ final class FullResync {
     private void checkpoint(KeyValue last) throws InterruptedException {
         transfer.finish();
         copiedUpTo = SourceClient.keyAfter(last.getKey());
-    }
-
-    private RangeResponse list(KeyspacePaginator ranges, long revision) throws InterruptedException {
-        RangeRequest page = RangeRequest.newBuilder()
-                .setKey(ranges.from())
-                .setRangeEnd(ranges.end())
-                .setRevision(revision)
-                .setLimit(PAGE_KEYS)
-                .setKeysOnly(true)
-                .build();
-        return BlockingWait.await(link.source().download(KVGrpc.getRangeMethod(), page, BlockingWait.TIMEOUT));
     }
 
     private void compare(KeyValue theirs, LocalKeyIterator own) throws InterruptedException {

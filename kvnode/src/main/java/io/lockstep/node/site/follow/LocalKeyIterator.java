@@ -9,7 +9,6 @@ import org.jspecify.annotations.Nullable;
 
 /** Iterates over this site's keys, without their values. Only the resync thread uses it. */
 final class LocalKeyIterator {
-    private static final int PAGE = 5_000;
 
     private final LocalStandbyNode here;
     private final Deque<KeyValue> page = new ArrayDeque<>();
@@ -25,8 +24,8 @@ final class LocalKeyIterator {
     @Nullable
     KeyValue peek() {
         if (page.isEmpty() && more) {
-            page.addAll(here.keys(from, PAGE));
-            more = page.size() == PAGE;
+            page.addAll(here.keys(from, SourceKeyReader.TARGET_BYTES));
+            more = !page.isEmpty();
             if (more) {
                 from = SourceClient.keyAfter(page.getLast().getKey());
             }

@@ -62,6 +62,7 @@ public interface LocalStandbyNode {
      * Reads the disk.
      *
      * @param from the key to start at, inclusive
+     * @param maxBytes the size after which the list ends; it is empty only if there are no more keys
      */
-    List<KeyValue> keys(ByteString from, int limit);
+    List<KeyValue> keys(ByteString from, int maxBytes);
 }

@@ -1,18 +1,12 @@
 package io.lockstep.node.site.follow;
 
 import com.google.protobuf.ByteString;
-import io.grpc.Status;
-import io.lockstep.api.KVGrpc;
-import io.lockstep.api.RangeRequest;
-import io.lockstep.api.RangeResponse;
-import io.lockstep.api.RequestOp;
-import io.lockstep.api.ResponseOp;
-import io.lockstep.api.TxnRequest;
 import io.lockstep.api.mvcc.Event;
 import io.lockstep.api.mvcc.KeyValue;
 import io.lockstep.node.error.KvException;
-import io.lockstep.node.site.source.SourceClient;
+import io.lockstep.node.site.follow.SourceKeyReader.Wanted;
 import io.lockstep.node.state.apply.CommandResult;
+import io.lockstep.node.state.apply.RevisionEvents;
 import io.lockstep.proto.log.Command;
 import io.lockstep.proto.log.Place;
 import io.lockstep.proto.log.PlacedChanges;
@@ -20,9 +14,7 @@ import io.lockstep.proto.log.PlacedKeys;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
@@ -35,7 +27,7 @@ import java.util.function.Function;
  */
 final class ResyncKeyTransfer {
     private static final int MAX_IN_FLIGHT = 4;
-    private static final int PIECE_BYTES = 1 << 20;
+    private static final int PIECE_BYTES = SourceKeyReader.TARGET_BYTES;
     /** By default, etcd allows 128 operations in a transaction. */
     private static final int MAX_RANGES = 100;
 
@@ -48,12 +40,16 @@ final class ResyncKeyTransfer {
     private static final Executor AFTER_A_PAUSE = CompletableFuture.delayedExecutor(100, TimeUnit.MILLISECONDS);
 
     private final ReplicationContext link;
-    private final Deque<CompletableFuture<?>> inFlight = new ArrayDeque<>();
+    private final SourceKeyReader reader;
 
-    /** The ranges collected for the next request. */
-    private final List<RangeRequest.Builder> ranges = new ArrayList<>();
+    /** Each future yields the keys that must be requested again, because their answer was too large. */
+    private final Deque<CompletableFuture<List<Wanted>>> inFlight = new ArrayDeque<>();
 
-    private int wanted;
+    /** The keys collected for the next request. */
+    private final List<Wanted> wanted = new ArrayList<>();
+
+    private int wantedRanges;
+    private long wantedBytes;
     /** Whether the next key to fetch may extend the last range. False once a key has been skipped. */
     private boolean adjacent;
 
@@ -73,15 +69,9 @@ final class ResyncKeyTransfer {
      */
     private volatile int keysAtOnce = FIRST_KEYS;
 
-    /**
-     * Whether each range needs its own call. A source may allow fewer operations in a transaction than etcd's default,
-     * and before 3.5.7 an etcd over its quota refuses even those that only read. Event loops write this field; the
-     * resync thread reads it.
-     */
-    private volatile boolean refusesTxn;
-
     ResyncKeyTransfer(ReplicationContext link) {
         this.link = link;
+        this.reader = new SourceKeyReader(link.source());
     }
 
     void begin(long copied) {
@@ -96,16 +86,16 @@ final class ResyncKeyTransfer {
 
     /** Adds a key to the next request. Keys must be added in ascending order. */
     void fetch(ByteString key) throws InterruptedException {
-        if (!adjacent || ranges.isEmpty()) {
-            if (ranges.size() == MAX_RANGES) {
-                send();
-            }
-            ranges.add(RangeRequest.newBuilder().setKey(key).setRevision(revision));
+        if ((!adjacent && wantedRanges == MAX_RANGES) || wantedBytes + key.size() > PIECE_BYTES) {
+            send();
         }
-        ranges.get(ranges.size() - 1).setRangeEnd(SourceClient.keyAfter(key));
+        if (!adjacent || wanted.isEmpty()) {
+            wantedRanges++;
+        }
+        wanted.add(new Wanted(key, adjacent));
+        wantedBytes += key.size();
         adjacent = true;
-        wanted++;
-        if (wanted >= keysAtOnce) {
+        if (wanted.size() >= keysAtOnce) {
             send();
         }
     }
@@ -125,10 +115,8 @@ final class ResyncKeyTransfer {
 
     /** Stores the last change of each key among the watched changes, and waits until all of them are applied. */
     void apply(List<Event> changes) throws InterruptedException {
-        Map<ByteString, Event> newest = new LinkedHashMap<>();
-        changes.forEach(change -> newest.put(change.getKv().getKey(), change));
         List<KeyValue> present = new ArrayList<>();
-        for (Event change : newest.values()) {
+        for (Event change : RevisionEvents.lastOfEachKey(changes)) {
             if (change.getType() == Event.EventType.DELETE) {
                 delete(change.getKv().getKey());
             } else {
@@ -136,7 +124,7 @@ final class ResyncKeyTransfer {
             }
         }
         for (List<KeyValue> piece : inPieces(present)) {
-            add(place(piece));
+            add(place(piece).thenApply(applied -> List.of()));
         }
         finish();
     }
@@ -146,62 +134,51 @@ final class ResyncKeyTransfer {
         send();
         sendAbsent();
         while (!inFlight.isEmpty()) {
-            BlockingWait.await(inFlight.remove());
+            await(inFlight.remove());
         }
-    }
-
-    /** Reduces the number of keys per request. Returns false if it was already 1. */
-    boolean shrink() {
-        boolean possible = keysAtOnce > 1;
-        keysAtOnce = Math.max(1, keysAtOnce / 8);
-        return possible;
     }
 
     /** Discards unsent work and waits for the pieces in flight, ignoring their failures. */
     void abandon() {
-        ranges.clear();
-        wanted = 0;
+        clearWanted();
         absent = PlacedKeys.newBuilder();
         absentBytes = 0;
         inFlight.forEach(piece -> piece.handle((done, failure) -> null).join());
         inFlight.clear();
     }
 
+    private void clearWanted() {
+        wanted.clear();
+        wantedRanges = 0;
+        wantedBytes = 0;
+    }
+
     private void send() throws InterruptedException {
-        if (ranges.isEmpty()) {
-            return;
+        if (!wanted.isEmpty()) {
+            List<Wanted> keys = List.copyOf(wanted);
+            clearWanted();
+            add(copy(keys));
         }
-        List<RangeRequest> requests =
-                ranges.stream().map(RangeRequest.Builder::build).toList();
-        ranges.clear();
-        wanted = 0;
-        add((refusesTxn ? readEach(requests) : readAtOnce(requests)).thenCompose(this::placeFetched));
     }
 
-    private CompletableFuture<List<RangeResponse>> readAtOnce(List<RangeRequest> requests) {
-        TxnRequest.Builder txn = TxnRequest.newBuilder();
-        requests.forEach(range -> txn.addSuccess(RequestOp.newBuilder().setRequestRange(range)));
-        return link.source()
-                .download(KVGrpc.getTxnMethod(), txn.build(), BlockingWait.TIMEOUT)
-                .thenApply(answer -> answer.getResponsesList().stream()
-                        .map(ResponseOp::getResponseRange)
-                        .toList())
-                .exceptionallyCompose(failure -> {
-                    Status.Code code = SourceClient.codeOf(failure);
-                    if (code != Status.Code.RESOURCE_EXHAUSTED && code != Status.Code.INVALID_ARGUMENT) {
-                        return CompletableFuture.failedFuture(KvException.causeOf(failure));
-                    }
-                    refusesTxn = true;
-                    return readEach(requests);
-                });
+    private CompletableFuture<List<Wanted>> copy(List<Wanted> keys) {
+        return reader.fetch(keys, revision)
+                .thenCompose(this::placeFetched)
+                .thenApply(applied -> List.<Wanted>of())
+                .exceptionallyCompose(failure -> SourceKeyReader.shouldShrink(failure, keys.size())
+                        ? CompletableFuture.completedFuture(keys)
+                        : CompletableFuture.failedFuture(KvException.causeOf(failure)));
     }
 
-    private CompletableFuture<List<RangeResponse>> readEach(List<RangeRequest> requests) {
-        List<CompletableFuture<RangeResponse>> answers = requests.stream()
-                .map(range -> link.source().download(KVGrpc.getRangeMethod(), range, BlockingWait.TIMEOUT))
-                .toList();
-        return CompletableFuture.allOf(answers.toArray(CompletableFuture[]::new))
-                .thenApply(all -> answers.stream().map(CompletableFuture::join).toList());
+    /** Waits for a request. If its answer was too large, this copies its keys in smaller parts, one at a time. */
+    private void await(CompletableFuture<List<Wanted>> request) throws InterruptedException {
+        List<Wanted> rest = BlockingWait.await(request);
+        int most = Math.max(1, rest.size() / SourceKeyReader.SHRINK_FACTOR);
+        for (int from = 0; from < rest.size(); ) {
+            int to = Math.min(rest.size(), from + Math.min(most, keysAtOnce));
+            await(copy(rest.subList(from, to)));
+            from = to;
+        }
     }
 
     private void sendAbsent() throws InterruptedException {
@@ -209,20 +186,18 @@ final class ResyncKeyTransfer {
             PlacedKeys piece = absent.build();
             absent = PlacedKeys.newBuilder();
             absentBytes = 0;
-            add(propose(piece));
+            add(propose(piece).thenApply(applied -> List.of()));
         }
     }
 
-    private void add(CompletableFuture<?> piece) throws InterruptedException {
+    private void add(CompletableFuture<List<Wanted>> piece) throws InterruptedException {
         inFlight.add(piece);
         if (inFlight.size() > MAX_IN_FLIGHT) {
-            BlockingWait.await(inFlight.remove());
+            await(inFlight.remove());
         }
     }
 
-    private CompletableFuture<?> placeFetched(List<RangeResponse> answers) {
-        List<KeyValue> keys =
-                answers.stream().flatMap(answer -> answer.getKvsList().stream()).toList();
+    private CompletableFuture<?> placeFetched(List<KeyValue> keys) {
         long bytes = keys.stream().mapToLong(KeyValue::getSerializedSize).sum();
         long bytesEach = Math.max(1, bytes / Math.max(1, keys.size()));
         keysAtOnce = (int) Math.max(1, Math.min(MAX_KEYS, PIECE_BYTES / bytesEach));
@@ -284,8 +259,9 @@ final class ResyncKeyTransfer {
      */
     void completeLargeRevision() throws InterruptedException {
         if (!link.local().hasFinishedUpgrade()) {
-            throw new FollowException("revision " + revision + " of the source is larger than 8 MiB: it arrives with"
-                    + " the next write there, or once this site's upgrade is finished");
+            throw new FollowException(
+                    "revision " + revision + " of the source is larger than 8 MiB, or too large"
+                            + " for a member's heap: it arrives with the next write there, or once this site's upgrade is finished");
         }
         boolean isNext =
                 revision == link.local().revision() + 1 && !link.record().getCopyFirst();

@@ -2,6 +2,7 @@ package io.lockstep.node.site.follow;
 
 import io.grpc.Status;
 import io.lockstep.api.WatchResponse;
+import io.lockstep.node.site.source.SiteMemory;
 import io.lockstep.node.site.source.SourceClient;
 import io.lockstep.node.site.source.SourceWatch;
 import io.lockstep.proto.log.Follow;
@@ -20,13 +21,16 @@ import org.jspecify.annotations.Nullable;
  */
 final class ResyncWatchBuffer implements SourceWatch.Listener, AutoCloseable {
     /**
-     * The buffer holds a few minutes of a busy store's changes. If it overflows, the watch is closed, and this site
+     * The heap that the buffered answers may take. If it overflows, the watch is closed, and this site
      * catches up by a new watch or another copy.
      */
-    static final long MAX_BYTES = 32 << 20;
+    static final long MAX_BYTES = SiteMemory.OF_PROCESS.bufferBytes();
+
+    /** The objects of an answer and its header. */
+    private static final int ANSWER_BYTES = 256;
 
     private static final WatchToCommandPipeline.Limits UNLIMITED =
-            new WatchToCommandPipeline.Limits(Integer.MAX_VALUE, Long.MAX_VALUE, Integer.MAX_VALUE);
+            new WatchToCommandPipeline.Limits(Integer.MAX_VALUE, Long.MAX_VALUE, Integer.MAX_VALUE, Long.MAX_VALUE);
 
     /** The first revision in the buffer. */
     private long firstRevision;
@@ -69,7 +73,7 @@ final class ResyncWatchBuffer implements SourceWatch.Listener, AutoCloseable {
             return;
         }
         kept.add(answer);
-        keptBytes += answer.getSerializedSize();
+        keptBytes += sizeOf(answer);
         requested = false;
         notifyAll();
         if (listener != null) {
@@ -80,6 +84,11 @@ final class ResyncWatchBuffer implements SourceWatch.Listener, AutoCloseable {
             requested = true;
             from.next();
         }
+    }
+
+    private static long sizeOf(WatchResponse answer) {
+        return ANSWER_BYTES
+                + answer.getEventsList().stream().mapToLong(SiteMemory::sizeOf).sum();
     }
 
     @Override
@@ -110,7 +119,7 @@ final class ResyncWatchBuffer implements SourceWatch.Listener, AutoCloseable {
         WatchToCommandPipeline feed = new WatchToCommandPipeline(UNLIMITED, 0, firstRevision - 1);
         while (hasRevision()) {
             WatchResponse answer = kept.remove();
-            keptBytes -= answer.getSerializedSize();
+            keptBytes -= sizeOf(answer);
             feed.onAnswer(answer);
         }
         if (over || feed.end().isPresent()) {

@@ -3,6 +3,7 @@ package io.lockstep.node.site.follow;
 import io.grpc.Status;
 import io.lockstep.api.WatchResponse;
 import io.lockstep.api.mvcc.Event;
+import io.lockstep.node.site.source.SiteMemory;
 import io.lockstep.node.site.source.SourceClient;
 import io.lockstep.node.site.source.SourceWatch;
 import io.lockstep.proto.log.Follow;
@@ -22,18 +23,20 @@ final class RevisionEventFetcher implements SourceWatch.Listener {
     /** The maximum size of the revision's events, which must fit into one command. */
     static final int MAX_BYTES = 8 << 20;
 
+    private static final WatchToCommandPipeline.Limits LIMITS =
+            new WatchToCommandPipeline.Limits(1, MAX_BYTES, MAX_BYTES, SiteMemory.OF_PROCESS.revisionBytes());
+
     private final long revision;
     private final WatchToCommandPipeline feed;
     private final CompletableFuture<Optional<List<Event>>> changes = new CompletableFuture<>();
 
     private RevisionEventFetcher(long revision) {
         this.revision = revision;
-        this.feed =
-                new WatchToCommandPipeline(new WatchToCommandPipeline.Limits(1, MAX_BYTES, MAX_BYTES), 0, revision - 1);
+        this.feed = new WatchToCommandPipeline(LIMITS, 0, revision - 1);
     }
 
     /**
-     * @return empty if the events exceed {@link #MAX_BYTES}, or if the source's history starts right after them. Fails
+     * @return empty if the events exceed the {@link #LIMITS}, or if the source's history starts right after them. Fails
      *     with OUT_OF_RANGE if the source has compacted more
      */
     static CompletableFuture<Optional<List<Event>>> at(long revision, SourceClient source) {
@@ -59,7 +62,7 @@ final class RevisionEventFetcher implements SourceWatch.Listener {
 
     private void end(WatchToCommandPipeline.End end) {
         if (end.equals(new WatchToCommandPipeline.End.TooFarBehind(revision + 1))) {
-            changes.complete(Optional.empty()); // the source copied this revision: no events
+            changes.complete(Optional.empty()); // the source copied this revision, or can't send its events
         } else if (end instanceof WatchToCommandPipeline.End.TooFarBehind) {
             changes.completeExceptionally(Status.OUT_OF_RANGE.asRuntimeException());
         } else if (end instanceof WatchToCommandPipeline.End.OutOfOrder) {
@@ -73,6 +76,10 @@ final class RevisionEventFetcher implements SourceWatch.Listener {
 
     @Override
     public void onEnd(Status status) {
-        changes.completeExceptionally(status.asRuntimeException());
+        if (SourceClient.isTooLarge(status.asRuntimeException())) {
+            changes.complete(Optional.empty());
+        } else {
+            changes.completeExceptionally(status.asRuntimeException());
+        }
     }
 }

@@ -6,6 +6,7 @@ import io.lockstep.api.WatchCreateRequest;
 import io.lockstep.api.WatchResponse;
 import io.lockstep.node.error.KvError;
 import io.lockstep.node.error.KvException;
+import io.lockstep.node.site.source.SiteMemory;
 import io.lockstep.node.site.source.SourceClient;
 import io.lockstep.node.site.source.SourceHeadRevision;
 import io.lockstep.node.site.source.SourceWatch;
@@ -26,8 +27,11 @@ import org.jspecify.annotations.Nullable;
  * builds from them.
  */
 final class WatchReplication implements ReplicationAttempt, SourceWatch.Listener {
-    private static final WatchToCommandPipeline.Limits LIMITS =
-            new WatchToCommandPipeline.Limits(500, 16 << 20, 8 << 20);
+    private static final WatchToCommandPipeline.Limits LIMITS = new WatchToCommandPipeline.Limits(
+            500,
+            SiteMemory.OF_PROCESS.bufferBytes() / 4,
+            RevisionEventFetcher.MAX_BYTES,
+            SiteMemory.OF_PROCESS.revisionBytes());
 
     /**
      * If the source has newer revisions but the watched member sends nothing for this long, this site switches to
@@ -162,7 +166,11 @@ final class WatchReplication implements ReplicationAttempt, SourceWatch.Listener
 
     @Override
     public void onEnd(Status status) {
-        thread.execute(() -> interrupt(FollowException.describe(status.asRuntimeException())));
+        Throwable failed = status.asRuntimeException();
+        thread.execute(() -> feed.endFor(
+                SourceClient.isTooLarge(failed)
+                        ? new WatchToCommandPipeline.End.TooLarge(feed.last() + 1)
+                        : new WatchToCommandPipeline.End.Interrupted(FollowException.describe(failed))));
     }
 
     private void proceed() {

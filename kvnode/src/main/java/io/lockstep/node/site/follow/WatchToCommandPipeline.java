@@ -3,6 +3,7 @@ package io.lockstep.node.site.follow;
 import io.lockstep.api.WatchResponse;
 import io.lockstep.api.mvcc.Event;
 import io.lockstep.node.site.source.CallFailureMessages;
+import io.lockstep.node.site.source.SiteMemory;
 import io.lockstep.proto.log.Follow;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -32,10 +33,11 @@ import org.jspecify.annotations.Nullable;
 final class WatchToCommandPipeline {
     /**
      * @param maxCommands the maximum number of commands in flight
-     * @param maxBytes the size of buffered events at which the pipeline stops requesting answers
+     * @param maxBytes the heap of buffered events at which the pipeline stops requesting answers
      * @param maxCommandBytes the maximum size of one revision's events, which must fit into one command
+     * @param maxRevisionBytes the maximum heap that one revision's events may take
      */
-    record Limits(int maxCommands, long maxBytes, int maxCommandBytes) {}
+    record Limits(int maxCommands, long maxBytes, int maxCommandBytes, long maxRevisionBytes) {}
 
     /** The reason why the pipeline can't continue past its last complete revision. */
     sealed interface End {
@@ -74,7 +76,7 @@ final class WatchToCommandPipeline {
     /** The current limit on commands in flight. A retry halves it, and each applied command raises it by 1. */
     private int window;
 
-    /** The total size of the revisions that are waiting or in flight. */
+    /** The heap of the revisions that are waiting or in flight. */
     private long heldBytes;
 
     private boolean failed;
@@ -88,6 +90,7 @@ final class WatchToCommandPipeline {
     private List<Event> partial = new ArrayList<>();
 
     private long partialBytes;
+    private long partialHeapBytes;
     private @Nullable End end;
 
     /** @param newest the newest revision here: the watch starts after it */
@@ -135,7 +138,8 @@ final class WatchToCommandPipeline {
                 ? event
                 : event.toBuilder().clearTimeMillis().clearAuthor().build();
         partialBytes += bare.getSerializedSize();
-        if (partialBytes > limits.maxCommandBytes()) {
+        partialHeapBytes += SiteMemory.sizeOf(bare);
+        if (partialBytes > limits.maxCommandBytes() || partialHeapBytes > limits.maxRevisionBytes()) {
             end = new End.TooLarge(revision);
             partial = List.of();
             return false;
@@ -149,10 +153,11 @@ final class WatchToCommandPipeline {
             return;
         }
         last++;
-        waiting.add(new Revision(last, partial, partialBytes));
-        heldBytes += partialBytes;
+        waiting.add(new Revision(last, List.copyOf(partial), partialHeapBytes));
+        heldBytes += partialHeapBytes;
         partial = new ArrayList<>();
         partialBytes = 0;
+        partialHeapBytes = 0;
     }
 
     /** Returns the newest revision whose events have all arrived. */

@@ -1,7 +1,10 @@
 package io.lockstep.node.site.role;
 
+import com.google.common.collect.FluentIterable;
+import com.google.common.primitives.Longs;
 import io.lockstep.api.LeaseGrpc;
 import io.lockstep.api.LeaseLeasesRequest;
+import io.lockstep.api.LeaseLeasesResponse;
 import io.lockstep.api.LeaseStatus;
 import io.lockstep.api.LeaseTimeToLiveRequest;
 import io.lockstep.node.base.loops.DaemonThreads;
@@ -11,9 +14,8 @@ import io.lockstep.node.state.mvcc.ReadView;
 import io.lockstep.proto.log.SourceLease;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashSet;
+import java.util.Arrays;
 import java.util.List;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -30,27 +32,29 @@ final class EtcdLeaseFetcher {
     CompletableFuture<List<SourceLease>> of(SourceClient etcd, LocalSiteContext self) {
         return etcd.download(LeaseGrpc.getLeaseLeasesMethod(), LeaseLeasesRequest.getDefaultInstance(), ANSWER)
                 .thenApplyAsync(
-                        answer -> {
-                            Set<Long> known = withKeys(self);
-                            return answer.getLeasesList().stream()
-                                    .map(LeaseStatus::getID)
-                                    .filter(id -> !known.contains(id))
-                                    .toList();
-                        },
+                        answer -> withoutKeys(answer, self),
                         task -> DaemonThreads.newThread(task, "lockstep-site-leases")
                                 .start())
                 .thenCompose(unknown -> ask(etcd, unknown, new ArrayList<>()));
     }
 
-    private static Set<Long> withKeys(LocalSiteContext self) {
-        try (ReadView view = self.views().get()) {
-            return view.leases(table -> {
-                Set<Long> ids = new HashSet<>();
-                table.all().forEach(lease -> ids.add(lease.id()));
-                table.withoutKeys().stream().map(Lease::id).forEach(ids::remove);
-                return ids;
-            });
+    private static List<Long> withoutKeys(LeaseLeasesResponse all, LocalSiteContext self) {
+        StandbyCapacity capacity = self.setup().capacity();
+        if (all.getLeasesCount() > capacity.maxLeasesOfSwitch()) {
+            throw capacity.refuseSwitch();
         }
+        try (ReadView view = self.views().get()) {
+            long[] known = view.leases(table -> sortedIds(table.all()));
+            long[] empty = view.leases(table -> sortedIds(table.withoutKeys()));
+            return Longs.asList(all.getLeasesList().stream()
+                    .mapToLong(LeaseStatus::getID)
+                    .filter(id -> Arrays.binarySearch(known, id) < 0 || Arrays.binarySearch(empty, id) >= 0)
+                    .toArray());
+        }
+    }
+
+    private static long[] sortedIds(FluentIterable<Lease> leases) {
+        return leases.stream().mapToLong(Lease::id).sorted().toArray();
     }
 
     private static CompletableFuture<List<SourceLease>> ask(

@@ -59,7 +59,8 @@ public record LocalSiteContext(
             long bootstrapRevision,
             int bootstrapLevel,
             Supplier<ClusterFeatureLevel> level,
-            MaintenanceClock clock) {}
+            MaintenanceClock clock,
+            StandbyCapacity capacity) {}
 
     /** Proposes a command. The future completes once this node has applied it. */
     @FunctionalInterface
@@ -93,6 +94,8 @@ public record LocalSiteContext(
                                 || share.getInheritance().getWhole())
                         .count())
                 .setFeatureLevel(setup.level().get().inUse())
+                .setLeases(setup.capacity().leases().getAsInt())
+                .setMaxLeases(setup.capacity().maxLeasesOfSwitch())
                 .build();
         return new SiteState(site, view.revision(), view.site(), fitness, software());
     }

@@ -1,5 +1,7 @@
 package io.lockstep.node.site.role;
 
+import com.google.common.collect.Lists;
+import com.google.common.primitives.Ints;
 import io.grpc.Status;
 import io.lockstep.node.error.KvError;
 import io.lockstep.node.error.KvException;
@@ -20,6 +22,7 @@ import io.lockstep.proto.site.SiteLeasesRequest;
 import io.lockstep.proto.site.SiteLeasesResponse;
 import io.lockstep.proto.site.SiteRecord.Role;
 import io.lockstep.proto.site.SitesGrpc;
+import java.lang.ref.SoftReference;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -32,9 +35,17 @@ import java.util.function.Function;
 public final class PlannedSwitchover {
     private static final Duration ANSWER = Duration.ofSeconds(3);
 
+    /** The most that a lease, and that all the rest, take in the source's answer. */
+    private static final int LEASE_BYTES = 17;
+
+    private static final int RECORD_BYTES = 256 << 10;
+
     private final LocalSiteContext self;
     private final RemoteSiteClients others;
     private final EtcdQuiescenceWaiter etcd;
+
+    /** The last list of leases, which concurrent attempts share to save memory. Guarded by this: event loops use it. */
+    private SoftReference<List<SourceLease>> lastLeases = new SoftReference<>(List.of());
 
     public PlannedSwitchover(LocalSiteContext self, RemoteSiteClients others) {
         this.self = self;
@@ -72,13 +83,19 @@ public final class PlannedSwitchover {
     }
 
     private CompletableFuture<SetSite> ask(SourceClient source, SiteState here, long deadlineNanos) {
-        return source.download(SitesGrpc.getLeasesMethod(), SiteLeasesRequest.getDefaultInstance(), ANSWER)
+        // A source before 0.7.0 yields without checking that its leases fit.
+        StandbyCapacity capacity = self.setup().capacity();
+        int maxBytes = Ints.saturatedCast(RECORD_BYTES + LEASE_BYTES * capacity.maxLeasesOfSwitch());
+        return source.download(SitesGrpc.getLeasesMethod(), SiteLeasesRequest.getDefaultInstance(), ANSWER, maxBytes)
                 .handle((answer, failure) -> {
                     if (failure == null) {
                         return decide(source, here, yielded(answer, here), deadlineNanos);
                     }
                     if (!isSame(self.state(), here)) {
                         return prepare(deadlineNanos); // another call changed the role: start over
+                    }
+                    if (SourceClient.isTooLarge(failure)) {
+                        throw capacity.refuseSwitch();
                     }
                     return SourceClient.codeOf(failure) == Status.Code.UNIMPLEMENTED
                             ? fromEtcd(source, here, deadlineNanos)
@@ -96,10 +113,12 @@ public final class PlannedSwitchover {
     }
 
     static KvException unreachable(Throwable failure) {
-        return new KvException.Failed(KvError.SOURCE_UNREACHABLE, CallFailureMessages.reason(failure));
+        return KvException.causeOf(failure) instanceof KvException.Rejected refusal
+                ? refusal
+                : new KvException.Failed(KvError.SOURCE_UNREACHABLE, CallFailureMessages.reason(failure));
     }
 
-    private static Yielded yielded(SiteLeasesResponse answer, SiteState here) {
+    private Yielded yielded(SiteLeasesResponse answer, SiteState here) {
         Site site = here.record().getSource().toBuilder()
                 .setClusterId(answer.getHeader().getClusterId())
                 .build();
@@ -110,12 +129,22 @@ public final class PlannedSwitchover {
                         answer.getRecord(),
                         SiteFitness.getDefaultInstance(),
                         Software.OLD),
-                answer.getLeasesList().stream()
-                        .map(lease -> SourceLease.newBuilder()
-                                .setId(lease.getId())
-                                .setTtl(lease.getTtl())
-                                .build())
-                        .toList());
+                leasesOf(answer));
+    }
+
+    private synchronized List<SourceLease> leasesOf(SiteLeasesResponse answer) {
+        List<SourceLease> received = Lists.transform(
+                answer.getLeasesList(),
+                lease -> SourceLease.newBuilder()
+                        .setId(lease.getId())
+                        .setTtl(lease.getTtl())
+                        .build());
+        List<SourceLease> shared = lastLeases.get();
+        if (shared == null || !shared.equals(received)) {
+            shared = List.copyOf(received);
+            lastLeases = new SoftReference<>(shared);
+        }
+        return shared;
     }
 
     private CompletableFuture<SetSite> decide(SourceClient client, SiteState here, Yielded last, long deadlineNanos) {

@@ -5,6 +5,7 @@ import io.lockstep.node.site.follow.FollowException;
 import io.lockstep.node.site.rules.RemoteSiteDescriptions;
 import io.lockstep.node.site.rules.StandbyAuthRules;
 import io.lockstep.node.site.source.SourceClient;
+import io.lockstep.node.state.auth.AuthMemory;
 import io.lockstep.node.state.mvcc.ReadView;
 import io.lockstep.proto.log.Command;
 import io.lockstep.proto.log.CopyUsers;
@@ -75,6 +76,14 @@ public final class SourceUserCopier {
         }
         if (!answer.hasUsers()) {
             return CompletableFuture.completedFuture(null);
+        }
+        try (ReadView view = self.views().get()) {
+            self.setup()
+                    .capacity()
+                    .objectionToUsers(view.permissions().heapBytes(), AuthMemory.bytesOf(answer.getUsers()))
+                    .ifPresent(why -> {
+                        throw new FollowException(why);
+                    });
         }
         return self.propose(Command.newBuilder()
                 .setCopyUsers(CopyUsers.newBuilder().setEpoch(record.getEpoch()).setUsers(answer.getUsers())));

@@ -89,6 +89,12 @@ public final class SwitchoverRules {
             throw RemoteSiteDescriptions.refusal(successor.name() + " could not accept writes, because of its alarm "
                     + fitness.getAlarm() + ": see \"kv alarm list --endpoints " + successor.name() + "\"");
         }
+        if (fitness.getMaxLeases() > 0 && here.fitness().getLeases() > fitness.getMaxLeases()) {
+            throw RemoteSiteDescriptions.refusal(
+                    "this site has " + here.fitness().getLeases() + " leases, and " + successor.name()
+                            + " can take over only " + fitness.getMaxLeases()
+                            + ": revoke unused ones, or give its members as much memory as this site's");
+        }
         boolean isOpen = successor.software() != Software.OLD && !fitness.getAuthEnabled();
         if (here.fitness().getAuthEnabled() && isOpen) {
             throw RemoteSiteDescriptions.refusal(

@@ -41,7 +41,7 @@ final class PeerPullClient implements AutoCloseable {
     }
 
     /** @return fails with an {@link IllegalArgumentException} if an endpoint is invalid, otherwise with gRPC's status */
-    CompletableFuture<Page> pull(PullRequest request) {
+    CompletableFuture<Page> pull(PullRequest request, int maxBytes) {
         if (client == null) {
             try {
                 client = clients.apply(endpoints, received);
@@ -49,7 +49,8 @@ final class PeerPullClient implements AutoCloseable {
                 return CompletableFuture.failedFuture(e);
             }
         }
-        return client.download(SharesGrpc.getPullMethod(), request, TIMEOUT).thenApply(PullResponse::getPage);
+        return client.download(SharesGrpc.getPullMethod(), request, TIMEOUT, maxBytes)
+                .thenApply(PullResponse::getPage);
     }
 
     long receivedBytes() {

@@ -1,6 +1,7 @@
 package io.lockstep.node.site.share;
 
 import io.lockstep.node.serve.read.StalenessBound;
+import io.lockstep.node.site.source.SourceClient;
 import io.lockstep.node.state.share.PeerRelocationRules;
 import io.lockstep.proto.log.Command;
 import io.lockstep.proto.share.Page;
@@ -34,11 +35,20 @@ final class PullLinkDriver implements AutoCloseable {
     private Peer peer;
     private boolean closed;
 
+    /** The pull that is due, but not sent yet. */
+    private @Nullable PullRequest due;
+
+    /** Whether the next page is likely to exceed this link's share of the {@link PageMemory}. */
+    private boolean needsPermit;
+
+    /** Whether a pull with a permit has ended. The permit is released once its page is gone. */
+    private boolean hasUsedPermit;
+
     /** Written by the share thread, read by any other. */
     private volatile LinkStatusSnapshot report;
 
     /** @param clock measures the age of a request, which becomes the link's staleness bound */
-    record Setup(LocalSharingNode site, Executor thread, StalenessBound clock) {}
+    record Setup(LocalSharingNode site, Executor thread, StalenessBound clock, PageMemory memory) {}
 
     PullLinkDriver(Setup setup, PeerPullClient connection, Share share, Peer peer) {
         long nowNanos = System.nanoTime();
@@ -72,7 +82,8 @@ final class PullLinkDriver implements AutoCloseable {
         if (isListed && setup.site().leads()) {
             connection.use(fallback.current().isEmpty() ? peer.getEndpointsList() : fallback.current());
             core.nextMerge(nowNanos, setup.site().clock().wallMillis()).ifPresent(this::merge);
-            core.nextPull(nowNanos, setup.clock().timestamp()::ageMillis).ifPresent(this::pull);
+            core.nextPull(nowNanos, setup.clock().timestamp()::ageMillis).ifPresent(request -> due = request);
+            pullIfDue();
         }
         health.nextLogLine(nowNanos).ifPresent(this::log);
         report = core.report(nowNanos);
@@ -94,23 +105,41 @@ final class PullLinkDriver implements AutoCloseable {
         return false;
     }
 
+    private void pullIfDue() {
+        if (hasUsedPermit && !core.holdsPage()) {
+            hasUsedPermit = false;
+            setup.memory().release(this);
+        }
+        PullRequest request = due;
+        if (request != null && !hasUsedPermit && (!needsPermit || setup.memory().tryAcquire(this))) {
+            due = null;
+            pull(request);
+        }
+    }
+
     private void pull(PullRequest request) {
         List<String> detour = fallback.current();
         var unused = connection
-                .pull(setup.site().introduced(request))
+                .pull(setup.site().introduced(request), setup.memory().maxPageBytes(needsPermit))
                 .whenComplete((page, failure) -> later(nowNanos -> {
+                    hasUsedPermit = needsPermit;
                     if (failure == null) {
-                        fallback.onPage();
-                        core.onPage(
-                                page.toBuilder()
-                                        .clearFoundAt()
-                                        .addAllFoundAt(detour)
-                                        .build(),
-                                nowNanos);
+                        onPage(page, detour, nowNanos);
+                    } else if (!needsPermit && SourceClient.isTooLarge(failure)) {
+                        needsPermit = true;
+                        due = request;
                     } else {
+                        needsPermit = false;
                         core.onPullFailed(troubleOf(failure, nowNanos), nowNanos);
                     }
                 }));
+    }
+
+    private void onPage(Page page, List<String> detour, long nowNanos) {
+        needsPermit =
+                !page.getComplete() && page.getSerializedSize() > setup.memory().maxPageBytes(false);
+        fallback.onPage();
+        core.onPage(page.toBuilder().clearFoundAt().addAllFoundAt(detour).build(), nowNanos);
     }
 
     /** If a fallback endpoint fails too, the operator needs the failure at the recorded endpoints instead. */
@@ -160,6 +189,7 @@ final class PullLinkDriver implements AutoCloseable {
     @Override
     public void close() {
         closed = true;
+        setup.memory().release(this);
         connection.close();
     }
 }

@@ -168,6 +168,11 @@ final class PullLinkStateMachine {
         return Optional.of(next.page());
     }
 
+    /** Whether a page has arrived, and is neither merged nor dropped yet. */
+    boolean holdsPage() {
+        return waiting != null || merging != null;
+    }
+
     void onMerged() {
         settle(Objects.requireNonNull(merging));
         merging = null;

@@ -5,6 +5,7 @@ import io.lockstep.node.base.loops.DaemonThreads;
 import io.lockstep.node.base.loops.EventLoops;
 import io.lockstep.node.config.SiteAccess;
 import io.lockstep.node.serve.read.StalenessBound;
+import io.lockstep.node.site.source.SiteMemory;
 import io.lockstep.node.site.source.SourceClient;
 import io.lockstep.proto.share.Peer;
 import io.lockstep.proto.share.PeerLink;
@@ -59,6 +60,7 @@ public final class ShareLinkSupervisor implements AutoCloseable {
     private final Map<Name, PullLinkDriver> links = new ConcurrentHashMap<>();
 
     private final Map<ByteString, ShareGarbageCollectionLoop> collectionLoops = new HashMap<>();
+    private final PageMemory pageMemory = new PageMemory(SiteMemory.OF_PROCESS, links::size);
     private long examinedNanos = System.nanoTime();
 
     /** Set by the closing thread, read by the share thread. */
@@ -135,7 +137,8 @@ public final class ShareLinkSupervisor implements AutoCloseable {
                     .ifPresent(LOG::warn);
             return client;
         });
-        return new PullLinkDriver(new PullLinkDriver.Setup(site, this::execute, clock), connection, share, peer);
+        return new PullLinkDriver(
+                new PullLinkDriver.Setup(site, this::execute, clock, pageMemory), connection, share, peer);
     }
 
     /** Passes the endpoints that a peer has announced to its link. Any thread may call. */

@@ -73,7 +73,8 @@ public final class SourceClient implements AutoCloseable {
     public record Heard(SourceHeadRevision newest, long nanos) {}
 
     /** @param isDownload whether the call outlasts its deadline while its answer is arriving */
-    private record Call<Q, A>(MethodDescriptor<Q, A> method, Q request, long deadlineNanos, boolean isDownload) {}
+    private record Call<Q, A>(
+            MethodDescriptor<Q, A> method, Q request, long deadlineNanos, boolean isDownload, CallOptions options) {}
 
     /**
      * @param endpoints the other site's addresses: {@code http://host:port}, {@code https://host:port} or
@@ -206,12 +207,26 @@ public final class SourceClient implements AutoCloseable {
      * @return fails with the {@link StatusRuntimeException} of the last member that was tried
      */
     public <Q, A> CompletableFuture<A> call(MethodDescriptor<Q, A> method, Q request, Duration timeout) {
-        return start(new Call<>(method, request, System.nanoTime() + timeout.toNanos(), false));
+        return start(new Call<>(method, request, System.nanoTime() + timeout.toNanos(), false, options));
     }
 
     /** Like {@link #call}, for an answer that may be large. It may take any time, as long as its bytes keep arriving. */
     public <Q, A> CompletableFuture<A> download(MethodDescriptor<Q, A> method, Q request, Duration maxSilence) {
-        return start(new Call<>(method, request, System.nanoTime() + maxSilence.toNanos(), true));
+        return start(new Call<>(method, request, System.nanoTime() + maxSilence.toNanos(), true, options));
+    }
+
+    /** Downloads an answer of at most {@code maxBytes}. A larger one is not read: see {@link #isTooLarge}. */
+    public <Q, A> CompletableFuture<A> download(
+            MethodDescriptor<Q, A> method, Q request, Duration maxSilence, int maxBytes) {
+        long deadlineNanos = System.nanoTime() + maxSilence.toNanos();
+        return start(new Call<>(method, request, deadlineNanos, true, options.withMaxInboundMessageSize(maxBytes)));
+    }
+
+    /** Whether gRPC has refused a message for its size. Only the text tells that from an overloaded site. */
+    public static boolean isTooLarge(Throwable failure) {
+        Status status = Status.fromThrowable(KvException.causeOf(failure));
+        return status.getCode() == Status.Code.RESOURCE_EXHAUSTED
+                && String.valueOf(status.getDescription()).contains("exceeds maximum size");
     }
 
     private <Q, A> CompletableFuture<A> start(Call<Q, A> call) {
@@ -263,10 +278,10 @@ public final class SourceClient implements AutoCloseable {
         long timeoutNanos = left > 1 ? nanos / 2 : nanos;
         if (call.isDownload) {
             SilenceTimeout silence = new SilenceTimeout(timeoutNanos);
-            CallOptions traced = options.withStreamTracerFactory(silence);
+            CallOptions traced = call.options.withStreamTracerFactory(silence);
             return silence.start(with(token, channel).newCall(call.method, traced), call.request, loops.any());
         }
-        CallOptions withDeadline = options.withDeadlineAfter(timeoutNanos, TimeUnit.NANOSECONDS);
+        CallOptions withDeadline = call.options.withDeadlineAfter(timeoutNanos, TimeUnit.NANOSECONDS);
         return UnaryCallFuture.of(with(token, channel).newCall(call.method, withDeadline), call.request);
     }
 
@@ -309,7 +324,10 @@ public final class SourceClient implements AutoCloseable {
             Channel channel = asked.channel();
             logIn.token(channel).whenComplete((token, failure) -> {
                 if (failure == null) {
-                    watch.begin(with(token, channel), options, what);
+                    watch.begin(
+                            with(token, channel),
+                            options.withMaxInboundMessageSize(SiteMemory.OF_PROCESS.watchAnswerBytes()),
+                            what);
                 } else {
                     watch.end(Status.fromThrowable(KvException.causeOf(failure)));
                 }

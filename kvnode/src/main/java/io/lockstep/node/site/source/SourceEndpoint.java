@@ -24,11 +24,6 @@ final class SourceEndpoint {
     private static final long PING_SECONDS = 10;
     /** The minimum time between forced reconnects. gRPC's own backoff grows to two minutes. */
     private static final long RECONNECT_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
-    /**
-     * The limit is generous because a source may allow larger requests than this site, and the source decides where to
-     * split watch answers.
-     */
-    private static final int MAX_ANSWER_BYTES = 256 << 20;
 
     private final HostPort address;
     private final SiteAccess access;
@@ -84,7 +79,7 @@ final class SourceEndpoint {
         loops.configure(builder, CONNECT_TIMEOUT_MILLIS);
         builder.directExecutor()
                 .disableServiceConfigLookUp()
-                .maxInboundMessageSize(MAX_ANSWER_BYTES)
+                .maxInboundMessageSize(SiteMemory.OF_PROCESS.answerBytes())
                 .keepAliveTime(PING_SECONDS, TimeUnit.SECONDS)
                 .keepAliveTimeout(PING_SECONDS, TimeUnit.SECONDS);
         if (!address.tls()) {

@@ -78,6 +78,11 @@ public interface ReadView extends ChangeHistory, AutoCloseable {
         return range(request);
     }
 
+    /** Like {@link #rangeChunk}, but sees what {@link #rangeWithCopy} sees. */
+    default RangeResult chunkWithCopy(RangeRequest request, long maxBytes) {
+        return rangeChunk(request, maxBytes);
+    }
+
     /** Executes a range of any size and writes its rows to the file, from which the response is then streamed. */
     SpilledResponse write(RangeRequest request, ResponseHeader header, ResponseSpillFile file);
 

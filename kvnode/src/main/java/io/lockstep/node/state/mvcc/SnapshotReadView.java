@@ -138,14 +138,22 @@ public final class SnapshotReadView implements ReadView {
 
     @Override
     public RangeResult rangeWithCopy(RangeRequest request) {
-        RangeExecutor all = new RangeExecutor(
+        try (ResponseMemoryBudget budget = ResponseMemoryBudget.ofMemory()) {
+            return use(() -> rangesWithCopy().execute(request, budget));
+        }
+    }
+
+    @Override
+    public RangeResult chunkWithCopy(RangeRequest request, long maxBytes) {
+        return use(() -> rangesWithCopy().chunk(request, maxBytes));
+    }
+
+    private RangeExecutor rangesWithCopy() {
+        return new RangeExecutor(
                 snapshot,
                 new RevisionBounds(revisions.stored(), revisions.compact()),
                 range -> counts.count(range, snapshot),
                 this::requireNotCutOff);
-        try (ResponseMemoryBudget budget = ResponseMemoryBudget.ofMemory()) {
-            return use(() -> all.execute(request, budget));
-        }
     }
 
     @Override

@@ -82,7 +82,7 @@ final class BusySite implements LocalStandbyNode {
     }
 
     @Override
-    public List<KeyValue> keys(ByteString from, int limit) {
+    public List<KeyValue> keys(ByteString from, int maxBytes) {
         return List.of();
     }
 

@@ -9,6 +9,7 @@ import io.lockstep.api.mvcc.Event;
 import io.lockstep.api.mvcc.KeyValue;
 import io.lockstep.node.site.source.SourceWatch;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -71,5 +72,14 @@ class ResyncWatchBufferTest {
         early.onAnswer(watch, answer(8, 1));
         assertThat(early.continueFor(follower, REVISION + 1)).isNull();
         assertThat(follower.answers).isEmpty();
+    }
+
+    @Test
+    void tinyEvents_countWithTheirHeap() {
+        early.setWatch(watch);
+        List<Event> events = Collections.nCopies(
+                (int) ResyncWatchBuffer.MAX_BYTES / 100, answer(8, 0).getEvents(0));
+        early.onAnswer(watch, WatchResponse.newBuilder().addAllEvents(events).build());
+        assertThat(early.continueFor(follower, REVISION)).isNull();
     }
 }

@@ -16,7 +16,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class WatchToCommandPipelineTest {
-    private static final WatchToCommandPipeline.Limits LIMITS = new WatchToCommandPipeline.Limits(3, 1_000, 500);
+    private static final WatchToCommandPipeline.Limits LIMITS =
+            new WatchToCommandPipeline.Limits(3, 1_000, 500, 20_000);
 
     private final WatchToCommandPipeline feed = new WatchToCommandPipeline(LIMITS, 7, 10);
 
@@ -116,7 +117,7 @@ class WatchToCommandPipelineTest {
     void commandsInFlight_areBoundedInNumberAndBytes() {
         for (int revision = 11; revision <= 15; revision++) {
             assertThat(feed.wantsMore()).isTrue();
-            feed.onAnswer(answer(event(revision, "x".repeat(200))));
+            feed.onAnswer(answer(event(revision, "x".repeat(30))));
         }
         assertThat(feed.wantsMore()).isFalse();
         assertThat(feed.takeCommands()).hasSize(LIMITS.maxCommands());
@@ -204,5 +205,16 @@ class WatchToCommandPipelineTest {
         assertThat(feed.takeCommands()).as("one at a time").containsExactly(first.get(1));
         feed.onOutcome(true);
         assertThat(feed.takeCommands()).containsExactly(first.get(2));
+    }
+
+    @Test
+    void tinyEvents_countWithTheirHeap() {
+        WatchToCommandPipeline small =
+                new WatchToCommandPipeline(new WatchToCommandPipeline.Limits(3, 300, 500, 500), 7, 10);
+        small.onAnswer(answer(event(11, "a"), event(11, "b")));
+        assertThat(small.wantsMore()).isFalse();
+
+        small.onAnswer(answer(event(12, "a"), event(12, "b"), event(12, "c")));
+        assertThat(small.end()).contains(new WatchToCommandPipeline.End.TooLarge(12));
     }
 }

@@ -29,7 +29,13 @@ class StandbyPromotionTest {
     private final List<Command> proposed = new ArrayList<>();
     private final LocalSiteContext self = new LocalSiteContext(
             new LocalSiteContext.Setup(
-                    1, Duration.ZERO, 0, 0, () -> new ClusterFeatureLevel(2, List.of()), MaintenanceClock.SYSTEM),
+                    1,
+                    Duration.ZERO,
+                    0,
+                    0,
+                    () -> new ClusterFeatureLevel(2, List.of()),
+                    MaintenanceClock.SYSTEM,
+                    StandbyCapacityTest.withLeases(0)),
             node::acquire,
             this::propose,
             () -> {

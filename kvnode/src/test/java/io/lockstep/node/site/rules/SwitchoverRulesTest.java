@@ -1,6 +1,7 @@
 package io.lockstep.node.site.rules;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.lockstep.proto.log.SetSite;
 import io.lockstep.proto.site.Site;
@@ -32,5 +33,37 @@ final class SwitchoverRulesTest {
     void takeOver_withoutTheSourcesLastRevision_waits() {
         assertThat(takeOver(9, 10)).isEmpty();
         assertThat(takeOver(10, 10)).isPresent();
+    }
+
+    private static SetSite yieldWith(long leases, long maxLeases) {
+        Site source = Site.newBuilder().setClusterId(1).build();
+        SiteRecord leads = at(10).record();
+        SiteRecord follows = leads.toBuilder()
+                .setRole(SiteRecord.Role.FOLLOWS)
+                .setSource(source)
+                .build();
+        return SwitchoverRules.yieldTo(
+                new SiteState(
+                        source,
+                        10,
+                        leads,
+                        SiteFitness.newBuilder().setLeases(leases).build(),
+                        SiteState.Software.CURRENT),
+                new SiteState(
+                        Site.newBuilder().setClusterId(2).addEndpoints("b:2379").build(),
+                        10,
+                        follows,
+                        SiteFitness.newBuilder().setMaxLeases(maxLeases).build(),
+                        SiteState.Software.CURRENT),
+                "");
+    }
+
+    @Test
+    void yieldTo_successorHoldsTooFewLeases_isRefused() {
+        assertThatThrownBy(() -> yieldWith(501, 500)).hasMessageContainingAll("501 leases", "only 500");
+        assertThat(yieldWith(500, 500).hasFollow()).isTrue();
+        assertThat(yieldWith(501, 0).hasFollow())
+                .as("an older release names no limit")
+                .isTrue();
     }
 }
