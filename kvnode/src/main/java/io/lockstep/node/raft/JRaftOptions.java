@@ -2,6 +2,7 @@ package io.lockstep.node.raft;
 
 import com.alipay.sofa.jraft.conf.Configuration;
 import com.alipay.sofa.jraft.option.RaftOptions;
+import io.lockstep.node.base.admission.MemoryPlan;
 import io.lockstep.node.raft.log.GuardedStorageFactory;
 import io.lockstep.node.raft.transport.PeerIds;
 import io.lockstep.node.raft.transport.PeerTransport;
@@ -12,6 +13,12 @@ import java.util.concurrent.TimeUnit;
 final class JRaftOptions {
     /** The limit on the bytes of entries in one AppendEntries request. The last entry may exceed it by any amount. */
     static final int MAX_BODY_BYTES = 1 << 20;
+
+    /** How many such requests may be in flight to one follower. */
+    private static final int MAX_IN_FLIGHT = 32;
+
+    /** Requests wait in direct buffers, of which a frozen follower may then hold about a tenth. */
+    private static final long DIRECT_BYTES_PER_REQUEST = 20 << 20;
 
     private JRaftOptions() {}
 
@@ -25,8 +32,12 @@ final class JRaftOptions {
         options.setMaxLogsInMemoryBytes(config.limits().maxLogMemoryBytes());
         options.setApplyBatch(128);
         options.setMaxAppendBufferSize(1 << 20);
-        options.setMaxBodySize(MAX_BODY_BYTES);
-        options.setMaxReplicatorInflightMsgs(32);
+        MemoryPlan plan = MemoryPlan.ofThisProcess();
+        options.setMaxBodySize((int) plan.scaled(MAX_BODY_BYTES));
+        options.setMaxReplicatorInflightMsgs(
+                plan.isReduced()
+                        ? Math.max(2, (int) Math.min(MAX_IN_FLIGHT, plan.directBytes() / DIRECT_BYTES_PER_REQUEST))
+                        : MAX_IN_FLIGHT);
         options.setMaxElectionDelayMs((int) Math.max(50, electionMillis * 3 / 10));
         options.setElectionHeartbeatFactor((int)
                 Math.max(2, electionMillis / config.timing().heartbeatInterval().toMillis()));
@@ -57,7 +68,7 @@ final class JRaftOptions {
                 (int) Math.max(5_000, config.deadPeerTimeout().toMillis()));
         options.setRpcInstallSnapshotTimeout((int) TimeUnit.MINUTES.toMillis(30));
         // Only a learner that has caught up becomes a voter. JRaft checks again, and must allow for what is in flight.
-        options.setCatchupMargin(raftOptions.getMaxReplicatorInflightMsgs() * raftOptions.getMaxEntriesSize());
+        options.setCatchupMargin(MAX_IN_FLIGHT * raftOptions.getMaxEntriesSize());
         options.setLogUri(config.logDirectory().toString());
         options.setRaftMetaUri(config.voteDirectory().toString());
         options.setSnapshotUri(config.snapshotDirectory().toString());

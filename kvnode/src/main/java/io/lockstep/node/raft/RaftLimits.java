@@ -1,7 +1,5 @@
 package io.lockstep.node.raft;
 
-import io.lockstep.node.base.admission.MemoryPlan;
-
 /**
  * The limits of the Raft group. Start from {@link #DEFAULTS}, and change what differs.
  *
@@ -22,8 +20,8 @@ public record RaftLimits(
         long truncationLagEntries,
         long truncationLagBytes,
         int maxPendingCalls) {
-    public static final RaftLimits DEFAULTS = new RaftLimits(
-            16 << 20, MemoryPlan.ofThisProcess().scaled(64L << 20), 256L << 20, 500_000, 10_000, 128L << 20, 4_096);
+    public static final RaftLimits DEFAULTS =
+            new RaftLimits(16 << 20, 64L << 20, 256L << 20, 500_000, 10_000, 128L << 20, 4_096);
 
     public RaftLimits {
         requirePositive("maxEntryBytes", maxEntryBytes);

@@ -3,6 +3,7 @@ package io.lockstep.node.raft;
 import com.alipay.sofa.jraft.NodeManager;
 import com.alipay.sofa.jraft.entity.PeerId;
 import com.alipay.sofa.jraft.option.RaftOptions;
+import io.lockstep.node.base.admission.MemoryPlan;
 import io.lockstep.node.raft.log.GuardedLogStorage;
 import io.lockstep.node.raft.log.GuardedStorageFactory;
 import io.lockstep.node.raft.log.RequiredLogIndexes;
@@ -75,6 +76,10 @@ final class RaftNodeStarter implements GroupLifecycle.Starter {
         if (!started) {
             throw new RaftStartException("the Raft group of " + config.name() + " in " + config.raftDirectory()
                     + " did not start; the log lines above say why");
+        }
+        long backlogBytes = MemoryPlan.ofThisProcess().scaled(config.limits().maxLogMemoryBytes());
+        if (backlogBytes < config.limits().maxLogMemoryBytes()) {
+            requests.refuseEntriesIf(FollowerBacklogLimit.of(jraft, backlogBytes)::isReached);
         }
         transport.serve(requests);
         return node;

@@ -22,7 +22,7 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.SynchronousQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongPredicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -63,8 +63,11 @@ public final class RaftRequestDispatcher extends RaftService {
     /** The sender of the AppendEntries with the newest term. Written by event loops, read by callers' threads. */
     private volatile RaftLeadership heardLeader = new RaftLeadership(0, 0, false);
 
-    /** Counts the AppendEntries queued or running on JRaft's thread. Updated by event loops and that thread. */
-    private final AtomicInteger appendsQueued = new AtomicInteger();
+    /** The size of the AppendEntries queued or running on JRaft's thread. Updated by event loops and that thread. */
+    private final AtomicLong queuedBytes = new AtomicLong();
+
+    /** Set before the first request. */
+    private LongPredicate isBacklogFull = queued -> false;
 
     /** Whether a request of a term would wait for the disk. Set before the first request. */
     private LongPredicate waitsForDisk = term -> false;
@@ -95,6 +98,11 @@ public final class RaftRequestDispatcher extends RaftService {
     /** Keeps requests off the event loop while this holds for their term. Call it before requests are served. */
     public void leaveLoopIf(LongPredicate waitsForDisk) {
         this.waitsForDisk = waitsForDisk;
+    }
+
+    /** Refuses entries while this holds for the size of the queued ones. Call it before requests are served. */
+    public void refuseEntriesIf(LongPredicate isBacklogFull) {
+        this.isBacklogFull = isBacklogFull;
     }
 
     /** When the last AppendEntries or InstallSnapshot request arrived from a leader. */
@@ -136,7 +144,9 @@ public final class RaftRequestDispatcher extends RaftService {
                 pool.execute(() -> handle(processor, stream, frame));
             } else if (isHeartbeat(append)) {
                 handle(processor, stream, frame);
-            } else if (isSmall(append) && appendsQueued.get() == 0 && !waitsForDisk.test(append.getTerm())) {
+            } else if (append.getEntriesCount() > 0 && isBacklogFull.test(queuedBytes.get())) {
+                stream.answer(frame.id(), answer(EBUSY, "this member is still applying earlier entries"));
+            } else if (isSmall(append) && queuedBytes.get() == 0 && !waitsForDisk.test(append.getTerm())) {
                 append(processor, stream, frame);
             } else {
                 queue(processor, stream, frame, append);
@@ -148,20 +158,21 @@ public final class RaftRequestDispatcher extends RaftService {
 
     private void queue(
             RpcProcessor<?> processor, InboundStream stream, Inbound frame, RpcRequests.AppendEntriesRequest append) {
-        appendsQueued.incrementAndGet();
+        int bytes = append.getSerializedSize();
+        queuedBytes.addAndGet(bytes);
         boolean queued = false;
         try {
             executorFor(append).execute(() -> {
                 try {
                     append(processor, stream, frame);
                 } finally {
-                    appendsQueued.decrementAndGet();
+                    queuedBytes.addAndGet(-bytes);
                 }
             });
             queued = true;
         } finally {
             if (!queued) {
-                appendsQueued.decrementAndGet();
+                queuedBytes.addAndGet(-bytes);
             }
         }
     }
