@@ -13,7 +13,6 @@ import org.rocksdb.ColumnFamilyDescriptor;
 import org.rocksdb.ColumnFamilyOptions;
 import org.rocksdb.CompressionType;
 import org.rocksdb.DBOptions;
-import org.rocksdb.IndexType;
 import org.rocksdb.InfoLogLevel;
 import org.rocksdb.MutableColumnFamilyOptions;
 import org.rocksdb.Options;
@@ -94,6 +93,17 @@ final class DatabaseOptions implements AutoCloseable {
 
     private static final int STOP_FROM_FLUSHES = 96;
 
+    /**
+     * An index stores one key in this many whole, and the others without their common prefix. Otherwise the index of keys
+     * that fill a block each is as large as the keys. A partitioned index would hold several copies of such keys.
+     */
+    private static final int INDEX_RESTART_KEYS = 8;
+
+    private static final int SMALL_INDEX_RESTART_KEYS = 64;
+
+    /** A read loads a table's whole index and filter, so a small cache needs small tables. */
+    private static final long SMALL_TABLE_BYTES = 16 << 20;
+
     private final List<RocksObject> owned = new ArrayList<>();
     private final DBOptions dbOptions;
     private final int recentBytes;
@@ -147,11 +157,9 @@ final class DatabaseOptions implements AutoCloseable {
                 .setBlockCache(memory.cache())
                 .setBlockSize(BLOCK_BYTES)
                 .setCacheIndexAndFilterBlocks(true)
-                .setPinL0FilterAndIndexBlocksInCache(true)
+                .setPinL0FilterAndIndexBlocksInCache(!memory.isSmall())
+                .setIndexBlockRestartInterval(memory.isSmall() ? SMALL_INDEX_RESTART_KEYS : INDEX_RESTART_KEYS)
                 .setFormatVersion(5);
-        if (memory.isSmall()) {
-            partitionIndexes(table);
-        }
         // A Bloom filter would save nothing in history, which is written in order: few tables can have a key.
         if (family != ColumnFamily.HISTORY) {
             table.setFilterPolicy(own(new BloomFilter(BLOOM_BITS_PER_KEY, false)));
@@ -176,6 +184,10 @@ final class DatabaseOptions implements AutoCloseable {
                     // By default, a table that is 30 days old is merged with all that it overlaps, however small it is.
                     .setTtl(0)
                     .setLevelCompactionDynamicLevelBytes(true));
+            if (memory.isSmall()) {
+                // The filters of tens of millions of keys would exceed the cache, so the last level has none.
+                how.setOptimizeFiltersForHits(true).setTargetFileSizeBase(SMALL_TABLE_BYTES);
+            }
             if (family == ColumnFamily.CURRENT) {
                 how.setLevel0FileNumCompactionTrigger(FLUSHES_A_MERGE_OF_CURRENT)
                         .setMemtablePrefixBloomSizeRatio(MEMTABLE_FILTER_SHARE)
@@ -185,19 +197,6 @@ final class DatabaseOptions implements AutoCloseable {
             }
             return how;
         }
-    }
-
-    /**
-     * The indexes and filters of many keys, or of long ones, exceed a small cache. So none is pinned, and a read loads
-     * only the partition that it needs. Every release can read such tables.
-     */
-    private static void partitionIndexes(BlockBasedTableConfig table) {
-        table.setIndexType(IndexType.kTwoLevelIndexSearch)
-                .setPartitionFilters(true)
-                .setMetadataBlockSize(2L * BLOCK_BYTES)
-                .setIndexBlockRestartInterval(16)
-                .setPinL0FilterAndIndexBlocksInCache(false)
-                .setPinTopLevelIndexAndFilter(false);
     }
 
     /**
@@ -239,6 +238,8 @@ final class DatabaseOptions implements AutoCloseable {
     private static ColumnFamilyOptions namedOptions(ColumnFamily family) {
         Properties named = new Properties();
         named.setProperty("uncache_aggressiveness", UNCACHE_EFFORT);
+        // A table's index is built in memory. With long keys, it may be far larger than the compressed rows.
+        named.setProperty("target_file_size_is_upper_bound", "true");
         if (isHistory(family)) {
             named.setProperty("bottommost_file_compaction_delay", REWRITE_DELAY_OF_HISTORY);
         }
