@@ -4,6 +4,7 @@ import com.google.protobuf.Message;
 import io.lockstep.node.base.admission.AdmissionControl;
 import io.lockstep.node.base.admission.Budget;
 import io.lockstep.node.base.admission.BudgetLimits;
+import io.lockstep.node.base.admission.MemoryPlan;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
@@ -20,7 +21,7 @@ public final class LargeRequestLimiter {
     /** @param limit the name in the log and the metric */
     public LargeRequestLimiter(AdmissionControl admission, String limit) {
         this.budget = admission.newBudget(
-                limit, BudgetLimits.withoutQueue(Runtime.getRuntime().maxMemory() / 16));
+                limit, BudgetLimits.withoutQueue(MemoryPlan.ofThisProcess().budgetedHeapBytes() / 16));
     }
 
     /** Counts the call's request until its work ends. Fails with TOO_MANY_REQUESTS if it exceeds its client's share. */

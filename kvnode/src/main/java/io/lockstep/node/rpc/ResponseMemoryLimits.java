@@ -9,7 +9,8 @@ import io.lockstep.node.base.admission.MemoryPlan;
 public record ResponseMemoryLimits(long heapBytes, long directBytes) {
     public static ResponseMemoryLimits ofThisProcess() {
         return new ResponseMemoryLimits(
-                Runtime.getRuntime().maxMemory(), MemoryPlan.ofThisProcess().directBytes());
+                MemoryPlan.ofThisProcess().budgetedHeapBytes(),
+                MemoryPlan.ofThisProcess().directBytes());
     }
 
     /**
@@ -18,6 +19,11 @@ public record ResponseMemoryLimits(long heapBytes, long directBytes) {
      */
     public long answerBytes() {
         return Math.min(256L << 20, Math.min(heapBytes / 4, directBytes / 8 * 3));
+    }
+
+    /** The limit for requests that have not arrived whole. Peers need a larger share of a small member's buffers. */
+    public long arrivingBytes() {
+        return directBytes / 8 * (MemoryPlan.ofThisProcess().isReduced() ? 2 : 3);
     }
 
     /** How many answers may be built in direct memory at once. {@link #answerBytes} counts only complete ones. */

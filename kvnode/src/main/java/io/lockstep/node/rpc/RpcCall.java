@@ -351,6 +351,11 @@ public final class RpcCall {
         }
     }
 
+    /** Releases the finished work, whose result would otherwise stay on the heap until the client has read its copy. */
+    public synchronized void forgetWork() {
+        pending = null;
+    }
+
     /** Notes for the security log that this log-in's name or password was checked and did not match. */
     public void markWrongPassword() {
         wrongPassword = true;

@@ -60,7 +60,11 @@ public record RpcLimits(Requests requests, Reads reads, Calls calls, Streams str
      */
     public record Streams(int maxOpen, Duration leaderlessTimeout, Duration unreadTimeout, long maxWatchBytes) {
         public Streams(int maxOpen, Duration leaderlessTimeout, Duration unreadTimeout) {
-            this(maxOpen, leaderlessTimeout, unreadTimeout, Runtime.getRuntime().maxMemory() / 5);
+            this(
+                    maxOpen,
+                    leaderlessTimeout,
+                    unreadTimeout,
+                    MemoryPlan.ofThisProcess().budgetedHeapBytes() / 5);
         }
     }
 
@@ -74,9 +78,9 @@ public record RpcLimits(Requests requests, Reads reads, Calls calls, Streams str
                 new Reads(Math.max(2, MemoryPlan.ofThisProcess().processors()), 32_768, Duration.ofSeconds(30)),
                 new Calls(
                         maxCallsPerConnection,
-                        32_768,
+                        MemoryPlan.ofThisProcess().reduced(32_768),
                         ResponseMemoryLimits.ofThisProcess().answerBytes()),
-                new Streams(65_536, Duration.ofSeconds(3), Duration.ofMinutes(5)));
+                new Streams(MemoryPlan.ofThisProcess().reduced(65_536), Duration.ofSeconds(3), Duration.ofMinutes(5)));
     }
 
     public RpcLimits with(Reads other) {

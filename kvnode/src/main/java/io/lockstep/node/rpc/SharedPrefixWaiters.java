@@ -5,6 +5,7 @@ import io.lockstep.node.base.admission.Budget;
 import io.lockstep.node.base.admission.Budget.Permit;
 import io.lockstep.node.base.admission.BudgetLimits;
 import io.lockstep.node.base.admission.ClientId;
+import io.lockstep.node.base.admission.MemoryPlan;
 import io.lockstep.node.error.KvError;
 import io.lockstep.node.error.KvException;
 import io.lockstep.proto.share.Share;
@@ -52,7 +53,7 @@ public final class SharedPrefixWaiters implements AutoCloseable {
     public record Wait(Kind kind, Predicate<List<Share>> until, long heldBytes, long endNanos) {}
 
     /** Bounds the memory that the waiting calls of one kind hold. */
-    static final long MAX_BYTES = Math.min(64L << 20, Runtime.getRuntime().maxMemory() / 32);
+    static final long MAX_BYTES = Math.min(64L << 20, MemoryPlan.ofThisProcess().budgetedHeapBytes() / 32);
 
     private static final class Waiter {
         private final Wait terms;

@@ -1,5 +1,6 @@
 package io.lockstep.node.rpc;
 
+import io.lockstep.node.base.admission.MemoryPlan;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
@@ -11,7 +12,7 @@ public final class StreamBuffers {
     private static final int MIN_PIECE_BYTES = 4 << 10;
 
     /** Above this size of all pieces, a stream gets only the smallest one. */
-    private static final long SPARE_BYTES = 16 << 20;
+    private static final long SPARE_BYTES = MemoryPlan.ofThisProcess().reduced(16 << 20);
 
     private final AtomicLong usedBytes = new AtomicLong();
 

@@ -67,6 +67,26 @@ public record MemoryPlan(long limitBytes, long heapBytes, long directBytes, long
         }
     }
 
+    /** Whether the limit is too small for the full sizes. */
+    public boolean isReduced() {
+        return limitBytes < FULL.limitBytes;
+    }
+
+    /**
+     * Returns the heap of which the budgets of clients are shares. Those add up to more than the whole, so a reduced plan
+     * offers only what is not reserved.
+     */
+    public long budgetedHeapBytes() {
+        return isReduced()
+                ? Math.max(heapBytes / 3, heapBytes - RESERVED_HEAP_BYTES)
+                : Runtime.getRuntime().maxMemory();
+    }
+
+    /** Like {@link #scaled}, for a documented limit of clients, which only a reduced plan lowers. */
+    public int reduced(int full) {
+        return isReduced() ? (int) scaled(full) : full;
+    }
+
     /**
      * Returns this plan's size for a queue or cache on the heap. It shrinks faster than the heap, since the reserved
      * part does not shrink: the smallest member gets a quarter.
@@ -82,9 +102,7 @@ public record MemoryPlan(long limitBytes, long heapBytes, long directBytes, long
     }
 
     int processors(int available) {
-        return limitBytes >= FULL.limitBytes
-                ? available
-                : (int) Math.min(available, Math.max(2, limitBytes / BYTES_PER_PROCESSOR));
+        return isReduced() ? (int) Math.min(available, Math.max(2, limitBytes / BYTES_PER_PROCESSOR)) : available;
     }
 
     /** Returns the line for the log. */

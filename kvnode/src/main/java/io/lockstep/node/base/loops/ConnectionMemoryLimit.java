@@ -33,7 +33,7 @@ final class ConnectionMemoryLimit {
         if (refused++ == 0 || nowNanos - loggedNanos >= LOG_INTERVAL_NANOS) {
             loggedNanos = nowNanos;
             LOG.warn(
-                    "{}: connections are refused, since the heap has space for {}: raise -Xmx or close connections",
+                    "{}: connections are refused, since the heap has space for {}: raise the memory limit or -Xmx, or close connections",
                     connections,
                     maxOpen);
         }

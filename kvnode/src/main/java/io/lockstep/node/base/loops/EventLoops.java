@@ -51,7 +51,7 @@ public final class EventLoops implements AutoCloseable {
 
     private EventLoops(int threads, String name, int reservedFilesShare) {
         this.files = FileDescriptorLimit.ofProcess(name, reservedFilesShare);
-        this.memory = new ConnectionMemoryLimit(name, Runtime.getRuntime().maxMemory());
+        this.memory = new ConnectionMemoryLimit(name, MemoryPlan.ofThisProcess().budgetedHeapBytes());
         this.group = group(threads, new DefaultThreadFactory(name, true));
     }
 

@@ -1,5 +1,6 @@
 package io.lockstep.node.boot.process;
 
+import io.lockstep.node.base.admission.MemoryPlan;
 import io.lockstep.node.base.loops.DaemonThreads;
 import java.lang.management.ManagementFactory;
 import java.util.concurrent.TimeUnit;
@@ -16,11 +17,12 @@ import org.slf4j.LoggerFactory;
  */
 final class NativeHeapTrimmer {
     private static final Logger LOG = LoggerFactory.getLogger(NativeHeapTrimmer.class);
-    private static final long INTERVAL_MILLIS = TimeUnit.MINUTES.toMillis(1);
+    private static final long INTERVAL_MILLIS =
+            TimeUnit.SECONDS.toMillis(MemoryPlan.ofThisProcess().isReduced() ? 2 : 60);
 
     private NativeHeapTrimmer() {}
 
-    /** Returns freed memory once a minute from now on. */
+    /** Returns freed memory from now on, more often if the limit is small. */
     static void trimPeriodically() {
         DaemonThreads.newThread(NativeHeapTrimmer::run, "lockstep-freed-memory").start();
     }

@@ -6,6 +6,7 @@ import io.lockstep.node.base.admission.Budget;
 import io.lockstep.node.base.admission.Budget.Permit;
 import io.lockstep.node.base.admission.BudgetLimits;
 import io.lockstep.node.base.admission.ClientId;
+import io.lockstep.node.base.admission.MemoryPlan;
 import io.lockstep.node.rpc.RpcCall;
 import io.lockstep.node.serve.read.ReadBarrier;
 import io.lockstep.proto.write.BatchRequest;
@@ -18,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class PermissionRecheckGate {
     static final int MAX_WAITING = 32_768;
-    private static final long MAX_BYTES = 32 << 20;
+    private static final long MAX_BYTES = MemoryPlan.ofThisProcess().reduced(32 << 20);
 
     private final ReadBarrier barrier;
     private final Budget budget;

@@ -5,6 +5,7 @@ import io.lockstep.node.base.admission.AdmissionControl;
 import io.lockstep.node.base.admission.Budget;
 import io.lockstep.node.base.admission.Budget.Permit;
 import io.lockstep.node.base.admission.BudgetLimits;
+import io.lockstep.node.base.admission.MemoryPlan;
 import io.lockstep.node.rpc.ResponseMemoryLimits;
 import io.lockstep.node.rpc.RpcCall;
 import java.util.Optional;
@@ -18,11 +19,15 @@ import org.jspecify.annotations.Nullable;
  * The second half has shares, which keep space for other clients. Any thread may call.
  */
 public final class OpenCallLimiter {
+    /** Smaller requests are bounded by their number, and need no lock. */
+    private static final int UNCOUNTED_BYTES = 4 << 10;
+
     private final int maxUnshared;
     private final Semaphore unshared;
     private final Runnable endUnshared;
     private final Budget shared;
     private final Budget requestMemory;
+    private final Budget parsedRequests;
     private final Function<RpcCall, Optional<String>> userLookup;
 
     public OpenCallLimiter(int maxCalls, AdmissionControl admission, Function<RpcCall, Optional<String>> userLookup) {
@@ -32,7 +37,11 @@ public final class OpenCallLimiter {
         this.shared = admission.newBudget("open_calls", BudgetLimits.withoutQueue(maxCalls - maxUnshared));
         this.requestMemory = admission.newBudget(
                 "arriving_requests",
-                BudgetLimits.withoutQueue(ResponseMemoryLimits.ofThisProcess().directBytes() / 8 * 3));
+                BudgetLimits.withoutQueue(ResponseMemoryLimits.ofThisProcess().arrivingBytes()));
+        this.parsedRequests = admission.newBudget(
+                "open_requests",
+                BudgetLimits.withoutQueue(MemoryPlan.ofThisProcess().budgetedHeapBytes()
+                        / (MemoryPlan.ofThisProcess().isReduced() ? 5 : 3)));
         this.userLookup = userLookup;
     }
 
@@ -49,6 +58,24 @@ public final class OpenCallLimiter {
             return null;
         }
         return permit::release;
+    }
+
+    /**
+     * Counts a parsed request until its call ends. A write that a later limit refuses stays on the heap until the event
+     * loop answers it, and the loop first reads from all other connections. So this limit refuses at once.
+     *
+     * @return null if the request is too small to count
+     * @throws RuntimeException "too many requests"
+     */
+    public @Nullable Permit holdRequest(RpcCall call, int bytes) {
+        if (bytes <= UNCOUNTED_BYTES) {
+            return null;
+        }
+        Permit permit = parsedRequests.tryAcquire(call.clientId(), bytes);
+        if (permit == null) {
+            throw parsedRequests.refuse(call.clientId());
+        }
+        return permit;
     }
 
     /** Returns the budget for the network buffers of requests that have not arrived whole. */

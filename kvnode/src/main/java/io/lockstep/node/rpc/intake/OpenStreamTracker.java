@@ -4,6 +4,7 @@ import io.lockstep.api.AlarmType;
 import io.lockstep.node.base.admission.Budget;
 import io.lockstep.node.base.admission.BudgetLimits;
 import io.lockstep.node.base.admission.ClientId;
+import io.lockstep.node.base.admission.MemoryPlan;
 import io.lockstep.node.error.KvError;
 import io.lockstep.node.error.KvException;
 import io.lockstep.node.error.SiteRefusal;
@@ -36,8 +37,8 @@ import java.util.function.Function;
 public final class OpenStreamTracker {
     private static final int MAX_UNREAD_BYTES = 256 << 10;
     private static final int MIN_UNREAD_BYTES = 4 << 10;
-    private static final int UNREAD_BYTES_OF_ALL = 32 << 20;
-    private static final int REQUEST_BYTES_OF_ALL = 32 << 20;
+    private static final int UNREAD_BYTES_OF_ALL = MemoryPlan.ofThisProcess().reduced(32 << 20);
+    private static final int REQUEST_BYTES_OF_ALL = MemoryPlan.ofThisProcess().reduced(32 << 20);
 
     /**
      * How long a stream may stay without a first request. etcd's client opens its keep-alive stream long before it

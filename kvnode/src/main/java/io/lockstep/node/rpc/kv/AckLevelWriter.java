@@ -8,7 +8,9 @@ import io.lockstep.node.error.KvException;
 import io.lockstep.node.rpc.CallPhaseTimer.Phase;
 import io.lockstep.node.rpc.CommandSubmitter;
 import io.lockstep.node.rpc.GrowthInFlight;
+import io.lockstep.node.rpc.LargeRequestLimiter;
 import io.lockstep.node.rpc.NodeServices;
+import io.lockstep.node.rpc.ResponseMemory;
 import io.lockstep.node.rpc.RpcCall;
 import io.lockstep.node.rpc.SecurityLog;
 import io.lockstep.node.rpc.access.Authorization;
@@ -46,6 +48,10 @@ public final class AckLevelWriter {
         }
     }
 
+    /** The size of an answer that was not built is unknown, so this allows for one value of the largest default size. */
+    private static final int REPEATED_ANSWER_BYTES = 3 << 19;
+
+    private final LargeRequestLimiter repeatedTxns;
     private final NodeServices services;
     private final ResponseHeaderFactory headers;
     private final CommandSubmitter writes;
@@ -54,6 +60,7 @@ public final class AckLevelWriter {
     private final GrowthInFlight grants = new GrowthInFlight();
 
     public AckLevelWriter(NodeServices services, ResponseHeaderFactory headers, Authorization authorization) {
+        this.repeatedTxns = new LargeRequestLimiter(services.admission(), "repeated_txns");
         this.services = services;
         this.headers = headers;
         this.writes = services.writes();
@@ -114,6 +121,31 @@ public final class AckLevelWriter {
     }
 
     private CompletableFuture<AckedWrite> propose(Command.Builder command, RpcCall call) {
+        CompletableFuture<CommandResult> result = apply(command, call);
+        if (command.hasTxn()) {
+            result = result.thenCompose(first -> repeatIfUnanswered(first, command, call));
+        }
+        return result.thenApply(applied -> {
+            call.phases().applied(applied.applyNanos());
+            return done(applied);
+        });
+    }
+
+    /**
+     * In a herd of lost compare-and-swaps, most find no memory for the value that they return. That result means that
+     * the transaction has changed nothing, so it waits for memory like a read, and runs once more.
+     */
+    private CompletableFuture<CommandResult> repeatIfUnanswered(
+            CommandResult first, Command.Builder command, RpcCall call) {
+        ResponseMemory.Reservation memory = call.reservation();
+        if (first.rejection() != KvError.TOO_MANY_REQUESTS || memory == null) {
+            return CompletableFuture.completedFuture(first);
+        }
+        return repeatedTxns.during(
+                call, () -> memory.await(call, REPEATED_ANSWER_BYTES).thenCompose(reserved -> apply(command, call)));
+    }
+
+    private CompletableFuture<CommandResult> apply(Command.Builder command, RpcCall call) {
         call.phases().enter(Phase.LOG);
         String change = AccessChangeLog.describe(command);
         CompletableFuture<CommandResult> result = change == null
@@ -123,10 +155,7 @@ public final class AckLevelWriter {
                         change,
                         () -> writes.propose(command, call.clientId(), call.deadlineNanos()));
         call.propagateCancellationTo(result);
-        return result.thenApply(applied -> {
-            call.phases().applied(applied.applyNanos());
-            return done(applied);
-        });
+        return result;
     }
 
     private <R> CompletableFuture<R> noSpace(RpcCall call) {

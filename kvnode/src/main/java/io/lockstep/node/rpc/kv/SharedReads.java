@@ -1,5 +1,6 @@
 package io.lockstep.node.rpc.kv;
 
+import io.lockstep.node.base.admission.MemoryPlan;
 import io.lockstep.node.rpc.SizedResponse;
 import io.lockstep.node.serve.read.StalenessProvider;
 import io.lockstep.node.state.mvcc.ReadView;
@@ -19,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class SharedReads {
     /** The serialised size of all answers that are kept. On the heap, one of short keys takes four times as much. */
-    static final int MAX_BYTES = 8 << 20;
+    static final int MAX_BYTES = Math.max(4 << 20, MemoryPlan.ofThisProcess().reduced(8 << 20));
 
     private static final int OVERHEAD_BYTES = 1 << 10;
 

@@ -1,5 +1,6 @@
 package io.lockstep.node.rpc.lock;
 
+import io.lockstep.node.base.admission.MemoryPlan;
 import io.lockstep.node.error.KvError;
 import io.lockstep.node.error.KvException;
 import java.util.concurrent.CompletableFuture;
@@ -18,7 +19,7 @@ final class LockCleanupRetrier {
     private static final Logger LOG = LoggerFactory.getLogger(LockCleanupRetrier.class);
 
     /** The memory for deletions that are being repeated. */
-    static final int MAX_BYTES = 16 << 20;
+    static final int MAX_BYTES = MemoryPlan.ofThisProcess().reduced(16 << 20);
 
     /** With the longest pause, these take more than an hour. */
     static final int MAX_ATTEMPTS = 1000;

@@ -12,6 +12,7 @@ import io.lockstep.node.rpc.RpcCall;
 import io.lockstep.node.rpc.RpcMetrics;
 import io.lockstep.node.rpc.UnaryRpc;
 import io.lockstep.node.rpc.intake.CallAdmissionChecks;
+import io.lockstep.node.rpc.intake.OpenCallLimiter;
 import io.lockstep.node.state.mvcc.SpilledResponse;
 import io.netty.buffer.ByteBuf;
 import io.netty.util.ReferenceCountUtil;
@@ -28,6 +29,7 @@ final class UnaryCall<Q extends Message, R> {
     private final UnaryRpc<Q, R> rpc;
     private final CallAdmissionChecks admission;
     private final RpcMetrics.ForMethod metrics;
+    private final OpenCallLimiter openCalls;
     private final Runnable onEnd;
     private final RpcCall call;
     private final UnaryReply<R> reply;
@@ -35,15 +37,17 @@ final class UnaryCall<Q extends Message, R> {
     private final ResponseMemory.Reservation memory;
     private final @Nullable PooledResponse pooled;
 
-    /** Event loop only, as is {@link #pieces}. */
+    /** Event loop only, as are the next two. */
     private boolean over;
 
     private @Nullable ChunkedResponseSender pieces;
+    private Budget.@Nullable Permit requestMemory;
 
     UnaryCall(UnaryMethod<Q, R> method, RpcCall call, UnaryReply<R> reply, Runnable onEnd) {
         this.rpc = method.rpc();
         this.admission = method.intake().admission();
         this.metrics = method.metrics();
+        this.openCalls = method.intake().openCalls();
         this.onEnd = onEnd;
         this.call = call;
         this.reply = reply;
@@ -70,6 +74,7 @@ final class UnaryCall<Q extends Message, R> {
     void serve(Q request, Metadata metadata) {
         metrics.received(request);
         try {
+            requestMemory = openCalls.holdRequest(call, request.getSerializedSize());
             admission.check(request, metadata, call);
         } catch (RuntimeException e) {
             close(status(e));
@@ -90,6 +95,9 @@ final class UnaryCall<Q extends Message, R> {
         }
         over = true;
         onEnd.run();
+        if (requestMemory != null) {
+            requestMemory.release();
+        }
         memory.close();
         if (pieces != null && pieces.cancel()) {
             countCancelled();
@@ -97,6 +105,7 @@ final class UnaryCall<Q extends Message, R> {
     }
 
     private void answer(@Nullable R response, @Nullable Throwable failure) {
+        call.forgetWork();
         GrpcConnection connection = reply.connection();
         SpilledResponse spilledResponse = call.spilledResponse();
         if (spilledResponse != null && connection != null) {

@@ -88,6 +88,7 @@ final class UnaryCallHandler<Q extends Message, R> implements ServerCallHandler<
                 call.close(ErrorMapping.protocolViolation("no request in a unary call"));
             } else {
                 call.serve(request, said);
+                request = null;
             }
         }
 

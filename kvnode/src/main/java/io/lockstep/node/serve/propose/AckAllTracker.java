@@ -5,6 +5,7 @@ import io.lockstep.node.base.admission.Budget;
 import io.lockstep.node.base.admission.Budget.Permit;
 import io.lockstep.node.base.admission.BudgetLimits;
 import io.lockstep.node.base.admission.ClientId;
+import io.lockstep.node.base.admission.MemoryPlan;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -41,7 +42,7 @@ public final class AckAllTracker implements AutoCloseable {
 
     /** Bounds the memory held by the responses of waiting writes. */
     private static final long MAX_BYTES =
-            Math.min(64L << 20, Runtime.getRuntime().maxMemory() / 32);
+            Math.min(64L << 20, MemoryPlan.ofThisProcess().budgetedHeapBytes() / 32);
 
     private final Budget budget;
     private final AppliedIndexQuery query;

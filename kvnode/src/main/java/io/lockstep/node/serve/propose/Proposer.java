@@ -14,11 +14,12 @@ import io.lockstep.proto.forward.ForwardRequest;
 import io.lockstep.proto.log.Command;
 import io.lockstep.proto.log.CommandBatch;
 import io.lockstep.proto.log.Origin;
-import java.util.ArrayList;
+import java.util.ArrayDeque;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ScheduledExecutorService;
@@ -247,7 +248,7 @@ public final class Proposer implements AutoCloseable {
      * @param term the term of the batch's last entry
      */
     public void onApplied(List<CommandResult> applied, long term) {
-        Map<Executor, List<Runnable>> answers = new HashMap<>();
+        Map<Executor, Queue<Runnable>> answers = new HashMap<>();
         long nowNanos = System.nanoTime();
         int count = 0;
         long waitedNanos = 0;
@@ -259,17 +260,24 @@ public final class Proposer implements AutoCloseable {
                 int weight = (int) admission.weight(call.bytes);
                 count += weight;
                 waitedNanos += weight * (nowNanos - call.admittedNanos);
-                answers.computeIfAbsent(call.caller.executor(), executor -> new ArrayList<>())
+                answers.computeIfAbsent(call.caller.executor(), executor -> new ArrayDeque<>())
                         .add(() -> answer(call, result));
             }
         }
         if (count > 0) {
             results = results.plus(count, waitedNanos);
-            answers.forEach((executor, group) -> executor.execute(() -> group.forEach(Runnable::run)));
+            answers.forEach((executor, group) -> executor.execute(() -> drain(group)));
         }
         if (term > appliedTerm) {
             appliedTerm = term;
             resendOlderThan(term);
+        }
+    }
+
+    /** Drops each answer once it has run, because its memory then counts as free. */
+    private static void drain(Queue<Runnable> answers) {
+        while (!answers.isEmpty()) {
+            answers.remove().run();
         }
     }
 

@@ -1,5 +1,6 @@
 package io.lockstep.node.serve.propose;
 
+import io.lockstep.node.base.admission.MemoryPlan;
 import java.time.Duration;
 
 /**
@@ -50,7 +51,7 @@ public record ProposerLimits(Admission admission, Sending sending, Duration elec
     }
 
     public static ProposerLimits defaults(Duration electionTimeout) {
-        long bytes = Math.min(128L << 20, Runtime.getRuntime().maxMemory() / HEAP_SHARE);
+        long bytes = Math.min(128L << 20, MemoryPlan.ofThisProcess().budgetedHeapBytes() / HEAP_SHARE);
         return new ProposerLimits(
                 new Admission(16_384, bytes, 5_000),
                 new Sending(bytes, Duration.ofSeconds(1), 512 << 10, 32),

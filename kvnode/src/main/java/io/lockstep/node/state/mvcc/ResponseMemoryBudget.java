@@ -1,5 +1,6 @@
 package io.lockstep.node.state.mvcc;
 
+import io.lockstep.node.base.admission.MemoryPlan;
 import io.lockstep.node.error.KvError;
 import io.lockstep.node.error.KvException;
 import java.util.concurrent.atomic.AtomicLong;
@@ -20,7 +21,17 @@ public final class ResponseMemoryBudget implements AutoCloseable {
     private static final long SHORT_BYTES = 128 << 10;
     private static final long STEP_BYTES = 1 << 20;
 
-    private static final long MOST_OF_MEMORY = Runtime.getRuntime().maxMemory() / 4;
+    private static final long MOST_OF_MEMORY = mostOf(MemoryPlan.ofThisProcess());
+
+    /** One batch answers a thousand writes at once, so only their smallest responses are not counted. */
+    private static final long SHORT_BYTES_OF_WRITE = 2 << 10;
+
+    /**
+     * The limit for the responses of writes together with all unread ones. They can't wait for direct buffers once they
+     * are built.
+     */
+    private static final long MOST_TO_SEND =
+            MemoryPlan.ofThisProcess().isReduced() ? MOST_OF_MEMORY * 5 / 4 : MOST_OF_MEMORY * 15 / 8;
 
     /**
      * The bytes reserved by all responses under construction. Static, because all nodes of a process share its heap.
@@ -33,6 +44,7 @@ public final class ResponseMemoryBudget implements AutoCloseable {
     private final long most;
     private final long mostOfAll;
     private final AtomicLong taken;
+    private final boolean ofWrite;
     private long counted;
     private long inAnswer;
 
@@ -40,9 +52,19 @@ public final class ResponseMemoryBudget implements AutoCloseable {
      * @param mostOfAll the limit for all budgets that share the counter {@code taken}
      */
     ResponseMemoryBudget(long most, long mostOfAll, AtomicLong taken) {
+        this(most, mostOfAll, taken, false);
+    }
+
+    private ResponseMemoryBudget(long most, long mostOfAll, AtomicLong taken, boolean ofWrite) {
+        this.ofWrite = ofWrite;
         this.most = most;
         this.mostOfAll = mostOfAll;
         this.taken = taken;
+    }
+
+    private static long mostOf(MemoryPlan plan) {
+        long ofHeap = plan.budgetedHeapBytes() / 4;
+        return plan.isReduced() ? Math.min(ofHeap, plan.directBytes() / 8 * 3) : ofHeap;
     }
 
     static ResponseMemoryBudget ofMemory() {
@@ -54,7 +76,7 @@ public final class ResponseMemoryBudget implements AutoCloseable {
      * when reads are refused.
      */
     static ResponseMemoryBudget ofWrite() {
-        return new ResponseMemoryBudget(MOST_OF_MEMORY, MOST_OF_MEMORY * 3 / 2, TAKEN);
+        return new ResponseMemoryBudget(MOST_OF_MEMORY, MOST_OF_MEMORY * 3 / 2, TAKEN, true);
     }
 
     /** Returns a smaller budget, for a response that can be built another way if it exceeds this size. */
@@ -66,7 +88,7 @@ public final class ResponseMemoryBudget implements AutoCloseable {
      * Counts a response as waiting for its client to read it; a negative size undoes that. Any thread may call this.
      */
     public static void unread(long bytes) {
-        if (Math.abs(bytes) > SHORT_BYTES) {
+        if (Math.abs(bytes) > SHORT_BYTES_OF_WRITE) {
             UNREAD.addAndGet(bytes);
         }
     }
@@ -79,7 +101,7 @@ public final class ResponseMemoryBudget implements AutoCloseable {
      * @throws KvException.Failed TOO_MANY_REQUESTS if other responses use the memory at the moment
      */
     void require(long bytes) {
-        if (most == Long.MAX_VALUE || inAnswer + bytes <= counted + SHORT_BYTES) {
+        if (most == Long.MAX_VALUE || inAnswer + bytes <= counted + (ofWrite ? SHORT_BYTES_OF_WRITE : SHORT_BYTES)) {
             return;
         }
         long wanted = inAnswer + bytes - counted;
@@ -88,11 +110,20 @@ public final class ResponseMemoryBudget implements AutoCloseable {
         }
         // Reserve ahead, but at most double: many responses of 200 KiB must not count as a megabyte each.
         long step = Math.min(Math.max(wanted, Math.min(counted, STEP_BYTES)), most - counted);
-        if (taken.addAndGet(step) > mostOfAll || UNREAD.get() > mostOfAll) {
+        if (!fits(taken.addAndGet(step), inAnswer + bytes)) {
             taken.addAndGet(-step);
             throw new KvException.Failed(KvError.TOO_MANY_REQUESTS);
         }
         counted += step;
+    }
+
+    private boolean fits(long takenBytes, long responseBytes) {
+        if (!ofWrite) {
+            return takenBytes <= mostOfAll && UNREAD.get() <= mostOfAll;
+        }
+        // Long responses leave some space for short ones.
+        long spareBytes = responseBytes <= SHORT_BYTES ? most / 8 : 0;
+        return takenBytes <= mostOfAll + spareBytes && takenBytes + UNREAD.get() <= MOST_TO_SEND + spareBytes;
     }
 
     /** Counts a part that has been read and stays in the response. */
