@@ -158,6 +158,8 @@ final class DatabaseOptions implements AutoCloseable {
                 .setBlockSize(BLOCK_BYTES)
                 .setCacheIndexAndFilterBlocks(true)
                 .setPinL0FilterAndIndexBlocksInCache(!memory.isSmall())
+                // The size of a file then bounds that of its index in memory.
+                .setEnableIndexCompression(!memory.isSmall())
                 .setIndexBlockRestartInterval(memory.isSmall() ? SMALL_INDEX_RESTART_KEYS : INDEX_RESTART_KEYS)
                 .setFormatVersion(5);
         // A Bloom filter would save nothing in history, which is written in order: few tables can have a key.

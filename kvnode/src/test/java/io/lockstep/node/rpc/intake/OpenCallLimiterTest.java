@@ -1,9 +1,11 @@
 package io.lockstep.node.rpc.intake;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.grpc.Metadata;
 import io.lockstep.node.base.admission.AdmissionControl;
+import io.lockstep.node.base.admission.Budget;
 import io.lockstep.node.base.admission.TestAdmission;
 import io.lockstep.node.rpc.RpcCall;
 import java.net.InetSocketAddress;
@@ -11,6 +13,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -25,6 +28,18 @@ class OpenCallLimiterTest {
         Metadata metadata = new Metadata();
         metadata.put(Metadata.Key.of("token", Metadata.ASCII_STRING_MARSHALLER), user);
         return limiter.begin(call, metadata);
+    }
+
+    @Test
+    void largeRequests_beyondTheirMemory_areRefusedAtOnce() {
+        RpcCall call = RpcCall.beginStream();
+        Budget.Permit all = limiter.holdRequest(call, Integer.MAX_VALUE);
+
+        assertThatThrownBy(() -> limiter.holdRequest(call, Integer.MAX_VALUE)).isInstanceOf(RuntimeException.class);
+        assertThat(TestAdmission.refusals(admission)).containsEntry("open_requests", 1L);
+        assertThat(limiter.holdRequest(call, 100)).isNull();
+        all.release();
+        assertThat(limiter.holdRequest(call, 1 << 20)).isNotNull();
     }
 
     @ParameterizedTest

@@ -12,6 +12,8 @@ import io.lockstep.node.error.KvException;
 import io.lockstep.node.state.storage.ApplyBatch;
 import io.lockstep.node.state.storage.OpenDatabase;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -110,6 +112,26 @@ class ResponseMemoryBudgetTest {
         ranges.execute(all().setLimit(14).build(), budget(1 << 30, taken));
 
         assertThat(taken.get()).isBetween(1L, 2L * 15 * VALUE_BYTES);
+    }
+
+    @Test
+    void shortAnswersOfWrites_shareTheirLimitWithUnreadAnswers() {
+        long unread = Runtime.getRuntime().maxMemory() / 4;
+        List<ResponseMemoryBudget> held = new ArrayList<>();
+        ResponseMemoryBudget.unread(unread);
+        try {
+            assertThatThrownBy(() -> {
+                        for (long bytes = 0; bytes < unread * 5 / 4; bytes += 100_000) {
+                            ResponseMemoryBudget budget = ResponseMemoryBudget.ofWrite();
+                            held.add(budget);
+                            budget.keep(100_000);
+                        }
+                    })
+                    .isInstanceOf(KvException.Failed.class);
+        } finally {
+            ResponseMemoryBudget.unread(-unread);
+            held.forEach(ResponseMemoryBudget::close);
+        }
     }
 
     @Test
