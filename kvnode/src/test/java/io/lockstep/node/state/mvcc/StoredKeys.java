@@ -2,6 +2,8 @@ package io.lockstep.node.state.mvcc;
 
 import com.google.protobuf.ByteString;
 import io.lockstep.node.state.auth.Permissions;
+import io.lockstep.node.state.lease.LeaseLimits;
+import io.lockstep.node.state.lease.LeaseTable;
 import io.lockstep.node.state.storage.ApplyBatch;
 import io.lockstep.node.state.storage.OpenDatabase;
 import io.lockstep.proto.site.SiteRecord;
@@ -11,6 +13,7 @@ import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Consumer;
 
 /** A stored state with the keys k0000, k0001, …, for tests of readers. Each value repeats the last digit of its key. */
 public final class StoredKeys implements AutoCloseable {
@@ -28,6 +31,13 @@ public final class StoredKeys implements AutoCloseable {
             writer.put(key, ByteString.copyFrom(value), 0, writer.newest(key));
             writer.commitCommand();
         }
+        batch.write();
+    }
+
+    public void changeLeases(Consumer<LeaseTable> change) {
+        ApplyBatch batch = new ApplyBatch(opened.database());
+        change.accept(new LeaseTable(batch, LeaseLimits.NONE));
+        batch.commitCommand();
         batch.write();
     }
 
