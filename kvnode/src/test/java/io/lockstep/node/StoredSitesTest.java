@@ -22,7 +22,12 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** The shared prefixes, conflicts and numbered writes that a release has stored open whole: see {@link StoredSites}. */
 @Tag("cluster")
 @ParameterizedClass(name = "{0}")
-@CsvSource({"/stored-by-1d1bc3a.zip.gz, 3", "/stored-by-1024845.zip.gz, 4", "/stored-by-99c97de.zip.gz, 4"})
+@CsvSource({
+    "/stored-by-1d1bc3a.zip.gz, 3",
+    "/stored-by-1024845.zip.gz, 4",
+    "/stored-by-99c97de.zip.gz, 4",
+    "/stored-by-ffa0031.zip.gz, 4"
+})
 class StoredSitesTest {
     private static final List<String> CONFLICT = List.of("carts/ada=pen at b", "carts/ada=tea at a");
 

@@ -128,7 +128,8 @@ final class ReleasedProgramsTest {
         "V0_2_0, SecondTour, after a release: 2",
         "V0_3_0, ThirdTour, handled: delayed",
         "V0_4_0, FourthTour, at that time: tea",
-        "V0_5_0, FifthTour, found by its time: true"
+        "V0_5_0, FifthTour, found by its time: true",
+        "V0_6_0, SixthTour, granted for: 600"
     })
     void tour_withTodaysClient_seesWhatItSawWithItsOwn(Release release, String tour, String oneLine) {
         ReleasedPrograms programs = PROGRAMS.get(release);

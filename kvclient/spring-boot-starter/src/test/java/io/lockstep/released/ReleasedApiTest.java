@@ -38,7 +38,8 @@ class ReleasedApiTest {
         "0.2.0, /api-of-75af710.jar",
         "0.3.0, /api-of-1d1bc3a.jar",
         "0.4.0, /api-of-1024845.jar",
-        "0.5.0, /api-of-99c97de.jar"
+        "0.5.0, /api-of-99c97de.jar",
+        "0.6.0, /api-of-ffa0031.jar"
     })
     void publicClasses_comparedWithARelease_lackNothing(String version, String api) throws IOException {
         Path before = temp.resolve("before.jar");

@@ -49,7 +49,7 @@ import org.junit.jupiter.api.io.TempDir;
 /**
  * Every row that a few commands leave, byte by byte as the releases leave them: members of two versions run side by side, send each other
  * their states, and go back. So {@code state-format-2.txt} (release 0.1.0), {@code state-format-3.txt} (0.2.0),
- * {@code state-format-4.txt} (0.3.0) and {@code state-format-5.txt} (0.4.0 and 0.5.0) do not change.
+ * {@code state-format-4.txt} (0.3.0) and {@code state-format-5.txt} (0.4.0 to 0.6.0) do not change.
  * A new layout comes with a new feature level, and with a file of its own here.
  */
 class StateLayoutTest {
