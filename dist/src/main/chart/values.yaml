@@ -24,7 +24,8 @@ storage:
 # that only render the chart. Or a number, for both user and group.
 user: auto
 
-# docs/operate/sizing.md has what needs the memory. No limit for the CPU: a member that is throttled misses heartbeats.
+# A member sizes itself by its memory limit, from 512Mi on: see docs/operate/sizing.md.
+# No limit for the CPU: a member that is throttled misses heartbeats.
 resources:
   requests: {cpu: 500m, memory: 1536Mi}
   limits: {memory: 1536Mi}
