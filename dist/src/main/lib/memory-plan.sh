@@ -112,6 +112,8 @@ plan_memory() { # the user's options
   planned="$planned -XX:MaxNewSize=$((heap * 3 / 14))m -XX:MaxDirectMemorySize=${direct}m -Dlockstep.memory.storageMiB=$storage"
   # Each thread of the compiler and the collector has working memory, and a huge page is resident even if little of it is used.
   planned="$planned -XX:CICompilerCount=2 -XX:ParallelGCThreads=2"
+  # One of netty's arenas can't use what is free in another.
+  planned="$planned -Dio.netty.allocator.numDirectArenas=1 -Dio.netty.allocator.numHeapArenas=1"
   [ -d /proc/self ] && planned="$planned -XX:-UseTransparentHugePages"
   # With a fixed threshold, glibc returns large blocks, such as those of memtables, as soon as they are freed.
   export MALLOC_MMAP_THRESHOLD_="${MALLOC_MMAP_THRESHOLD_:-131072}"

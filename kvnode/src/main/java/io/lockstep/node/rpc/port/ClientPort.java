@@ -5,6 +5,7 @@ import io.grpc.Server;
 import io.grpc.ServerCredentials;
 import io.grpc.netty.GrpcHttp2ConnectionHandler;
 import io.grpc.netty.NettyServerBuilder;
+import io.lockstep.node.base.admission.MemoryPlan;
 import io.lockstep.node.base.loops.DaemonThreads;
 import io.lockstep.node.base.loops.EventLoops;
 import io.lockstep.node.base.tls.PortTlsContexts;
@@ -23,7 +24,9 @@ import io.lockstep.node.rpc.intake.OpenCallLimiter;
 import io.lockstep.node.rpc.intake.OpenStreamTracker;
 import io.lockstep.node.rpc.intake.ReadPool;
 import io.lockstep.node.rpc.port.ClientPortConfig.Address;
+import io.netty.channel.AdaptiveRecvByteBufAllocator;
 import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelOption;
 import io.netty.handler.ssl.ApplicationProtocolNames;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -183,9 +186,20 @@ public final class ClientPort implements AutoCloseable {
                 config.http().firstBytesTimeout().toMillis());
     }
 
+    /** A connection keeps its last read while a frame is incomplete, so a small member reads less at a time. */
+    @SuppressWarnings("deprecation") // netty 4.1 has only this name of the option
+    private static void limitReads(NettyServerBuilder builder) {
+        if (MemoryPlan.ofThisProcess().isReduced()) {
+            builder.withChildOption(
+                    ChannelOption.RCVBUF_ALLOCATOR,
+                    new AdaptiveRecvByteBufAllocator(64, 2 << 10, 16 << 10).maxMessagesPerRead(64));
+        }
+    }
+
     private Server bind(SocketAddress address, ServerCredentials credentials) throws IOException {
         NettyServerBuilder builder = loops.server(address, credentials);
         services.definitions().forEach(builder::addService);
+        limitReads(builder);
         Server server = builder.directExecutor()
                 .maxConcurrentCallsPerConnection(config.limits().calls().maxPerConnection())
                 .maxInboundMessageSize(config.limits().maxMessageBytes())

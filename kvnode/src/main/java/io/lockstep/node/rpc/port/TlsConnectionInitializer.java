@@ -64,6 +64,7 @@ final class TlsConnectionInitializer extends ByteToMessageDecoder {
     private void start(ChannelHandlerContext ctx) {
         try {
             SslHandler ssl = context.newHandler(ctx.alloc());
+            ssl.setCumulator(new CompactCumulator());
             ssl.setHandshakeTimeoutMillis(handshakes.timeoutMillis());
             Object client = ctx.channel().remoteAddress();
             ssl.handshakeFuture().addListener(done -> {

@@ -22,17 +22,22 @@ import io.lockstep.api.PutRequest;
 import io.lockstep.api.PutResponse;
 import io.lockstep.api.RangeRequest;
 import io.lockstep.api.StatusRequest;
+import io.lockstep.api.TxnRequest;
 import io.lockstep.node.error.KvError;
 import io.lockstep.node.rpc.intake.CallAdmissionChecks;
+import io.lockstep.node.state.apply.CommandResult;
 import io.lockstep.proto.history.RevisionAtRequest;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** What a call meets on its way, over gRPC. */
 class CallsTest {
@@ -65,6 +70,24 @@ class CallsTest {
         answer.cancel(true);
 
         Awaitility.await().until(() -> port.node.unanswered.get(0).isCancelled());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"TOO_MANY_REQUESTS, 2", "ANSWER_LOST, 1"})
+    @SuppressWarnings("unchecked")
+    void txn_withoutMemoryForItsAnswer_isRepeatedOnlyIfItChangedNothing(KvError shortage, int proposals) {
+        port.node.silent = true;
+        TxnRequest.Builder txn = TxnRequest.newBuilder();
+        txn.addSuccessBuilder().setRequestPut(PUT);
+        ListenableFuture<?> answer = KVGrpc.newFutureStub(port.channel()).txn(txn.build());
+        Awaitility.await().until(() -> port.node.unanswered.size() == 1);
+
+        port.node.silent = false;
+        ((CompletableFuture<CommandResult>) port.node.unanswered.get(0))
+                .complete(new CommandResult(1, 1, 1, null, shortage, () -> {}));
+
+        Awaitility.await().until(answer::isDone);
+        assertThat(port.node.proposed).hasSize(proposals);
     }
 
     @Test
