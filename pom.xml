@@ -83,9 +83,8 @@
     <!-- They also set this, to the name that Java derives from the jar's file name: programs may already require that. -->
     <module.name>lockstep.internal</module.name>
 
-    <!-- What "mvn verify" leaves out, by JUnit tags and by file names. The profiles "clusters", "full" and "soak" add it again. -->
-    <excludedGroups>(cluster | timing) &amp; !core,full,soak,${without.histories}</excludedGroups>
-    <without.tools>%regex[.*/(bench/.*|jepsen/check/.*|jepsen/.*CheckerTest.*)]</without.tools>
+    <!-- What "mvn verify" leaves out, by JUnit tags. The profiles "clusters", "full" and "soak" add it again. -->
+    <excludedGroups>(cluster | timing) &amp; !core,tools,full,soak,${without.histories}</excludedGroups>
     <without.histories>published</without.histories>
 
     <!-- JVMs of tests for each core; the lower, the less memory they need. -->
@@ -311,10 +310,6 @@
                  side, each in one of so many JVMs. -->
             <forkCount>${tests.at.once}</forkCount>
             <reuseForks>true</reuseForks>
-            <excludes>
-              <exclude>**/*$*</exclude>
-              <exclude>${without.tools}</exclude>
-            </excludes>
             <!-- Test JVMs live too short for the second compiler or a concurrent collector to pay, or for collections that only
                  make space for classes. Huge pages save page faults; only Linux knows the option. -->
             <argLine>-Xmx1g -XX:MetaspaceSize=256m -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages -XX:ReservedCodeCacheSize=240m -Djava.io.tmpdir=${project.build.directory}/tmp ${lockstep.jvm.flags}</argLine>
@@ -561,7 +556,6 @@
       <id>clusters</id>
       <properties>
         <excludedGroups>full,soak,${without.histories}</excludedGroups>
-        <without.tools>nothing</without.tools>
       </properties>
     </profile>
     <!-- All of those, and the tests that need root, other programs or the git history, run several sites, or take long. -->
@@ -569,7 +563,6 @@
       <id>full</id>
       <properties>
         <excludedGroups>soak,${without.histories}</excludedGroups>
-        <without.tools>nothing</without.tools>
       </properties>
     </profile>
     <!-- All of those, and every workload under every group of faults: some hours. It comes after "full", so it wins. A test that
@@ -583,7 +576,6 @@
       </activation>
       <properties>
         <excludedGroups>${without.histories}</excludedGroups>
-        <without.tools>nothing</without.tools>
       </properties>
     </profile>
     <!-- Adds the tests that compare the checkers with the histories that other projects publish. -->

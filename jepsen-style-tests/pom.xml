@@ -114,6 +114,10 @@
          a change of a checker? Without the published histories, which take seconds each and may not be there. -->
     <profile>
       <id>pit</id>
+      <properties>
+        <!-- PIT reads this property too, and the checkers' tests have the tag "tools". -->
+        <excludedGroups>cluster,timing,full,soak,published</excludedGroups>
+      </properties>
       <build>
         <plugins>
           <plugin>

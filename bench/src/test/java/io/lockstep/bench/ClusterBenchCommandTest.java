@@ -19,6 +19,7 @@ import picocli.CommandLine;
 @Tag("cluster")
 @Tag("full")
 @Timeout(180)
+@Tag("tools")
 class ClusterBenchCommandTest {
     @TempDir
     Path folder;

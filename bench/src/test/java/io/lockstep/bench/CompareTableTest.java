@@ -7,8 +7,10 @@ import io.lockstep.bench.load.LoadResult;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("tools")
 class CompareTableTest {
     private static List<Comparison.Pair> pairs(double generatorCores, int... rates) {
         return IntStream.of(rates)

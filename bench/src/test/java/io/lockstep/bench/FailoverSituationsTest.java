@@ -20,6 +20,7 @@ import picocli.CommandLine;
 
 @Tag("cluster")
 @Tag("full")
+@Tag("tools")
 class FailoverSituationsTest {
     @TempDir
     Path folder;

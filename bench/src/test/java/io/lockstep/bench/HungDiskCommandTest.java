@@ -15,6 +15,7 @@ import picocli.CommandLine;
 
 @Tag("cluster")
 @Tag("full")
+@Tag("tools")
 class HungDiskCommandTest {
     @Test
     void hungDisk_ofOneRound_servesAgainAndLosesNothing(@TempDir Path folder) {

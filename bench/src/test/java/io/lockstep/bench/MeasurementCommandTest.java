@@ -8,9 +8,11 @@ import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import picocli.CommandLine;
 
+@Tag("tools")
 class MeasurementCommandTest {
     @Test
     void call_thatFails_closesAllNewestFirstAndPrintsOneLine() {

@@ -22,6 +22,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 @Tag("cluster")
+@Tag("tools")
 class ComparisonTest {
     /** JVM options for nodes that run for only a few seconds. */
     private static final List<String> JAVA_OPTIONS =

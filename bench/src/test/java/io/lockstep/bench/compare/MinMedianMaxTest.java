@@ -3,8 +3,10 @@ package io.lockstep.bench.compare;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("tools")
 class MinMedianMaxTest {
     @Test
     void median_ofOddAndEvenNumbers_isTheMiddle() {

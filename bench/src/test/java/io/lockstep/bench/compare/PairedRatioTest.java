@@ -6,8 +6,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("tools")
 class PairedRatioTest {
     /** The machine's speed differs by a factor of four between pairs, and by a tenth within one. */
     private static PairedRatio onAnUnsteadyMachine(double trueRatio, long seed) {

@@ -25,6 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("full")
 @Tag("timing")
 @Timeout(300)
+@Tag("tools")
 class FleetTest {
     private static final int CLIENTS = 12;
 

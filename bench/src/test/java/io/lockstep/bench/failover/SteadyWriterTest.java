@@ -10,10 +10,12 @@ import io.lockstep.bench.load.LoadFailedException;
 import io.lockstep.bench.load.LoadSpec;
 import java.time.Duration;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 @Timeout(60)
+@Tag("tools")
 class SteadyWriterTest {
     private static GrpcConnections to(NullServer server) {
         return new GrpcConnections(new LoadSpec.Target(List.of(server.endpoint()), 1));

@@ -13,6 +13,7 @@ import org.junit.jupiter.api.Timeout;
 @Tag("cluster")
 @Tag("full")
 @Timeout(120)
+@Tag("tools")
 final class LeaseLoadTest {
     private static final int LEASES = 200;
     private static final int TTL_SECONDS = 5;

@@ -9,9 +9,11 @@ import java.util.List;
 import java.util.Map;
 import one.convert.Arguments;
 import one.convert.FlameGraph;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@Tag("tools")
 final class CpuProfileTest {
     @Test
     void purpose_isTheFirstSign_elseWhoseCodeIsCalledLast() {

@@ -3,8 +3,10 @@ package io.lockstep.bench.sharing;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("tools")
 final class ResettingCounterTotalTest {
     @Test
     void counterThatRestarts_keepsWhatItHadCounted() {

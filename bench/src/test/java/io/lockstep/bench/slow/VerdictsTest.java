@@ -8,10 +8,12 @@ import io.lockstep.bench.load.LoadResult;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
+@Tag("tools")
 class VerdictsTest {
     private static final double NEVER = Double.POSITIVE_INFINITY;
 

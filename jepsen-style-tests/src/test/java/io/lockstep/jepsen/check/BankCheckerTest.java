@@ -4,8 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("tools")
 final class BankCheckerTest {
     private static CheckResult check(Map<String, Long> balances, boolean overdraft) {
         return BankChecker.check(List.of(new BankChecker.Audit(balances, "audit")), 10, overdraft);

@@ -8,8 +8,10 @@ import io.lockstep.jepsen.history.Operation;
 import io.lockstep.jepsen.history.Outcome;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("tools")
 final class CompactionCheckerTest {
     private static final String COMPACTED = "OUT_OF_RANGE: etcdserver: mvcc: required revision has been compacted";
     private final List<Operation> history = new ArrayList<>();

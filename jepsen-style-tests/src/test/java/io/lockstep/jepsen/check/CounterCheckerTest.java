@@ -4,8 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lockstep.jepsen.check.CounterChecker.Use;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("tools")
 final class CounterCheckerTest {
     private static TimedCall<Use> added(long amount, long invoked, long returned) {
         return new TimedCall<>(new CounterChecker.Add(amount), invoked, returned, "add " + amount);

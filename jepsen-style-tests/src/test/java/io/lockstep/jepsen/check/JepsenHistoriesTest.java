@@ -23,6 +23,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Banks, counters, sets and locks that Jepsen's own checkers have judged. */
 @Tag(PublishedHistoryFiles.PUBLISHED)
+@Tag("tools")
 final class JepsenHistoriesTest {
 
     @ParameterizedTest

@@ -8,8 +8,10 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("tools")
 final class LinearizabilitySearchTest {
     private static final int HISTORIES = 10_000;
     private final LinearizabilitySearch<State, Use> checker =

@@ -8,9 +8,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.lockstep.jepsen.history.Consistency;
 import io.lockstep.jepsen.history.Promotion;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Site a acknowledges revisions 2 and 3. Site b has only revision 2 when it is promoted. */
+@Tag("tools")
 final class PromotionLossCheckerTest {
     private static final long FIRST = 2 + StandbyHistoryFixture.SKIPPED + 1;
 

@@ -21,6 +21,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Registers that Porcupine and Knossos have judged. */
+@Tag("tools")
 final class PublishedHistoriesTest {
     @Test
     @Tag(PublishedHistoryFiles.PUBLISHED)

@@ -10,11 +10,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
+@Tag("tools")
 final class RegisterCheckerTest {
     private static final Action READ = new Action.Read("k", Consistency.LINEARIZABLE);
     private static final Answer DONE = new Answer(3, true, List.of());

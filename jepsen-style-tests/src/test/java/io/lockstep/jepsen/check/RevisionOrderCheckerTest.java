@@ -12,8 +12,10 @@ import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 import java.util.SplittableRandom;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("tools")
 final class RevisionOrderCheckerTest {
     private static final Action READ = new Action.Read("k", Consistency.LINEARIZABLE);
     private final HistoryFixture store = new HistoryFixture();

@@ -12,8 +12,10 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("tools")
 final class SetCheckerTest {
     private static final Action SCAN = new Action.Scan("s/", Consistency.LINEARIZABLE);
     private final HistoryFixture store = new HistoryFixture();

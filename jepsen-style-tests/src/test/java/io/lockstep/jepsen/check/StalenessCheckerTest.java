@@ -10,8 +10,10 @@ import io.lockstep.jepsen.history.Operation;
 import io.lockstep.jepsen.history.Outcome;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("tools")
 class StalenessCheckerTest {
     private static final long MILLI = 1_000_000;
 

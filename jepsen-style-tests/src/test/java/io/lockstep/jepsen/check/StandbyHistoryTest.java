@@ -8,9 +8,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.lockstep.jepsen.history.Consistency;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What is promised of two sites, of which one follows the other, is judged as if there were one store. */
+@Tag("tools")
 final class StandbyHistoryTest {
     private final StandbyHistoryFixture sites = new StandbyHistoryFixture();
 

@@ -3,8 +3,10 @@ package io.lockstep.jepsen.check;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("tools")
 final class TrueStalenessTest {
     private static TrueStaleness.Write write(long revision, long acknowledgedNanos) {
         return new TrueStaleness.Write(revision, acknowledgedNanos);

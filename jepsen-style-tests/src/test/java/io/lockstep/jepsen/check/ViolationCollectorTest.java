@@ -2,8 +2,10 @@ package io.lockstep.jepsen.check;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("tools")
 final class ViolationCollectorTest {
     @Test
     void result_moreThanAreKept_countsTheRest() {

@@ -9,8 +9,10 @@ import io.lockstep.jepsen.check.Verdict;
 import io.lockstep.jepsen.history.KeyVersion;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("tools")
 class LeaseCheckerTest {
     private static final long SECOND = 1_000_000_000;
     private static final String A = "l/7/a";

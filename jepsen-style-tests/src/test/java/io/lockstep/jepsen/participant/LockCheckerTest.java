@@ -9,8 +9,10 @@ import io.lockstep.jepsen.history.KeyVersion;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("tools")
 final class LockCheckerTest {
     private static final long SECOND = 1_000_000_000;
     private static final String LOCK = "l/lock-0";

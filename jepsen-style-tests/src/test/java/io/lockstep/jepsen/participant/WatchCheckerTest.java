@@ -12,11 +12,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
+@Tag("tools")
 class WatchCheckerTest {
     private static final KeyVersion A2 = new KeyVersion("w/a", "one", 2, 2, 1);
     private static final KeyVersion A3 = new KeyVersion("w/a", "two", 2, 3, 2);

@@ -5,9 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.lockstep.jepsen.check.Verdict;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A barrier for two. */
+@Tag("tools")
 final class BarrierCheckerTest {
     private static final long NEVER = BarrierVisit.NEVER;
 

@@ -5,8 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.lockstep.jepsen.history.Outcome;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("tools")
 final class CounterExactlyOnceCheckerTest {
     private final List<CounterCall> additions = new ArrayList<>();
     private long nanos;

@@ -8,9 +8,11 @@ import io.lockstep.jepsen.check.Verdict;
 import io.lockstep.jepsen.history.KeyVersion;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Times are in seconds. The capacity is 3, and a writer takes all of it. */
+@Tag("tools")
 final class MutualExclusionCheckerTest {
     private static final long SECOND = 1_000_000_000;
     private static final int WRITER = 3;

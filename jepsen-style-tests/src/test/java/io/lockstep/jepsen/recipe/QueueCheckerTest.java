@@ -10,9 +10,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Items a and b are added one after the other. */
+@Tag("tools")
 final class QueueCheckerTest {
     private final List<EnqueueAttempt> added = new ArrayList<>();
     private final List<DequeueAttempt> taken = new ArrayList<>();

@@ -7,8 +7,10 @@ import io.lockstep.jepsen.check.Verdict;
 import io.lockstep.jepsen.nemesis.FaultKind;
 import io.lockstep.jepsen.nemesis.FaultRecord;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("tools")
 class AvailabilityCheckerTest {
     private static final String OUTAGE = "only nodes [] acknowledged a write within 60 s";
 

@@ -10,8 +10,10 @@ import io.lockstep.jepsen.history.Outcome;
 import io.lockstep.jepsen.nemesis.FaultKind;
 import io.lockstep.jepsen.nemesis.FaultRecord;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("tools")
 final class OperationStatsCheckerTest {
     private static final Operation WRITE = new Operation(
             0, 0, 1, new Action.Write("k", "v"), 10, 20, Outcome.OK, new Answer(2, true, List.of()), null);

@@ -10,10 +10,12 @@ import io.lockstep.jepsen.nemesis.FaultProgress.Lease;
 import io.lockstep.jepsen.nemesis.FaultProgress.Traffic;
 import java.time.Duration;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
+@Tag("tools")
 final class ProgressCheckerTest {
     private static final long BEGAN_NANOS = Duration.ofSeconds(7).toNanos();
     private static final Lease KEPT = new Lease(1, false, Duration.ofSeconds(1));

@@ -16,6 +16,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** The whole matrix once: {@code mvn verify -Psoak}. */
 @Tag("cluster")
+@Tag("matrix")
 @Tag("soak")
 final class SoakTest {
     static List<MatrixCell> everything() {

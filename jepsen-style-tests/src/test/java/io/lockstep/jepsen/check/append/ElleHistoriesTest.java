@@ -23,6 +23,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Histories that Elle has judged: the same verdicts, and for small ones the same names of what is wrong. */
+@Tag("tools")
 final class ElleHistoriesTest {
     /** On a read of what nobody appended Elle gives up; that there are no dependencies at all is no anomaly here. */
     private static final String GIVES_UP = "error";

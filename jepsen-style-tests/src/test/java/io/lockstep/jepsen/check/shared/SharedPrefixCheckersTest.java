@@ -8,8 +8,10 @@ import static io.lockstep.jepsen.check.shared.SharedKeyFixture.STILL;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lockstep.jepsen.history.Outcome;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("tools")
 final class SharedPrefixCheckersTest {
     private static final String LOST = "no write lost";
     private static final String REVIVED = "none revived";

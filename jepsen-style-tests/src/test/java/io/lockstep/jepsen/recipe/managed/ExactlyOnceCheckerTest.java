@@ -9,10 +9,12 @@ import io.lockstep.jepsen.recipe.EnqueueAttempt;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
+@Tag("tools")
 final class ExactlyOnceCheckerTest {
     private static final EnqueueAttempt GOOD = new EnqueueAttempt("good", 1, 2, Outcome.OK);
 

@@ -12,9 +12,11 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Each test starts with the item "good", which was finished at its second attempt, and "bad", which is a dead letter. */
+@Tag("tools")
 final class WorkerCheckerTest {
     private final List<EnqueueAttempt> added = new ArrayList<>();
     private final List<HandlerAttempt> attempts = new ArrayList<>();
