@@ -86,6 +86,10 @@
     <!-- What "mvn verify" leaves out, by JUnit tags. The profiles "clusters", "full" and "soak" add it again. -->
     <excludedGroups>(cluster | timing) &amp; !core,tools,full,soak,${without.histories}</excludedGroups>
     <without.histories>published</without.histories>
+    <!-- Soak tests also need this system property, because an IDE may ignore excludedGroups. -->
+    <lockstep.soak>false</lockstep.soak>
+    <!-- With -am, most modules lack the test that -Dtest names. -->
+    <surefire.failIfNoSpecifiedTests>false</surefire.failIfNoSpecifiedTests>
 
     <!-- JVMs of tests for each core; the lower, the less memory they need. -->
     <tests.at.once>1.5C</tests.at.once>
@@ -326,6 +330,7 @@
             <systemPropertyVariables>
               <!-- Two JVMs can't write one file. -->
               <jqwik.database>target/jqwik-database-${surefire.forkNumber}</jqwik.database>
+              <lockstep.soak>${lockstep.soak}</lockstep.soak>
             </systemPropertyVariables>
             <trimStackTrace>false</trimStackTrace>
             <redirectTestOutputToFile>true</redirectTestOutputToFile>
@@ -558,23 +563,24 @@
         <excludedGroups>full,soak,${without.histories}</excludedGroups>
       </properties>
     </profile>
-    <!-- All of those, and the tests that need root, other programs or the git history, run several sites, or take long. -->
+    <!-- All of those, and the tests that need root, other programs or the git history, run several sites, or take long.
+         -Dtest activates it, so that a test which is asked for by name runs, unless it is a soak test. -->
     <profile>
       <id>full</id>
-      <properties>
-        <excludedGroups>soak,${without.histories}</excludedGroups>
-      </properties>
-    </profile>
-    <!-- All of those, and every workload under every group of faults: some hours. It comes after "full", so it wins. A test that
-         is asked for by name (-Dtest) runs whatever its tags are. -->
-    <profile>
-      <id>soak</id>
       <activation>
         <property>
           <name>test</name>
         </property>
       </activation>
       <properties>
+        <excludedGroups>soak,${without.histories}</excludedGroups>
+      </properties>
+    </profile>
+    <!-- All of those, and every workload under every group of faults: some hours. It comes after "full", so it wins. -->
+    <profile>
+      <id>soak</id>
+      <properties>
+        <lockstep.soak>true</lockstep.soak>
         <excludedGroups>${without.histories}</excludedGroups>
       </properties>
     </profile>

@@ -12,6 +12,7 @@ import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
 
@@ -29,6 +30,7 @@ class ClusterBenchCommandTest {
 
     @Test
     @Tag("soak")
+    @EnabledIfSystemProperty(named = "lockstep.soak", matches = "true")
     void list_ofAFewChunks_equalsTheSingleAnswer() {
         assertThat(execute("list --megabytes 2")).as(err.toString()).isZero();
         assertThat(out.toString())
@@ -38,6 +40,7 @@ class ClusterBenchCommandTest {
 
     @Test
     @Tag("soak")
+    @EnabledIfSystemProperty(named = "lockstep.soak", matches = "true")
     void growth_ofFewKeys_printsAllItsTables() {
         int exit = execute(
                 "growth --system null --keys 5000 --few 100 --pairs 1 --seconds 1 --first-warmup 0 --clients 4");
@@ -55,6 +58,7 @@ class ClusterBenchCommandTest {
 
     @Test
     @Tag("soak")
+    @EnabledIfSystemProperty(named = "lockstep.soak", matches = "true")
     void upkeep_ofAShortHistory_measuresPutsNextToIt() {
         int exit = execute("upkeep --revisions 100 --seconds 1 --clients 4");
 
@@ -66,6 +70,7 @@ class ClusterBenchCommandTest {
 
     @Test
     @Tag("soak")
+    @EnabledIfSystemProperty(named = "lockstep.soak", matches = "true")
     void large_ofFewKeys_measuresLoadsAndTasks() {
         int exit = execute("large --keys 600 --seconds 1");
 
@@ -77,6 +82,7 @@ class ClusterBenchCommandTest {
 
     @Test
     @Tag("soak")
+    @EnabledIfSystemProperty(named = "lockstep.soak", matches = "true")
     void client_ofOneRound_comparesWithJetcd() {
         execute("client --peer null --rounds 1 --seconds 1 --first-warmup 0");
         assertThat(out.toString())
@@ -87,6 +93,7 @@ class ClusterBenchCommandTest {
 
     @Test
     @Tag("soak")
+    @EnabledIfSystemProperty(named = "lockstep.soak", matches = "true")
     void outcomes_ofOneRound_countsTheAdditions() {
         // The exit code depends on the client's default timeout, and so on the speed of the machine.
         execute("outcomes --rounds 1");
@@ -122,6 +129,7 @@ class ClusterBenchCommandTest {
 
     @Test
     @Tag("soak")
+    @EnabledIfSystemProperty(named = "lockstep.soak", matches = "true")
     void standby_underBothLoads_catchesUpAndIsMeasured() {
         int exit = execute("standby --rate 50 --clients 4 --pairs 1 --seconds 1 --first-warmup 1");
 

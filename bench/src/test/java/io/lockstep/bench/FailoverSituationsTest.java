@@ -13,6 +13,7 @@ import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -30,6 +31,7 @@ class FailoverSituationsTest {
     /** The verdicts depend on the speed of the machine, so this only demands that each situation is measured. */
     @Test
     @Tag("soak")
+    @EnabledIfSystemProperty(named = "lockstep.soak", matches = "true")
     @Timeout(1_200)
     void situations_inTheirShortestForm_areAllMeasured() {
         assumeTrue(UserNamespace.isRoot(), "needs root");

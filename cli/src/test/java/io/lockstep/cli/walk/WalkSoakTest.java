@@ -12,11 +12,13 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The whole walk. docs/internals/operators-walk.md describes the properties that choose a part of it. */
 @Tag("cluster")
 @Tag("soak")
+@EnabledIfSystemProperty(named = "lockstep.soak", matches = "true")
 @Timeout(value = 1, unit = TimeUnit.DAYS)
 final class WalkSoakTest {
     private static final String SETUPS = "cluster,standby,standby+users+lease,shared,standbys,both,both+archive";

@@ -27,6 +27,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 /** One client of today lives through an upgrade from a release, the way back, and the upgrade again. */
@@ -70,6 +71,7 @@ final class NumberedUpgradeTest {
     }
 
     @Tag("soak")
+    @EnabledIfSystemProperty(named = "lockstep.soak", matches = "true")
     @Test
     void client_throughAnUpgradeAndBack_worksAndNumbersOnlyAfterTheFinish() throws Exception {
         startAll(Release.V0_2_0);
@@ -88,6 +90,7 @@ final class NumberedUpgradeTest {
     }
 
     @Tag("soak")
+    @EnabledIfSystemProperty(named = "lockstep.soak", matches = "true")
     @Test
     void addWithATtl_atTheThirdReleaseAndBeforeTheFinish_expiresAndRaisesNoLevel() throws Exception {
         released = Release.V0_3_0.classes();

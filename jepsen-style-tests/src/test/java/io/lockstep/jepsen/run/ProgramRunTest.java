@@ -27,6 +27,7 @@ import javax.tools.ToolProvider;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -122,6 +123,7 @@ final class ProgramRunTest {
 
     @ParameterizedTest
     @Tag("soak")
+    @EnabledIfSystemProperty(named = "lockstep.soak", matches = "true")
     @CsvSource({
         "counter.sh,naive,INVALID",
         "counter.sh,fenced,VALID",
@@ -148,6 +150,7 @@ final class ProgramRunTest {
 
     @ParameterizedTest
     @Tag("soak")
+    @EnabledIfSystemProperty(named = "lockstep.soak", matches = "true")
     @ValueSource(booleans = {false, true})
     void run_terminatedOrKilledWhileACopyIsPaused_leavesNoProcess(boolean killed) throws Exception {
         List<String> command = new ArrayList<>(ChildJvmCommand.command(

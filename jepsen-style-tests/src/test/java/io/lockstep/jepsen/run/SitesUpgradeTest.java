@@ -34,6 +34,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -73,6 +74,7 @@ final class SitesUpgradeTest {
     }
 
     @Tag("soak")
+    @EnabledIfSystemProperty(named = "lockstep.soak", matches = "true")
     @ParameterizedTest
     @MethodSource("olderWithStandbys")
     void sites_upgradedOneAtATime_loseNoWriteAndGetTimelines(Release release) throws Exception {
@@ -108,6 +110,7 @@ final class SitesUpgradeTest {
     }
 
     @Tag("soak")
+    @EnabledIfSystemProperty(named = "lockstep.soak", matches = "true")
     @ParameterizedTest
     @MethodSource("olderWithSharing")
     void members_upgradedAndBackAndForGood_keepTheirReleasedStandbyAndPeer(Release release) throws Exception {
@@ -156,6 +159,7 @@ final class SitesUpgradeTest {
     }
 
     @Tag("soak")
+    @EnabledIfSystemProperty(named = "lockstep.soak", matches = "true")
     @ParameterizedTest
     @MethodSource("olderWithSharing")
     void newStandby_ofAReleasedSource_takesOverAndHandsBack(Release release) throws Exception {
@@ -174,6 +178,7 @@ final class SitesUpgradeTest {
     }
 
     @Tag("soak")
+    @EnabledIfSystemProperty(named = "lockstep.soak", matches = "true")
     @Test
     void upgradedStandby_meetsChangesThatLevelThreeHandles_keepsTheWayBackUntilItFinishes() throws Exception {
         startSourceAndStandby(Release.V0_2_0);
@@ -207,6 +212,7 @@ final class SitesUpgradeTest {
     }
 
     @Tag("soak")
+    @EnabledIfSystemProperty(named = "lockstep.soak", matches = "true")
     @ParameterizedTest
     @MethodSource("olderWithStandbys")
     void releasedPrimary_returnsAfterPromotionOfUpgradedStandby_refusesWrites(Release release) throws Exception {
@@ -228,6 +234,7 @@ final class SitesUpgradeTest {
     }
 
     @Tag("soak")
+    @EnabledIfSystemProperty(named = "lockstep.soak", matches = "true")
     @Test
     void releasedPrimary_returnsAfterDetachOfUpgradedStandby_acceptsWrites() throws Exception {
         startSourceAndStandby(Release.V0_2_0);

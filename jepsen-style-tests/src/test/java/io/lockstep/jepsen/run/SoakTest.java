@@ -11,6 +11,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -18,6 +19,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 @Tag("cluster")
 @Tag("matrix")
 @Tag("soak")
+@EnabledIfSystemProperty(named = "lockstep.soak", matches = "true")
 final class SoakTest {
     static List<MatrixCell> everything() {
         return FaultMatrix.everything(0);

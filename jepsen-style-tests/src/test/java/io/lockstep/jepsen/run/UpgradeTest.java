@@ -31,6 +31,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
@@ -39,6 +40,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * as under faults, and members of both versions must hold the same at each step.
  */
 @Tag("soak")
+@EnabledIfSystemProperty(named = "lockstep.soak", matches = "true")
 @Timeout(900)
 final class UpgradeTest {
     private static final Duration TIMEOUT = Duration.ofMinutes(2);

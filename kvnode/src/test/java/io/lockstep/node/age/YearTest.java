@@ -12,6 +12,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -70,6 +71,7 @@ class YearTest {
     }
 
     @Tag("soak")
+    @EnabledIfSystemProperty(named = "lockstep.soak", matches = "true")
     @ParameterizedTest
     @MethodSource("scenarios")
     void year_ofALightLoad_leavesAMemberAsCheapAsAFreshOne(String scenario) throws Exception {

@@ -21,6 +21,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
 /** Every answer is the true state, or a refusal whose advice leads to it. Without trouble, nothing is refused. */
 final class ArchiveModelTest {
@@ -40,6 +41,7 @@ final class ArchiveModelTest {
 
     @Test
     @Tag("soak")
+    @EnabledIfSystemProperty(named = "lockstep.soak", matches = "true")
     void manyLives_keepThePromise() {
         live(0, 100_000);
     }

@@ -12,6 +12,7 @@ import org.junit.jupiter.api.Assertions;
 import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.TestFactory;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
@@ -37,6 +38,7 @@ final class WorstInputsTest {
     }
 
     @Tag("soak")
+    @EnabledIfSystemProperty(named = "lockstep.soak", matches = "true")
     @TestFactory
     Stream<DynamicTest> fullSize_onTheSmallestMember_fits() {
         return tests(true);

@@ -35,6 +35,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
 
@@ -44,6 +45,7 @@ import picocli.CommandLine;
  */
 @Tag("cluster")
 @Tag("soak")
+@EnabledIfSystemProperty(named = "lockstep.soak", matches = "true")
 final class SettingsDifferentialTest {
     private static final int ETCDS_AT_ONCE = 4;
     private static final Duration ETCD_TIMEOUT = Duration.ofSeconds(8);
