@@ -17,15 +17,8 @@ import java.util.concurrent.Semaphore;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The read path of all services. A read takes three steps:
- *
- * <ol>
- *   <li>It waits: a linearizable read for a round of {@link io.lockstep.node.serve.read.ReadGate}, a read with a minimum
- *       revision for that revision. Other reads don't wait.
- *   <li>It takes the newest view. A read that is not linearizable first asks how stale this node may be, and compares
- *       that with the requested bound.
- *   <li>It reads from the view: on the current thread if that is cheap, otherwise on the read pool ({@link ReadTask}).
- * </ol>
+ * The entry to the read path, for all services. {@link ReadTask} decides what a read waits for at each consistency
+ * level, and when it fails. {@link ResponseBuilder} then builds the answer.
  */
 public final class ReadExecutor {
     /**
@@ -83,21 +76,17 @@ public final class ReadExecutor {
 
     /** Reads keys with the given consistency. Fails with CORRUPT if this member's state is known to be corrupt. */
     <R> CompletableFuture<R> read(RpcCall call, ReadConsistency consistency, Cost cost, Body<R> body) {
-        ReadTask<R> task = new ReadTask<>(context, call, cost, body).unlessCorrupt();
-        return requests.during(call, () -> start(task, consistency));
-    }
-
-    private <R> CompletableFuture<R> start(ReadTask<R> task, ReadConsistency consistency) {
-        if (consistency.isLinearizable()) {
-            return task.linearizable();
-        }
-        context.services().staleness().asked();
-        return task.local(consistency);
+        return requests.during(call, () -> {
+            if (!consistency.isLinearizable()) {
+                context.services().staleness().asked();
+            }
+            return task(call, consistency, cost, body).unlessCorrupt().run();
+        });
     }
 
     /** Reads keys or leases linearizably. At a standby, that includes the writes which its source has acknowledged. */
     public <R> CompletableFuture<R> linearizable(RpcCall call, Cost cost, Body<R> body) {
-        return new ReadTask<>(context, call, cost, body).linearizable();
+        return task(call, ReadConsistency.LINEARIZABLE, cost, body).run();
     }
 
     /** Reads data about keys, such as their conflicts, linearizably and on the read pool. May fail with CORRUPT. */
@@ -110,19 +99,25 @@ public final class ReadExecutor {
      * view has all that the first one had.
      */
     public <R> CompletableFuture<R> repeatAfter(CompletableFuture<?> wait, RpcCall call, Body<R> body) {
-        return new ReadTask<>(context, call, Cost.SCAN, body).unlessCorrupt().after(wait);
+        return task(call, ReadConsistency.LINEARIZABLE, Cost.SCAN, body)
+                .unlessCorrupt()
+                .after(wait);
     }
 
     /**
      * Reads cluster-local state, such as members and users, linearizably. A standby does not ask its source for this.
      */
     public <R> CompletableFuture<R> ofCluster(RpcCall call, Cost cost, Body<R> body) {
-        return new ReadTask<>(context, call, cost, body)
+        return task(call, ReadConsistency.LINEARIZABLE, cost, body)
                 .after(context.services().readGate().awaitCluster(call.deadlineNanos()));
     }
 
     /** Reads this node's current state, however stale it is. */
     public <R> CompletableFuture<R> local(RpcCall call, Cost cost, Body<R> body) {
-        return new ReadTask<>(context, call, cost, body).local(ReadConsistency.STALE);
+        return task(call, ReadConsistency.STALE, cost, body).run();
+    }
+
+    private <R> ReadTask<R> task(RpcCall call, ReadConsistency consistency, Cost cost, Body<R> body) {
+        return new ReadTask<>(context, new ReadSpec<>(call, consistency, cost, body));
     }
 }
