@@ -4,6 +4,7 @@ import io.grpc.Channel;
 import io.grpc.ManagedChannel;
 import io.grpc.netty.NettyChannelBuilder;
 import io.lockstep.harness.cluster.Cluster;
+import io.lockstep.harness.cluster.ProblemList;
 import io.lockstep.harness.server.LockstepServer;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -89,9 +90,9 @@ final class NamespaceLabCluster implements LabCluster {
         must(cluster.start(List.of(node)));
     }
 
-    private static void must(String problem) {
-        if (!problem.isEmpty()) {
-            throw new IllegalStateException("a fault had no effect: " + problem);
+    private static void must(ProblemList problems) {
+        if (!problems.isEmpty()) {
+            throw new IllegalStateException("a fault had no effect: " + problems.describe());
         }
     }
 

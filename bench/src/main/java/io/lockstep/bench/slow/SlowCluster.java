@@ -12,6 +12,7 @@ import io.lockstep.bench.load.LoadResult;
 import io.lockstep.bench.load.LoadSpec;
 import io.lockstep.harness.cluster.Cluster;
 import io.lockstep.harness.cluster.NodeStatus;
+import io.lockstep.harness.cluster.ProblemList;
 import io.lockstep.harness.disk.SlowSyncInjector;
 import io.lockstep.harness.network.SlowLinkInjector.Shape;
 import io.lockstep.harness.process.ClusterFeature;
@@ -227,6 +228,10 @@ final class SlowCluster implements AutoCloseable {
     private static <T> T await(Supplier<Optional<T>> attempt, String otherwise) {
         return Wait.poll(CALL_TIMEOUT, POLL_MILLIS, attempt, Optional::isPresent)
                 .orElseThrow(() -> new LoadFailedException(otherwise + " after " + CALL_TIMEOUT.toSeconds() + " s"));
+    }
+
+    private static void require(ProblemList problems) {
+        require(problems.describe());
     }
 
     private static void require(String problem) {

@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The members under test, numbered from 1. Each method that injects or undoes a fault verifies its effect. It returns
- * an empty string on success, and otherwise describes the problem.
+ * the problems that it found.
  *
  * <p>Closing the cluster ends every process and removes every namespace, interface, mount and file. A shutdown hook
  * does the same if the JVM exits first. If the JVM is killed, an {@link OrphanedRunCleaner} does.
@@ -250,40 +250,40 @@ public final class Cluster implements AutoCloseable {
         return node <= size() ? health.status(node) : standby().cluster().status(node - size());
     }
 
-    /** Waits until every node knows a leader and the sites are connected. Returns an empty string, or the problem. */
-    public String awaitStart(Duration timeout) {
+    /** Waits until every node knows a leader and the sites are connected. */
+    public ProblemList awaitStart(Duration timeout) {
         long began = System.nanoTime();
         String missing = health.awaitReady(timeout);
         startAllowance = Duration.ofNanos(System.nanoTime() - began).multipliedBy(2);
         if (!missing.isEmpty() || standby == null) {
-            return missing;
+            return ProblemList.of(missing);
         }
-        return shares() ? SharingSitePair.of(this).begin(timeout) : standby.follow(timeout);
+        return ProblemList.of(shares() ? SharingSitePair.of(this).begin(timeout) : standby.follow(timeout));
     }
 
     /**
-     * Waits until every node acknowledges a write and the sites have caught up. Returns an empty string, or the
-     * problem. The timeout for the writes is extended by the time that a restarted node needs to start.
+     * Waits until every node acknowledges a write and the sites have caught up. The timeout for the writes is
+     * extended by the time that a restarted node needs to start.
      */
-    public String awaitService(Duration timeout) {
+    public ProblemList awaitService(Duration timeout) {
         String missing = health.awaitWrites(timeout.plus(startAllowance));
         if (!missing.isEmpty() || standby == null) {
-            return missing;
+            return ProblemList.of(missing);
         }
         if (shares()) {
-            return SharingSitePair.of(this).awaitService(timeout);
+            return ProblemList.of(SharingSitePair.of(this).awaitService(timeout));
         }
         String behind = standby.cluster().health().awaitReads(timeout);
-        return behind.isEmpty() ? "" : "standby " + behind;
+        return ProblemList.of(behind).prefixed("standby ");
     }
 
     /** Partitions a node from all others, in both directions. Earlier cuts end. */
-    public String isolate(int node) {
+    public ProblemList isolate(int node) {
         return cut((from, to) -> from == node || to == node);
     }
 
     /** Drops packets in exactly the directions {@code (from, to)} that match. Earlier cuts end. */
-    public String cut(BiPredicate<Integer, Integer> isCut) {
+    public ProblemList cut(BiPredicate<Integer, Integer> isCut) {
         List<PartitionableNetwork.Link> links = nodes().stream()
                 .flatMap(from -> nodes().stream().map(to -> new PartitionableNetwork.Link(from, to)))
                 .filter(link -> link.from() != link.to() && isCut.test(link.from(), link.to()))
@@ -291,13 +291,13 @@ public final class Cluster implements AutoCloseable {
         cut = Set.copyOf(links);
         hosts.cut(links);
         List<PartitionableNetwork.Link> open = hosts.notCut(links);
-        return open.isEmpty() ? "" : "packets still pass: " + open;
+        return open.isEmpty() ? ProblemList.NONE : ProblemList.of("packets still pass: " + open);
     }
 
-    public String healNetwork() {
+    public ProblemList healNetwork() {
         hosts.cut(List.of());
         cut = Set.of();
-        return hosts.isFullyConnected() ? "" : "something is still cut";
+        return hosts.isFullyConnected() ? ProblemList.NONE : ProblemList.of("something is still cut");
     }
 
     /** Returns whether the current cuts keep a node from exchanging packets with a majority. */
@@ -311,7 +311,7 @@ public final class Cluster implements AutoCloseable {
     }
 
     /** Starts those of these nodes that are down. */
-    public String start(Collection<Integer> nodes) throws IOException {
+    public ProblemList start(Collection<Integer> nodes) throws IOException {
         for (int node : nodes) {
             member(node).start();
         }
@@ -324,30 +324,30 @@ public final class Cluster implements AutoCloseable {
     }
 
     /** Stops processes cleanly (SIGTERM). */
-    public String stop(Collection<Integer> nodes) {
+    public ProblemList stop(Collection<Integer> nodes) {
         return onEach(nodes, MemberProcess::stop, "did not end");
     }
 
-    public String kill(Collection<Integer> nodes) {
+    public ProblemList kill(Collection<Integer> nodes) {
         return onEach(nodes, MemberProcess::kill, "was not killed");
     }
 
-    public String pause(Collection<Integer> nodes) {
+    public ProblemList pause(Collection<Integer> nodes) {
         return onEach(nodes, MemberProcess::pause, "was not stopped");
     }
 
-    public String resume(Collection<Integer> nodes) {
+    public ProblemList resume(Collection<Integer> nodes) {
         return onEach(nodes, MemberProcess::resume, "was not continued");
     }
 
-    private String onEach(Collection<Integer> nodes, Predicate<MemberProcess> fault, String otherwise) {
+    private ProblemList onEach(Collection<Integer> nodes, Predicate<MemberProcess> fault, String otherwise) {
         List<String> ineffective = new ArrayList<>();
         for (int node : nodes) {
             if (!fault.test(member(node))) {
                 ineffective.add("n" + node + " " + otherwise);
             }
         }
-        return String.join(", ", ineffective);
+        return new ProblemList(ineffective);
     }
 
     /** Allows these nodes' processes to exit before their next start, without being reported by {@link #unexpectedEvents}. */
@@ -422,8 +422,8 @@ public final class Cluster implements AutoCloseable {
      * Makes members pause at chosen points inside a read, for times that the seed decides. Blocks for at least
      * {@code millis}.
      */
-    public String stopAtSteps(long millis, long seed) {
-        return readPauses.during(millis, seed);
+    public ProblemList stopAtSteps(long millis, long seed) {
+        return ProblemList.of(readPauses.during(millis, seed));
     }
 
     /** Returns how often members have paused at each stopping point inside a read. */

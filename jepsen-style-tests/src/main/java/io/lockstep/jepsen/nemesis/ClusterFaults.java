@@ -9,6 +9,7 @@ import io.lockstep.client.Consistency;
 import io.lockstep.harness.cluster.AdminClient;
 import io.lockstep.harness.cluster.Cluster;
 import io.lockstep.harness.cluster.NodeStatus;
+import io.lockstep.harness.cluster.ProblemList;
 import io.lockstep.harness.disk.FsyncFaultInjector;
 import io.lockstep.harness.process.Wait;
 import io.lockstep.harness.server.ServerKind;
@@ -105,10 +106,10 @@ final class ClusterFaults {
         return Fault.of(
                 () -> {
                     long member = member(cluster, node);
-                    String killed = dead ? cluster.kill(List.of(node)) : "";
+                    ProblemList killed = dead ? cluster.kill(List.of(node)) : ProblemList.NONE;
                     cluster.allowExit(List.of(node));
-                    return ProblemList.of(
-                            killed, remove(cluster, neighbour(cluster, node), node, member), awaitEnd(cluster, node));
+                    return killed.and(remove(cluster, neighbour(cluster, node), node, member))
+                            .and(awaitEnd(cluster, node));
                 },
                 () -> rejoin(cluster, neighbour(cluster, node), node));
     }

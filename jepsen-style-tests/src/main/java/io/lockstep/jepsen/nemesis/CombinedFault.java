@@ -1,5 +1,6 @@
 package io.lockstep.jepsen.nemesis;
 
+import io.lockstep.harness.cluster.ProblemList;
 import io.lockstep.jepsen.history.Promotion;
 import java.io.IOException;
 import java.util.List;
@@ -47,7 +48,7 @@ final class CombinedFault implements Fault {
 
     @Override
     public ProblemList begin() throws IOException {
-        return named(outer.begin().and(ProblemList.attempt(inner::begin)));
+        return named(outer.begin().and(Fault.attempt(inner::begin)));
     }
 
     @Override
@@ -62,7 +63,7 @@ final class CombinedFault implements Fault {
     /** Undoes the outer fault even if undoing the inner one throws, and reports the problems of both. */
     @Override
     public ProblemList end() {
-        return named(ProblemList.attempt(inner::end).and(ProblemList.attempt(outer::end)));
+        return named(Fault.attempt(inner::end).and(Fault.attempt(outer::end)));
     }
 
     @Override

@@ -4,6 +4,7 @@ import io.grpc.Status;
 import io.lockstep.client.ClientException;
 import io.lockstep.client.KvClient;
 import io.lockstep.harness.cluster.Cluster;
+import io.lockstep.harness.cluster.ProblemList;
 import io.lockstep.harness.process.ThreadPerTaskExecutor;
 import io.lockstep.harness.process.Wait;
 import java.io.IOException;

@@ -5,6 +5,7 @@ import io.grpc.netty.NettyChannelBuilder;
 import io.lockstep.harness.cluster.ClientPrograms;
 import io.lockstep.harness.cluster.ClientPrograms.Copy;
 import io.lockstep.harness.cluster.Cluster;
+import io.lockstep.harness.cluster.ProblemList;
 import io.lockstep.harness.process.Wait;
 import io.lockstep.jepsen.nemesis.LeaseSurvey.LeasedKey;
 import io.lockstep.proto.text.ShellQuoting;

@@ -3,6 +3,7 @@ package io.lockstep.jepsen.nemesis;
 import io.grpc.StatusRuntimeException;
 import io.lockstep.harness.cluster.Cluster;
 import io.lockstep.harness.cluster.NodeStatus;
+import io.lockstep.harness.cluster.ProblemList;
 import io.lockstep.jepsen.client.NodeClient;
 import java.io.File;
 import java.io.IOException;
@@ -104,7 +105,7 @@ final class DataCorruptionFault implements Fault {
         }
         Map<Integer, Long> members = new HashMap<>();
         nodes.forEach(node -> members.put(node, ClusterFaults.member(cluster, node)));
-        ProblemList problems = ProblemList.of(cluster.kill(nodes));
+        ProblemList problems = cluster.kill(nodes);
         for (int node : nodes) {
             Optional<Path> file = fileOf(node);
             if (file.isEmpty()) {
@@ -117,7 +118,7 @@ final class DataCorruptionFault implements Fault {
     }
 
     ProblemList startCorrupted() throws IOException {
-        ProblemList problems = ProblemList.of(cluster.start(nodes));
+        ProblemList problems = cluster.start(nodes);
         cluster.allowExit(nodes);
         for (int node : nodes) {
             String stuck = ClusterFaults.retryWithin(TIMEOUT, "n" + node + " neither finds a leader nor exits", () -> {

@@ -4,6 +4,7 @@ import io.lockstep.api.AlarmMember;
 import io.lockstep.client.ClientException;
 import io.lockstep.harness.cluster.AdminClient;
 import io.lockstep.harness.cluster.Cluster;
+import io.lockstep.harness.cluster.ProblemList;
 import io.lockstep.harness.process.Wait;
 import java.io.IOException;
 import java.time.Duration;
@@ -21,18 +22,18 @@ final class DiskFaults {
 
     /** A power cut: the processes stop at the same moment, and everything that they have not synced is lost. */
     static Fault power(Cluster cluster, List<Integer> nodes) {
-        return Fault.of(() -> cutPower(cluster, nodes), () -> ProblemList.of(cluster.start(nodes)));
+        return Fault.of(() -> cutPower(cluster, nodes), () -> cluster.start(nodes));
     }
 
     private static ProblemList cutPower(Cluster cluster, List<Integer> nodes) throws IOException {
-        String paused = cluster.pause(nodes);
+        ProblemList paused = cluster.pause(nodes);
         for (int node : nodes) {
             cluster.disk(node).beforeCut();
         }
         for (int node : nodes) {
             cluster.disk(node).cutPower();
         }
-        return ProblemList.of(paused, cluster.kill(nodes))
+        return paused.and(cluster.kill(nodes))
                 .and(ProblemList.ofEach(nodes, node -> cluster.disk(node).restorePower()));
     }
 
@@ -46,7 +47,7 @@ final class DiskFaults {
                     for (int node : nodes) {
                         cluster.disk(node).freeSpace();
                     }
-                    return ProblemList.of(cluster.start(nodes), disarm(cluster));
+                    return cluster.start(nodes).and(disarm(cluster));
                 });
     }
 
@@ -92,7 +93,7 @@ final class DiskFaults {
                 () -> {
                     cluster.kill(nodes); // some nodes have already exited
                     nodes.forEach(node -> cluster.disk(node).repair());
-                    return ProblemList.of(cluster.start(nodes));
+                    return cluster.start(nodes);
                 });
     }
 

@@ -1,5 +1,6 @@
 package io.lockstep.jepsen.nemesis;
 
+import io.lockstep.harness.cluster.ProblemList;
 import io.lockstep.harness.process.Wait;
 import io.lockstep.jepsen.history.Promotion;
 import io.lockstep.jepsen.history.SiteRestore;
@@ -46,6 +47,15 @@ interface Fault {
     /** One phase of a fault, which verifies its effect. */
     interface Phase {
         ProblemList run() throws IOException;
+    }
+
+    /** Runs a phase of a fault. If it throws, the exception's message is the problem. */
+    static ProblemList attempt(Phase phase) {
+        try {
+            return phase.run();
+        } catch (IOException | RuntimeException e) {
+            return ProblemList.of(String.valueOf(e.getMessage()));
+        }
     }
 
     /** Returns a fault that needs only one phase to begin and one to end. */

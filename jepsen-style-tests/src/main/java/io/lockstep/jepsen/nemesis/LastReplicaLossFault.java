@@ -1,6 +1,7 @@
 package io.lockstep.jepsen.nemesis;
 
 import io.lockstep.harness.cluster.Cluster;
+import io.lockstep.harness.cluster.ProblemList;
 import io.lockstep.harness.process.Wait;
 import java.io.IOException;
 import java.util.List;
@@ -49,7 +50,7 @@ final class LastReplicaLossFault implements Fault {
         Wait.millis(millis);
         // Kill the nodes before healing the partition: the partitioned nodes must not get the newest writes from
         // anybody.
-        ProblemList problems = ProblemList.of(cluster.kill(down))
+        ProblemList problems = cluster.kill(down)
                 .and(damage.killAndCorrupt())
                 .and(behind.end())
                 .and(damage.startCorrupted());
@@ -59,7 +60,7 @@ final class LastReplicaLossFault implements Fault {
 
     @Override
     public ProblemList end() throws IOException {
-        return ProblemList.of(cluster.start(down)).and(damage.end());
+        return cluster.start(down).and(damage.end());
     }
 
     @Override

@@ -1,6 +1,7 @@
 package io.lockstep.jepsen.nemesis;
 
 import io.lockstep.harness.cluster.Cluster;
+import io.lockstep.harness.cluster.ProblemList;
 import io.lockstep.harness.process.Wait;
 import io.lockstep.jepsen.history.Promotion;
 import io.lockstep.jepsen.history.SiteRestore;
@@ -96,11 +97,11 @@ public final class Nemesis {
 
     /** Heals the network, and resumes or starts every node. Returns the problems. */
     public static List<String> undoEverything(Cluster cluster) throws IOException {
-        String network = cluster.healNetwork();
+        ProblemList network = cluster.healNetwork();
         for (int node : cluster.nodes()) {
             cluster.resume(List.of(node)); // this fails for nodes that are not paused, which is fine
         }
-        ProblemList problems = ProblemList.of(network, cluster.start(cluster.nodes()));
+        ProblemList problems = network.and(cluster.start(cluster.nodes()));
         if (cluster.hasStandby()) {
             problems = problems.and(cluster.standby().siteLink().restore())
                     .and(new ProblemList(undoEverything(cluster.standby().cluster())));
@@ -119,11 +120,11 @@ public final class Nemesis {
             String detail = String.valueOf(e.getMessage());
             return new FaultRecord(step.kind(), List.of(), began, began, awaitRecovery(began), false, detail, "");
         }
-        ProblemList problems = ProblemList.attempt(fault::begin);
+        ProblemList problems = Fault.attempt(fault::begin);
         if (!step.kind().group().isOfSites()) {
             began = System.nanoTime(); // a site fault takes effect before begin() returns
         }
-        problems = problems.and(ProblemList.attempt(() -> fault.sustain(step.lastingMillis())));
+        problems = problems.and(Fault.attempt(() -> fault.sustain(step.lastingMillis())));
         String outage = step.kind().leavesQuorum()
                 ? cluster.health().awaitWritesOfMajority(RECOVERY, step.kind().writeTimeout())
                 : "";
@@ -132,7 +133,7 @@ public final class Nemesis {
         }
         long ended = System.nanoTime();
         // Undo the fault even after a failed begin(), which may have done half of it.
-        problems = problems.and(ProblemList.attempt(fault::end));
+        problems = problems.and(Fault.attempt(fault::end));
         promotions.addAll(fault.promotions());
         restores.addAll(fault.restores());
         progress.addAll(fault.progress());
@@ -165,7 +166,7 @@ public final class Nemesis {
 
     /** Waits until the cluster works again, however slow the machine is. Returns the time it took, or -1 on timeout. */
     private long awaitRecovery(long endedNanos) {
-        String missing = cluster.awaitService(RECOVERY);
+        ProblemList missing = cluster.awaitService(RECOVERY);
         return missing.isEmpty() ? (System.nanoTime() - endedNanos) / 1_000_000 : -1;
     }
 }

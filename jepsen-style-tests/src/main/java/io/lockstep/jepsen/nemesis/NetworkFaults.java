@@ -1,6 +1,7 @@
 package io.lockstep.jepsen.nemesis;
 
 import io.lockstep.harness.cluster.Cluster;
+import io.lockstep.harness.cluster.ProblemList;
 import io.lockstep.harness.network.PacketFaultInjector;
 import io.lockstep.harness.process.Wait;
 import java.io.IOException;
@@ -48,7 +49,7 @@ final class NetworkFaults {
     }
 
     private static Fault cut(Cluster cluster, BiPredicate<Integer, Integer> isCut) {
-        return Fault.of(() -> ProblemList.of(cluster.cut(isCut)), () -> ProblemList.of(cluster.healNetwork()));
+        return Fault.of(() -> cluster.cut(isCut), cluster::healNetwork);
     }
 
     /** Takes these nodes' links down and up repeatedly, faster than the election timeout. */

@@ -2,6 +2,7 @@ package io.lockstep.jepsen.nemesis;
 
 import io.lockstep.harness.cluster.Cluster;
 import io.lockstep.harness.cluster.NodeBackup;
+import io.lockstep.harness.cluster.ProblemList;
 import io.lockstep.harness.cluster.SharingSitePair;
 import java.io.IOException;
 import java.util.HashMap;
@@ -23,7 +24,7 @@ final class OperatorFaults {
      * the operator then turns its links on.
      */
     static Fault restored(Cluster cluster, List<Integer> nodes) {
-        return Fault.of(() -> ProblemList.of(cluster.kill(nodes)), () -> {
+        return Fault.of(() -> cluster.kill(nodes), () -> {
             ProblemList problems = restore(cluster, NodeBackup.newestOfStopped(cluster), List.of());
             return cluster.shares()
                     ? problems.and(
@@ -39,7 +40,7 @@ final class OperatorFaults {
      */
     static ProblemList restore(Cluster cluster, NodeBackup backup, List<String> source) throws IOException {
         backup.restore(cluster, source);
-        return ProblemList.of(cluster.start(cluster.nodes()), cluster.health().awaitReady(Nemesis.RECOVERY));
+        return cluster.start(cluster.nodes()).and(cluster.health().awaitReady(Nemesis.RECOVERY));
     }
 
     /**
@@ -49,14 +50,15 @@ final class OperatorFaults {
     static Fault standbyForced(Cluster sites, List<Integer> unused) {
         Cluster cluster = sites.standby().cluster();
         List<Integer> nodes = cluster.nodes();
-        return Fault.of(() -> ProblemList.of(cluster.kill(nodes)), () -> {
+        return Fault.of(() -> cluster.kill(nodes), () -> {
             int survivor = NodeBackup.newestOfStopped(cluster).node();
             List<Integer> alone = List.of(survivor);
             cluster.start(survivor, Map.of("--force-new-cluster", "true"));
             ProblemList problems = ProblemList.of(ClusterFaults.awaitLeader(cluster, survivor));
             // Restart the node without --force-new-cluster. Otherwise that flag would have no effect the next time.
-            problems = problems.and(
-                    cluster.stop(alone), cluster.start(alone), ClusterFaults.awaitLeader(cluster, survivor));
+            problems = problems.and(cluster.stop(alone))
+                    .and(cluster.start(alone))
+                    .and(ClusterFaults.awaitLeader(cluster, survivor));
             for (int node : nodes) {
                 if (node != survivor) {
                     problems = problems.and(ClusterFaults.rejoin(cluster, survivor, node));
@@ -73,7 +75,7 @@ final class OperatorFaults {
         Map<Integer, Long> members = members(cluster, nodes);
         return Fault.of(
                 () -> {
-                    ProblemList problems = ProblemList.of(cluster.kill(nodes));
+                    ProblemList problems = cluster.kill(nodes);
                     for (int node : nodes) {
                         cluster.wipe(node);
                         cluster.start(node, AS_NEW);
@@ -112,7 +114,7 @@ final class OperatorFaults {
         return new Fault() {
             @Override
             public ProblemList begin() throws IOException {
-                ProblemList problems = ProblemList.of(cluster.stop(nodes));
+                ProblemList problems = cluster.stop(nodes);
                 for (int node : nodes) {
                     cluster.start(node, changes.getOrDefault(node, Map.of()));
                 }
@@ -127,7 +129,7 @@ final class OperatorFaults {
                 } else if (!members(cluster, nodes).equals(members)) {
                     cluster.recordViolation("with the settings " + changes + " a node became another member");
                 }
-                return ProblemList.of(cluster.stop(nodes), cluster.start(nodes));
+                return cluster.stop(nodes).and(cluster.start(nodes));
             }
 
             @Override

@@ -1,6 +1,7 @@
 package io.lockstep.jepsen.nemesis;
 
 import io.lockstep.harness.cluster.Cluster;
+import io.lockstep.harness.cluster.ProblemList;
 import io.lockstep.harness.disk.FsyncFaultInjector;
 import io.lockstep.harness.process.Wait;
 import java.io.IOException;
@@ -14,11 +15,11 @@ final class ProcessFaults {
     private ProcessFaults() {}
 
     static Fault kill(Cluster cluster, List<Integer> nodes) {
-        return Fault.of(() -> ProblemList.of(cluster.kill(nodes)), () -> ProblemList.of(cluster.start(nodes)));
+        return Fault.of(() -> cluster.kill(nodes), () -> cluster.start(nodes));
     }
 
     static Fault pause(Cluster cluster, List<Integer> nodes) {
-        return Fault.of(() -> ProblemList.of(cluster.pause(nodes)), () -> ProblemList.of(cluster.resume(nodes)));
+        return Fault.of(() -> cluster.pause(nodes), () -> cluster.resume(nodes));
     }
 
     /** Processes stop themselves at chosen points inside a read, and continue some time later. */
@@ -31,7 +32,7 @@ final class ProcessFaults {
 
             @Override
             public ProblemList sustain(long millis) {
-                return ProblemList.of(cluster.stopAtSteps(millis, pick));
+                return cluster.stopAtSteps(millis, pick);
             }
 
             @Override
@@ -53,10 +54,9 @@ final class ProcessFaults {
             public ProblemList sustain(long millis) throws IOException {
                 ProblemList problems = ProblemList.NONE;
                 for (int node : nodes) {
-                    problems = problems.and(
-                            cluster.stop(List.of(node)),
-                            cluster.start(List.of(node)),
-                            cluster.health().awaitReady(Nemesis.RECOVERY));
+                    problems = problems.and(cluster.stop(List.of(node)))
+                            .and(cluster.start(List.of(node)))
+                            .and(cluster.health().awaitReady(Nemesis.RECOVERY));
                 }
                 return problems;
             }

@@ -5,6 +5,7 @@ import io.grpc.StatusRuntimeException;
 import io.grpc.netty.NettyChannelBuilder;
 import io.lockstep.harness.cluster.Cluster;
 import io.lockstep.harness.cluster.NodeStatus;
+import io.lockstep.harness.cluster.ProblemList;
 import io.lockstep.harness.network.PartitionableNetwork.Link;
 import io.lockstep.harness.process.BackgroundThreadGroup;
 import io.lockstep.harness.process.Wait;
@@ -132,7 +133,7 @@ final class ProgressMeter implements Fault {
     private ProblemList endAndMeasure() throws IOException {
         long terms = Math.max(0, term() - termBefore);
         // A lease may expire just when the leader can write again, and the slow member has yet to get all its bytes.
-        ProblemList problems = ProblemList.attempt(fault::end).and(cluster.awaitService(Nemesis.RECOVERY));
+        ProblemList problems = Fault.attempt(fault::end).and(cluster.awaitService(Nemesis.RECOVERY));
         holders.join(System.nanoTime() + Nemesis.RECOVERY.toNanos());
         FaultProgress.Traffic traffic = new FaultProgress.Traffic(
                 busiestLinkTo(slow::contains),

@@ -1,6 +1,7 @@
 package io.lockstep.jepsen.nemesis;
 
 import io.lockstep.harness.cluster.Cluster;
+import io.lockstep.harness.cluster.ProblemList;
 import io.lockstep.harness.cluster.SharingSite;
 import io.lockstep.harness.cluster.SharingSitePair;
 import io.lockstep.harness.network.InterSiteLink;

@@ -1,6 +1,7 @@
 package io.lockstep.jepsen.nemesis;
 
 import io.lockstep.harness.cluster.Cluster;
+import io.lockstep.harness.cluster.ProblemList;
 import io.lockstep.harness.process.Wait;
 import io.lockstep.jepsen.history.Promotion;
 import io.lockstep.proto.site.SiteRecord;
@@ -94,8 +95,8 @@ final class SiteFailoverFault implements Fault {
         ProblemList problems = ProblemList.of(sites.standby().siteLink().cut());
         Wait.millis(AHEAD_MILLIS);
         if (dead) {
-            problems = problems.and(
-                    cluster.kill(cluster.nodes()), sites.standby().siteLink().restore());
+            problems = problems.and(cluster.kill(cluster.nodes()))
+                    .and(sites.standby().siteLink().restore());
         }
         String promoted = ClusterFaults.retryWithin(Nemesis.RECOVERY, "the standby was not promoted", () -> {
             sentNanos = Math.min(sentNanos, System.nanoTime());
@@ -131,9 +132,9 @@ final class SiteFailoverFault implements Fault {
     }
 
     private ProblemList comeBack() throws IOException {
-        String reachable = dead
+        ProblemList reachable = dead
                 ? cluster.start(cluster.nodes())
-                : sites.standby().siteLink().restore();
+                : ProblemList.of(sites.standby().siteLink().restore());
         String superseded = ClusterFaults.retryWithin(
                 Nemesis.RECOVERY,
                 "the old primary does not notice the failover",
@@ -154,7 +155,7 @@ final class SiteFailoverFault implements Fault {
         });
         String caughtUp = cluster.health().awaitReads(Nemesis.RECOVERY);
         followsNanos = System.nanoTime();
-        return ProblemList.of(reachable, superseded, listed, follows, caughtUp);
+        return reachable.and(superseded).and(listed).and(follows).and(caughtUp);
     }
 
     @Override

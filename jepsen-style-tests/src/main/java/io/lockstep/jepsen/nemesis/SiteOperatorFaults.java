@@ -7,6 +7,7 @@ import io.lockstep.harness.cluster.ClientPortFirewall;
 import io.lockstep.harness.cluster.Cluster;
 import io.lockstep.harness.cluster.NodeBackup;
 import io.lockstep.harness.cluster.NodeProbe;
+import io.lockstep.harness.cluster.ProblemList;
 import io.lockstep.proto.site.Site;
 import io.lockstep.proto.site.SiteRecord.Role;
 import java.io.IOException;
@@ -25,7 +26,7 @@ final class SiteOperatorFaults {
     static Fault standbyRestored(Cluster cluster, List<Integer> nodes) {
         Cluster standby = cluster.standby().cluster();
         return Fault.of(
-                () -> ProblemList.of(standby.kill(standby.nodes())),
+                () -> standby.kill(standby.nodes()),
                 () -> OperatorFaults.restore(standby, NodeBackup.newestOfStopped(standby), cluster.urls()));
     }
 
@@ -36,7 +37,7 @@ final class SiteOperatorFaults {
     static Fault standbySeeded(Cluster cluster, List<Integer> nodes) {
         Cluster standby = cluster.standby().cluster();
         return Fault.of(
-                () -> ProblemList.of(standby.kill(standby.nodes())),
+                () -> standby.kill(standby.nodes()),
                 () -> OperatorFaults.restore(standby, NodeBackup.ofRunning(cluster, nodes.get(0)), cluster.urls()));
     }
 
@@ -70,7 +71,7 @@ final class SiteOperatorFaults {
      */
     static ProblemList startEmpty(Cluster site) throws IOException {
         List<Integer> running = site.nodes().stream().filter(site::isAlive).toList();
-        String killed = site.kill(running);
+        ProblemList killed = site.kill(running);
         new ClientPortFirewall(site).closeToClients();
         for (int node : site.nodes()) {
             site.wipe(node);
@@ -82,7 +83,7 @@ final class SiteOperatorFaults {
                     site.urls().get(node - 1) + ",http://" + site.host(node) + ":" + ClientPortFirewall.OPERATOR_PORT);
             site.start(node, settings);
         }
-        return ProblemList.of(killed).and(awaitReadsOfOperator(site));
+        return killed.and(awaitReadsOfOperator(site));
     }
 
     private static ProblemList awaitReadsOfOperator(Cluster site) throws IOException {

@@ -2,6 +2,7 @@ package io.lockstep.jepsen.nemesis;
 
 import io.lockstep.harness.cluster.Cluster;
 import io.lockstep.harness.cluster.NodeBackup;
+import io.lockstep.harness.cluster.ProblemList;
 import io.lockstep.harness.cluster.SharedPrefix;
 import io.lockstep.harness.cluster.SharingSite;
 import io.lockstep.harness.cluster.SharingSitePair;
@@ -55,7 +56,9 @@ final class SiteRestoreFault implements Fault {
         droppedVersions = site.status().stream()
                 .mapToLong(status -> status.getShare().getDroppedVersions())
                 .sum();
-        ProblemList problems = ProblemList.of(cut, cluster.kill(cluster.nodes()), siteLink.restore())
+        ProblemList problems = ProblemList.of(cut)
+                .and(cluster.kill(cluster.nodes()))
+                .and(siteLink.restore())
                 .and(OperatorFaults.restore(cluster, backup, List.of()))
                 .and(SharingSitePair.heal(site, Nemesis.RECOVERY));
         String behind = sharing.awaitExchange(Nemesis.RECOVERY, this::joinAsCopy);

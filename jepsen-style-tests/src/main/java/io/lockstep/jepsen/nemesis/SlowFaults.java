@@ -1,6 +1,7 @@
 package io.lockstep.jepsen.nemesis;
 
 import io.lockstep.harness.cluster.Cluster;
+import io.lockstep.harness.cluster.ProblemList;
 import io.lockstep.harness.network.PeerTraffic;
 import io.lockstep.harness.network.PeerTraffic.Connection;
 import io.lockstep.harness.network.SlowLinkInjector;
@@ -58,7 +59,10 @@ final class SlowFaults {
         return new Fault() {
             @Override
             public ProblemList begin() throws IOException {
-                return links.begin().and(cluster.isolate(node), writeBacklog(cluster), cluster.healNetwork());
+                return links.begin()
+                        .and(cluster.isolate(node))
+                        .and(writeBacklog(cluster))
+                        .and(cluster.healNetwork());
             }
 
             /** A leader that keeps sending the same entries gets enough time to exceed the bound on bytes. */

@@ -2,6 +2,7 @@ package io.lockstep.jepsen.nemesis;
 
 import io.lockstep.harness.cluster.Cluster;
 import io.lockstep.harness.cluster.NodeStatus;
+import io.lockstep.harness.cluster.ProblemList;
 import io.lockstep.harness.network.InterSiteLink;
 import io.lockstep.harness.process.Wait;
 import io.lockstep.proto.site.Site;
@@ -108,7 +109,7 @@ final class StandbyFaults {
             @Override
             public ProblemList begin() {
                 behind = revision(standby);
-                return ProblemList.of(standby.kill(standby.nodes()));
+                return standby.kill(standby.nodes());
             }
 
             @Override
@@ -127,11 +128,10 @@ final class StandbyFaults {
             @Override
             public ProblemList end() throws IOException {
                 long startedNanos = System.nanoTime();
-                ProblemList problems = ProblemList.of(
-                        standby.start(standby.nodes()),
-                        ClusterFaults.retryWithin(
-                                Nemesis.RECOVERY, "the standby came back without a copy", () -> copies(standby) > 0),
-                        standby.health().awaitReads(Nemesis.RECOVERY));
+                ProblemList problems = standby.start(standby.nodes())
+                        .and(ClusterFaults.retryWithin(
+                                Nemesis.RECOVERY, "the standby came back without a copy", () -> copies(standby) > 0))
+                        .and(standby.health().awaitReads(Nemesis.RECOVERY));
                 cluster.recordCompaction(
                         revision(cluster), startedNanos); // the standby has no history from before its copy
                 return problems;

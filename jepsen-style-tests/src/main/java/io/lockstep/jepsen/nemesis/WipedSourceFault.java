@@ -3,6 +3,7 @@ package io.lockstep.jepsen.nemesis;
 import io.lockstep.harness.cluster.ClientPortFirewall;
 import io.lockstep.harness.cluster.Cluster;
 import io.lockstep.harness.cluster.NodeBackup;
+import io.lockstep.harness.cluster.ProblemList;
 import io.lockstep.jepsen.client.CallException;
 import io.lockstep.jepsen.client.NodeClient;
 import io.lockstep.jepsen.client.Parallel;
@@ -53,9 +54,9 @@ final class WipedSourceFault implements Fault {
         // change that a source could lack.
         String received = ClusterFaults.retryWithin(
                 Nemesis.RECOVERY, "the standby has received nothing", () -> StandbyFaults.revision(standby) > 1);
-        String killed = cluster.kill(nodes);
+        ProblemList killed = cluster.kill(nodes);
         backup = NodeBackup.newestOfStopped(cluster);
-        return ProblemList.of(received, killed).and(SiteOperatorFaults.startEmpty(cluster));
+        return ProblemList.of(received).and(killed).and(SiteOperatorFaults.startEmpty(cluster));
     }
 
     @Override
@@ -104,9 +105,9 @@ final class WipedSourceFault implements Fault {
 
     @Override
     public ProblemList end() throws IOException {
-        String killed = cluster.kill(nodes);
+        ProblemList killed = cluster.kill(nodes);
         new ClientPortFirewall(cluster).open();
-        return ProblemList.of(killed).and(OperatorFaults.restore(cluster, backup(), List.of()));
+        return killed.and(OperatorFaults.restore(cluster, backup(), List.of()));
     }
 
     @Override

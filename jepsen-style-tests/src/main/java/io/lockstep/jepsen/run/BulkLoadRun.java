@@ -2,6 +2,7 @@ package io.lockstep.jepsen.run;
 
 import io.grpc.StatusRuntimeException;
 import io.lockstep.harness.cluster.Cluster;
+import io.lockstep.harness.cluster.ProblemList;
 import io.lockstep.harness.server.ServerKind;
 import io.lockstep.jepsen.client.BulkClient;
 import java.io.IOException;
@@ -100,9 +101,9 @@ public final class BulkLoadRun {
         }
     }
 
-    private void expectEffect(String what, String problem) {
-        if (!problem.isEmpty()) {
-            throw new IllegalStateException(what + ": " + problem);
+    private void expectEffect(String what, ProblemList problems) {
+        if (!problems.isEmpty()) {
+            throw new IllegalStateException(what + ": " + problems.describe());
         }
     }
 

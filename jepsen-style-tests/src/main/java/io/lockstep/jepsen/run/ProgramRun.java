@@ -1,6 +1,7 @@
 package io.lockstep.jepsen.run;
 
 import io.lockstep.harness.cluster.Cluster;
+import io.lockstep.harness.cluster.ProblemList;
 import io.lockstep.harness.process.BackgroundThreadGroup;
 import io.lockstep.harness.process.ProcessTree;
 import io.lockstep.harness.process.UserNamespace;
@@ -79,9 +80,9 @@ public final class ProgramRun {
         RunResult outcomes;
         try (InterruptGuard guard = new InterruptGuard("the output so far is in " + folder);
                 Cluster cluster = RunSteps.startCluster(test, folder)) {
-            String missing = cluster.awaitService(Nemesis.RECOVERY);
+            ProblemList missing = cluster.awaitService(Nemesis.RECOVERY);
             if (!missing.isEmpty()) {
-                throw new IOException("the cluster did not start, " + missing + "; logs are in " + folder);
+                throw new IOException("the cluster did not start, " + missing.describe() + "; logs are in " + folder);
             }
             run = new ProgramRun(options, cluster, folder, line -> {
                 guard.haltIfInterrupted();

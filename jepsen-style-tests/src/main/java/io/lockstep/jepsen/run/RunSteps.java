@@ -1,6 +1,7 @@
 package io.lockstep.jepsen.run;
 
 import io.lockstep.harness.cluster.Cluster;
+import io.lockstep.harness.cluster.ProblemList;
 import io.lockstep.harness.process.ResultFileOwnership;
 import io.lockstep.jepsen.nemesis.Nemesis;
 import java.io.IOException;
@@ -44,9 +45,9 @@ final class RunSteps {
         Cluster cluster =
                 Cluster.start(new Cluster.Spec(options.serverWithFlags(), options.nodes(), folder, options.features()));
         try {
-            String missing = cluster.awaitStart(START);
+            ProblemList missing = cluster.awaitStart(START);
             if (!missing.isEmpty()) {
-                throw new IOException("the cluster did not start, " + missing + "; logs are in " + folder);
+                throw new IOException("the cluster did not start, " + missing.describe() + "; logs are in " + folder);
             }
             return cluster;
         } catch (IOException | RuntimeException e) {
@@ -59,10 +60,8 @@ final class RunSteps {
     static List<String> heal(Cluster cluster, boolean recoveredSoFar) throws IOException {
         List<String> problems = new ArrayList<>(Nemesis.undoEverything(cluster));
         // Wait only briefly if the cluster already failed to recover from a fault: it will not recover now either.
-        String missing = cluster.awaitService(recoveredSoFar ? Nemesis.RECOVERY : LAST_CHANCE);
-        if (!missing.isEmpty()) {
-            problems.add(missing);
-        }
+        Duration timeout = recoveredSoFar ? Nemesis.RECOVERY : LAST_CHANCE;
+        problems.addAll(cluster.awaitService(timeout).messages());
         return problems;
     }
 }

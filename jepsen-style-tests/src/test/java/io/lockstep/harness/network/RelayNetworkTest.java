@@ -37,7 +37,7 @@ final class RelayNetworkTest {
             assertThat(cluster.health().awaitReady(TIMEOUT)).isEmpty();
             int leader = cluster.health().leader().orElseThrow();
 
-            assertThat(cluster.isolate(leader)).isEmpty();
+            assertThat(cluster.isolate(leader).messages()).isEmpty();
             Optional<Integer> next = Optional.empty();
             for (long end = System.nanoTime() + TIMEOUT.toNanos();
                     next.isEmpty() && System.nanoTime() - end < 0;
@@ -48,7 +48,7 @@ final class RelayNetworkTest {
             assertThat(cluster.health().status(leader).map(NodeStatus::term))
                     .isNotEqualTo(cluster.health().status(next.get()).map(NodeStatus::term));
 
-            assertThat(cluster.healNetwork()).isEmpty();
+            assertThat(cluster.healNetwork().messages()).isEmpty();
             assertThat(cluster.health().awaitReady(TIMEOUT)).isEmpty();
             assertThat(cluster.unexpectedEvents()).isEmpty();
         }

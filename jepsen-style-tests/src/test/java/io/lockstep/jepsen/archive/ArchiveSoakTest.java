@@ -11,6 +11,7 @@ import io.lockstep.client.KvClient;
 import io.lockstep.harness.cluster.Cluster;
 import io.lockstep.harness.cluster.MachineCapability;
 import io.lockstep.harness.cluster.NodeBackup;
+import io.lockstep.harness.cluster.ProblemList;
 import io.lockstep.harness.process.ClusterFeature;
 import io.lockstep.harness.process.Wait;
 import io.lockstep.harness.server.LockstepServer;
@@ -78,7 +79,7 @@ final class ArchiveSoakTest {
                 KvClient client = KvClient.builder()
                         .endpoints(cluster.urls().toArray(String[]::new))
                         .build()) {
-            assertThat(cluster.awaitStart(TIMEOUT)).isEmpty();
+            assertThat(cluster.awaitStart(TIMEOUT).messages()).isEmpty();
             List<Thread> writers = IntStream.range(0, WRITERS)
                     .mapToObj(i -> new Thread(() -> write(client, i)))
                     .toList();
@@ -86,7 +87,7 @@ final class ArchiveSoakTest {
             try {
                 disturb(cluster, store, disk.resolve("ballast"));
                 Wait.millis(90_000 + random.nextInt(10_000));
-                assertThat(cluster.kill(cluster.nodes())).isEmpty();
+                assertThat(cluster.kill(cluster.nodes()).messages()).isEmpty();
             } finally {
                 writing = false;
             }
@@ -152,8 +153,9 @@ final class ArchiveSoakTest {
             }
             long begunMillis = System.currentTimeMillis();
             Wait.millis(random.nextInt(15_000));
-            String problem =
-                    round % 3 == 0 ? cluster.kill(List.of(leader)) : round % 3 == 1 ? cluster.isolate(leader) : "";
+            ProblemList problems = round % 3 == 0
+                    ? cluster.kill(List.of(leader))
+                    : round % 3 == 1 ? cluster.isolate(leader) : ProblemList.NONE;
             Wait.millis(5_000 + random.nextInt(round % 4 == 3 ? 100_000 : 20_000));
             if (round % 3 == 2) {
                 assertThat(writes.values())
@@ -175,7 +177,9 @@ final class ArchiveSoakTest {
                             .count());
             store.condition = S3Server.Condition.HEALTHY;
             Files.deleteIfExists(ballast);
-            assertThat(problem + cluster.healNetwork() + cluster.start(cluster.nodes()))
+            assertThat(problems.and(cluster.healNetwork())
+                            .and(cluster.start(cluster.nodes()))
+                            .messages())
                     .isEmpty();
         }
     }
@@ -265,7 +269,9 @@ final class ArchiveSoakTest {
             replay.writeTo(out);
         }
         new NodeBackup(1, file, BackupManifest.getDefaultInstance()).restore(cluster, List.of());
-        assertThat(cluster.start(cluster.nodes()) + cluster.health().awaitWrites(TIMEOUT))
+        assertThat(cluster.start(cluster.nodes())
+                        .and(cluster.health().awaitWrites(TIMEOUT))
+                        .messages())
                 .isEmpty();
         Map<String, Long> revisions = new HashMap<>();
         try (KvClient client = KvClient.builder()

@@ -2,6 +2,7 @@ package io.lockstep.jepsen.nemesis;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.lockstep.harness.cluster.ProblemList;
 import java.io.IOException;
 import org.junit.jupiter.api.Test;
 

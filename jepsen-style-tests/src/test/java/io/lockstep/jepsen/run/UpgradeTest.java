@@ -105,7 +105,7 @@ final class UpgradeTest {
     }
 
     private void change(Cluster cluster, int node, String version, ServerKind server) {
-        assertThat(cluster.stop(List.of(node))).isEmpty();
+        assertThat(cluster.stop(List.of(node)).messages()).isEmpty();
         cluster.setServer(node, server);
         start(cluster, node);
         versions[node - 1] = version;
@@ -114,7 +114,7 @@ final class UpgradeTest {
 
     private static void start(Cluster cluster, int node) {
         try {
-            assertThat(cluster.start(List.of(node))).isEmpty();
+            assertThat(cluster.start(List.of(node)).messages()).isEmpty();
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
@@ -153,7 +153,7 @@ final class UpgradeTest {
 
     private void refusesToGoBack(Cluster cluster, ServerKind released, String refusal, ServerKind today) {
         int node = 1;
-        assertThat(cluster.stop(List.of(node))).isEmpty();
+        assertThat(cluster.stop(List.of(node)).messages()).isEmpty();
         cluster.setServer(node, released);
         try {
             var unused = cluster.start(List.of(node));
