@@ -203,6 +203,19 @@ class ImportRulesTest {
     }
 
     @Test
+    void privateMembersOfJRaft_areReachedByOneClass() {
+        noClasses()
+                .that()
+                .resideInAPackage(BASE + ".raft..")
+                .and()
+                .doNotHaveFullyQualifiedName(BASE + ".raft.JRaftInternals")
+                .should()
+                .dependOnClassesThat()
+                .resideInAPackage("java.lang.reflect")
+                .check(classes);
+    }
+
+    @Test
     void errorsAndReplicatedCode_knowNoTransport() {
         noClasses()
                 .that()

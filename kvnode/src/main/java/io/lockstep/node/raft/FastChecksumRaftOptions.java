@@ -2,11 +2,9 @@ package io.lockstep.node.raft;
 
 import com.alipay.sofa.jraft.option.RaftOptions;
 import com.alipay.sofa.jraft.util.CRC64;
-import com.alipay.sofa.jraft.util.CrcUtil;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.lang.ref.WeakReference;
-import java.lang.reflect.Field;
 import java.nio.ByteOrder;
 import org.jspecify.annotations.Nullable;
 
@@ -21,18 +19,7 @@ import org.jspecify.annotations.Nullable;
  * checksums of the last large arrays are cached. That is safe because nothing changes the data of an entry.
  */
 final class FastChecksumRaftOptions extends RaftOptions {
-    private static final ThreadLocal<CRC64> OF_JRAFT = ofJRaft();
-
-    @SuppressWarnings("unchecked")
-    private static ThreadLocal<CRC64> ofJRaft() {
-        try {
-            Field field = CrcUtil.class.getDeclaredField("CRC_64_THREAD_LOCAL");
-            field.setAccessible(true);
-            return (ThreadLocal<CRC64>) field.get(null);
-        } catch (ReflectiveOperationException | RuntimeException otherJRaft) {
-            return new ThreadLocal<>(); // JRaft's own checksums are only slower
-        }
-    }
+    private static final ThreadLocal<CRC64> OF_JRAFT = JRaftInternals.get().checksums();
 
     @Override
     public boolean isEnableLogEntryChecksum() {

@@ -3,7 +3,6 @@ package io.lockstep.node.raft;
 import com.alipay.sofa.jraft.FSMCaller;
 import com.alipay.sofa.jraft.core.BallotBox;
 import com.alipay.sofa.jraft.core.NodeImpl;
-import com.alipay.sofa.jraft.storage.impl.LogManagerImpl;
 import com.alipay.sofa.jraft.util.SegmentList;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
@@ -20,10 +19,10 @@ import java.util.function.LongSupplier;
  */
 record FollowerBacklogLimit(long maxBytes, LongSupplier logBytes, BooleanSupplier isApplying) {
     static FollowerBacklogLimit of(NodeImpl started, long maxBytes) {
-        LogManagerImpl log = JRaftFields.read(started, "logManager", LogManagerImpl.class);
-        SegmentList<?> entries = JRaftFields.read(LogManagerImpl.class, log, "logsInMemory", SegmentList.class);
-        BallotBox commits = JRaftFields.read(started, "ballotBox", BallotBox.class);
-        FSMCaller applier = JRaftFields.read(started, "fsmCaller", FSMCaller.class);
+        JRaftInternals internals = JRaftInternals.get();
+        SegmentList<?> entries = internals.logsInMemory(started);
+        BallotBox commits = internals.ballotBox(started);
+        FSMCaller applier = internals.fsmCaller(started);
         return new FollowerBacklogLimit(
                 maxBytes,
                 entries::estimatedBytes,

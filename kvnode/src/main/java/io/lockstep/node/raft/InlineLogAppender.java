@@ -5,14 +5,7 @@ import com.alipay.sofa.jraft.Status;
 import com.alipay.sofa.jraft.core.NodeImpl;
 import com.alipay.sofa.jraft.entity.LogEntry;
 import com.alipay.sofa.jraft.error.RaftError;
-import com.google.common.base.Throwables;
-import java.lang.reflect.AccessibleObject;
-import java.lang.reflect.Constructor;
-import java.lang.reflect.Field;
-import java.lang.reflect.InvocationTargetException;
-import java.lang.reflect.Method;
 import java.nio.ByteBuffer;
-import java.util.List;
 
 /**
  * Appends an entry to the leader's log and sends it to the followers, on the calling thread.
@@ -25,30 +18,10 @@ import java.util.List;
 final class InlineLogAppender {
     private final NodeImpl jraft;
     private final JRaftLock lock;
-    private final Method execute;
-    private final Constructor<?> newTask;
-    private final Field entry;
-    private final Field done;
-    private final Field expectedTerm;
 
     InlineLogAppender(NodeImpl jraft, JRaftLock lock) {
         this.lock = lock;
         this.jraft = jraft;
-        try {
-            Class<?> task = Class.forName(NodeImpl.class.getName() + "$LogEntryAndClosure");
-            execute = opened(NodeImpl.class.getDeclaredMethod("executeApplyingTasks", List.class));
-            newTask = opened(task.getDeclaredConstructor());
-            entry = opened(task.getDeclaredField("entry"));
-            done = opened(task.getDeclaredField("done"));
-            expectedTerm = opened(task.getDeclaredField("expectedTerm"));
-        } catch (ReflectiveOperationException e) {
-            throw new IllegalStateException("this is not the JRaft that Lockstep needs: use jraft-core 1.4.1", e);
-        }
-    }
-
-    private static <T extends AccessibleObject> T opened(T member) {
-        member.setAccessible(true);
-        return member;
     }
 
     /** Waits for JRaft's lock, but not for the disk. If the entry is refused, the closure runs before this returns. */
@@ -56,25 +29,10 @@ final class InlineLogAppender {
         LogEntry logEntry = new LogEntry();
         logEntry.setData(data);
         GroupExecutor.runWithInlineTasks(() -> {
-            if (!lock.tryRun(() -> execute(logEntry, term, closure))) {
+            if (!lock.tryRun(() -> JRaftInternals.get().append(jraft, logEntry, term, closure))) {
                 // A member that writes a term or a vote has stepped down.
                 closure.run(new Status(RaftError.EPERM, "Is not leader."));
             }
         });
-    }
-
-    private void execute(LogEntry logEntry, long term, Closure closure) {
-        try {
-            Object task = newTask.newInstance();
-            entry.set(task, logEntry);
-            done.set(task, closure);
-            expectedTerm.setLong(task, term);
-            execute.invoke(jraft, List.of(task));
-        } catch (ReflectiveOperationException e) {
-            if (e instanceof InvocationTargetException thrown) {
-                Throwables.throwIfUnchecked(thrown.getTargetException());
-            }
-            throw new IllegalStateException(e);
-        }
     }
 }

@@ -18,7 +18,7 @@ final class JRaftLock {
 
     JRaftLock(NodeImpl jraft, StepTracker voteWrites) {
         this.voteWrites = voteWrites;
-        this.lock = JRaftFields.read(jraft, "writeLock", Lock.class);
+        this.lock = JRaftInternals.get().writeLock(jraft);
     }
 
     /** Runs the call under the lock. Returns false without running it if that would mean waiting for the disk. */

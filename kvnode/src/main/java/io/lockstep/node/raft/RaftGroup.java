@@ -69,6 +69,7 @@ public final class RaftGroup implements AutoCloseable {
             throw RaftStartException.permanent(config.withRescueAdvice(config.removalMessage()));
         }
         JRaftSystemProperties.apply();
+        JRaftInternals.check();
         DataDirIdentity.claim(config);
         JvmRaftGroupRegistry.INSTANCE.acquire(
                 config.groupId(), config.me().address().hostPort(), config.title());

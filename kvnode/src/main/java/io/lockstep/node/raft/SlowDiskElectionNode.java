@@ -7,8 +7,6 @@ import com.alipay.sofa.jraft.rpc.RpcRequestClosure;
 import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesRequest;
 import com.alipay.sofa.jraft.rpc.RpcRequests.RequestVoteRequest;
 import com.alipay.sofa.jraft.rpc.RpcRequests.RequestVoteResponse;
-import com.alipay.sofa.jraft.storage.LogManager;
-import com.alipay.sofa.jraft.util.RepeatedTimer;
 import com.google.protobuf.Message;
 import io.lockstep.node.raft.log.VoteWriteListener;
 import org.jspecify.annotations.Nullable;
@@ -60,7 +58,7 @@ final class SlowDiskElectionNode extends NodeImpl implements VoteWriteListener {
         if (request == null || request.getTerm() != newTerm) {
             return PeerId.emptyPeer();
         }
-        LogId own = JRaftFields.read(this, "logManager", LogManager.class).getLastLogId(false);
+        LogId own = JRaftInternals.get().logManager(this).getLastLogId(false);
         boolean isUpToDate = new LogId(request.getLastLogIndex(), request.getLastLogTerm()).compareTo(own) >= 0;
         return isUpToDate ? PeerId.parsePeer(request.getServerId()) : PeerId.emptyPeer();
     }
@@ -120,7 +118,7 @@ final class SlowDiskElectionNode extends NodeImpl implements VoteWriteListener {
 
     /** Restarts whichever timer runs: the follower's or the candidate's. JRaft adds its random delay. */
     private void resetTimers(int millis) {
-        JRaftFields.read(this, "electionTimer", RepeatedTimer.class).reset(millis);
-        JRaftFields.read(this, "voteTimer", RepeatedTimer.class).reset(millis);
+        JRaftInternals.get().electionTimer(this).reset(millis);
+        JRaftInternals.get().voteTimer(this).reset(millis);
     }
 }

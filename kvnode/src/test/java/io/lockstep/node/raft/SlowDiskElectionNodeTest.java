@@ -95,7 +95,7 @@ class SlowDiskElectionNodeTest {
         long term = storages.term();
         RequestVoteResponse grant =
                 RequestVoteResponse.newBuilder().setTerm(term).setGranted(true).build();
-        Lock lock = JRaftFields.read(node, "writeLock", Lock.class);
+        Lock lock = JRaftInternals.get().writeLock(node);
         lock.lock(); // keeps the election timer from forgetting the leader
         try {
             heartbeat(term);
@@ -119,8 +119,9 @@ class SlowDiskElectionNodeTest {
     }
 
     private static Stream<Integer> timeoutsMillis() {
-        return Stream.of("electionTimer", "voteTimer")
-                .map(name -> JRaftFields.read(node, name, RepeatedTimer.class).getTimeoutMs());
+        JRaftInternals internals = JRaftInternals.get();
+        return Stream.of(internals.electionTimer(node), internals.voteTimer(node))
+                .map(RepeatedTimer::getTimeoutMs);
     }
 
     private static boolean grants(int candidate, long term, long lastLogTerm) {
