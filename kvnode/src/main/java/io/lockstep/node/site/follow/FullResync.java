@@ -110,7 +110,7 @@ final class FullResync {
 
     private void requireNewer(SourceHeadRevision newest) {
         if (newest.revision() == ownRevision && !link.record().getCopyFirst()) {
-            throw new FollowException(""); // there is nothing to copy yet
+            throw FollowException.recheckSource(); // there is nothing to copy yet
         }
         if (newest.revision() <= link.local().revision()) {
             throw new FollowException("the source is at revision " + newest.revision() + ", and this site already at "

@@ -12,7 +12,8 @@ final class FullResyncThread implements ReplicationAttempt {
      * Written by the resync thread before it ends, then read by {@code lockstep-site}. The initial text remains if the
      * thread dies of an {@link Error}.
      */
-    private volatile @Nullable String failure = "the copy has failed: see this member's log";
+    private volatile @Nullable FollowException failure =
+            new FollowException("the copy has failed: see this member's log");
 
     FullResyncThread(ReplicationContext link) {
         this.copy = new FullResync(link);
@@ -24,9 +25,9 @@ final class FullResyncThread implements ReplicationAttempt {
             copy.run();
             failure = null;
         } catch (RuntimeException failed) {
-            failure = FollowException.describe(failed);
+            failure = FollowException.of(failed);
         } catch (InterruptedException stopped) {
-            failure = "the copy was stopped";
+            failure = new FollowException("the copy was stopped");
         }
     }
 
@@ -63,7 +64,7 @@ final class FullResyncThread implements ReplicationAttempt {
 
     /** Returns why the copy failed, or null if it succeeded. Valid only after the thread has ended. */
     @Nullable
-    String failure() {
+    FollowException failure() {
         return failure;
     }
 }

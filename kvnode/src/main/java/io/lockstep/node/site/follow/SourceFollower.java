@@ -136,7 +136,7 @@ public final class SourceFollower implements AutoCloseable {
                 follow(following, known);
             }
         } else if (!follows) {
-            problem = "";
+            clearStall();
             keep(null);
         } else if (nowNanos - pausedUntilNanos >= 0) {
             site.client().ifPresent(source -> begin(source, record));
@@ -145,7 +145,7 @@ public final class SourceFollower implements AutoCloseable {
 
     private void follow(WatchReplication following, ReplicationContext known) {
         if (following.isConnected()) {
-            problem = "";
+            clearStall();
         }
         if (clock.nanoTime() - compactedNanos >= COMPACTION_NANOS) {
             compactedNanos = clock.nanoTime();
@@ -183,12 +183,12 @@ public final class SourceFollower implements AutoCloseable {
                 keep(copying.watch());
                 copiesInRow++;
                 copies.incrementAndGet();
-                problem = "";
+                clearStall();
             }
             pause(copying.failure(), copying.failure() == null, nowNanos);
         } else if (ended instanceof WatchReplication following) {
             copiesInRow = following.hasMoved() ? 0 : copiesInRow;
-            boolean onlyWaits = following.end().equals(Optional.of(new End.Interrupted("")));
+            boolean onlyWaits = following.end().equals(Optional.of(new End.RecheckSource()));
             pause(following.failure(), following.hasMoved() || onlyWaits, nowNanos);
             following.end().ifPresent(why -> end(why, known));
         }
@@ -227,6 +227,8 @@ public final class SourceFollower implements AutoCloseable {
                                 }
                             },
                             thread);
+        } else if (why instanceof End.RecheckSource) {
+            clearStall();
         } else if (why instanceof End.Interrupted interrupted) {
             reportStall(interrupted.reason());
         }
@@ -254,17 +256,23 @@ public final class SourceFollower implements AutoCloseable {
         });
     }
 
-    private void pause(@Nullable String failure, boolean hasMoved, long nowNanos) {
-        if (failure != null) {
-            reportStall(failure);
+    private void pause(@Nullable FollowException failure, boolean hasMoved, long nowNanos) {
+        if (failure != null && failure.isRecheck()) {
+            clearStall();
+        } else if (failure != null) {
+            reportStall(FollowException.describe(failure));
         }
         pauseNanos = hasMoved ? MIN_PAUSE_NANOS : Math.min(2 * pauseNanos, MAX_PAUSE_NANOS);
         pausedUntilNanos = nowNanos + pauseNanos;
     }
 
+    private void clearStall() {
+        problem = "";
+    }
+
     /** Records why replication is stalled, and logs the reason if it has changed. */
     private void reportStall(String why) {
-        if (!why.equals(problem) && !why.isEmpty()) {
+        if (!why.equals(problem)) {
             LOG.warn("the other site can't be followed: {}", why);
         }
         problem = why;

@@ -80,7 +80,7 @@ final class WatchReplication implements ReplicationAttempt, SourceWatch.Listener
     /** The newest revision at which the source is known to have had no auth, once the last request is done. */
     private CompletableFuture<Long> unprotected = CompletableFuture.completedFuture(0L);
 
-    private @Nullable String failure;
+    private @Nullable FollowException failure;
     private boolean stopped;
 
     /**
@@ -103,7 +103,12 @@ final class WatchReplication implements ReplicationAttempt, SourceWatch.Listener
             return;
         }
         if (newest == null) {
-            interrupt(FollowException.describe(Objects.requireNonNull(failed)));
+            FollowException refusal = FollowException.of(Objects.requireNonNull(failed));
+            if (refusal.isRecheck()) {
+                recheckSource();
+            } else {
+                interrupt(FollowException.describe(refusal));
+            }
             return;
         }
         sourceTimeline = newest.timeline();
@@ -125,6 +130,10 @@ final class WatchReplication implements ReplicationAttempt, SourceWatch.Listener
         return mayCopy
                 && newest.etcd()
                 && !new EtcdCatchUpEstimate(link.local().revision(), newest.revision(), keysEach).isShort();
+    }
+
+    private void recheckSource() {
+        feed.endFor(new WatchToCommandPipeline.End.RecheckSource());
     }
 
     void interrupt(String reason) {
@@ -151,7 +160,7 @@ final class WatchReplication implements ReplicationAttempt, SourceWatch.Listener
                 awaitsAnswer = false;
                 movedNanos = System.nanoTime();
                 if (namesTimelines && !isOfKnownHistory(answer)) {
-                    interrupt(""); // check the source's history again
+                    recheckSource();
                 }
                 feed.onAnswer(answer);
                 proceed();
@@ -220,7 +229,7 @@ final class WatchReplication implements ReplicationAttempt, SourceWatch.Listener
         return link.source().status(request, SourceClient.ANSWER_TIMEOUT).thenApply(status -> {
             long revision = status.getHeader().getRevision();
             if (status.getFitness().getAuthEnabled() || revision <= command.getPreviousRevision()) {
-                throw new FollowException(""); // the next attempt checks the source, and copies the users first
+                throw FollowException.recheckSource(); // the next attempt checks the source, and copies the users first
             }
             return revision;
         });
@@ -245,7 +254,7 @@ final class WatchReplication implements ReplicationAttempt, SourceWatch.Listener
         }
         feed.onOutcome(failed == null);
         if (failed != null && failure == null && !isConsequence(failed)) {
-            failure = FollowException.describe(failed);
+            failure = FollowException.of(failed);
         }
         proceed();
     }
@@ -329,7 +338,7 @@ final class WatchReplication implements ReplicationAttempt, SourceWatch.Listener
      * Returns why a command failed, or null. Refusals for overload or for an out-of-order revision don't count.
      */
     @Nullable
-    String failure() {
+    FollowException failure() {
         return failure;
     }
 }

@@ -52,6 +52,9 @@ final class WatchToCommandPipeline {
         /** The source has left out revisions, or has sent one twice. */
         record OutOfOrder(long expected, long found) implements End {}
 
+        /** Nothing is wrong, but the source's history must be checked again before more changes are accepted. */
+        record RecheckSource() implements End {}
+
         /** The watch ended for another reason. */
         record Interrupted(String reason) implements End {}
     }

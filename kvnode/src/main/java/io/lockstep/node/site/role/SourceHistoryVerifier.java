@@ -94,17 +94,17 @@ public final class SourceHistoryVerifier {
             return self.propose(refused.change()).thenCompose(done -> fail(refused.why()));
         }
         if (step instanceof Step.UndoCopy) {
-            return self.undoCopy(here.record(), System.nanoTime() + UNDO_NANOS).thenCompose(done -> fail(""));
+            return self.undoCopy(here.record(), System.nanoTime() + UNDO_NANOS).thenCompose(done -> recheckSource());
         }
         if (!(step instanceof Step.Proceed proceed)) {
-            return fail("");
+            return recheckSource();
         }
         if (!proceed.change().equals(SiteState.NO_CHANGE)) {
             // Propose the change to the site record, and end this attempt, so that the next one starts from the new
             // record. A rejection also means that the record has changed.
             return self.propose(proceed.change())
                     .handle((done, rejected) -> null)
-                    .thenCompose(done -> fail(""));
+                    .thenCompose(done -> recheckSource());
         }
         return CompletableFuture.completedFuture(new SourceHeadRevision(
                 source.revision(),
@@ -113,6 +113,10 @@ public final class SourceHistoryVerifier {
                 source.software() == SiteState.Software.ETCD,
                 TimelineLists.newestId(source.timelines()),
                 TermIdLists.at(source.record().getMarksList(), source.revision())));
+    }
+
+    private static CompletableFuture<SourceHeadRevision> recheckSource() {
+        return CompletableFuture.failedFuture(FollowException.recheckSource());
     }
 
     private static CompletableFuture<SourceHeadRevision> fail(String why) {

@@ -68,7 +68,7 @@ public record SourceShareCopier(LocalSiteContext self, SourceClient source) {
         if (revision < ownRevision
                 || rows.getTimeline() != SiteRecords.followedTimeline(record)
                 || rows.getMark() != TermIdLists.at(SiteRecords.followedTermIds(record), revision)) {
-            throw new FollowException(""); // the source's history must be checked again
+            throw FollowException.recheckSource();
         }
         if (rows.getPagesCount() == 0 && rows.getDroppedCount() == 0) {
             return CompletableFuture.completedFuture(revision);
@@ -84,6 +84,6 @@ public record SourceShareCopier(LocalSiteContext self, SourceClient source) {
         if (KvException.causeOf(failure) instanceof KvException known && known.error() == KvError.SHARE_PAGE_LATE) {
             return MORE; // another caller has stored these rows
         }
-        throw new FollowException(FollowException.describe(failure));
+        throw FollowException.of(failure);
     }
 }
