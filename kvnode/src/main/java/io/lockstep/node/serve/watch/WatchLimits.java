@@ -37,7 +37,7 @@ public record WatchLimits(
         long revisionBytes = Math.min(REVISION_BYTES, affordable);
         return new WatchLimits(
                 revisionBytes / 2,
-                Runtime.getRuntime().maxMemory() / 8,
+                MemoryPlan.ofThisProcess().budgetedHeapBytes() / 8,
                 new ChangeChunk.Limit(10_000, 1 << 20, revisionBytes),
                 4096,
                 4L << 20,

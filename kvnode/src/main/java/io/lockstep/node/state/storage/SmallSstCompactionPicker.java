@@ -1,5 +1,6 @@
 package io.lockstep.node.state.storage;
 
+import io.lockstep.node.base.admission.MemoryPlan;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
@@ -20,8 +21,8 @@ import java.util.Optional;
  * <p><b>Example.</b> A level has a table of 50 MiB, then eight of 1 MiB. The eight become one, and the first stays.
  */
 final class SmallSstCompactionPicker {
-    /** Bounds the time and the disk space of a join, which can't be cancelled. */
-    private static final long MOST_BYTES = 96 << 20;
+    /** Bounds the time, the disk space and the index in memory of a join, which can't be cancelled. */
+    private static final long MOST_BYTES = MemoryPlan.ofThisProcess().reduced(96 << 20);
 
     private static final int MOST_TABLES = 256;
 
