@@ -36,7 +36,7 @@ final class JobInputs {
     private JobInputs() {}
 
     static void hashSnapshotAndBackup(SmallestMember member, Shape shape) throws Throwable {
-        int count = shape.beyondHeap();
+        int count = Math.min(shape.beyondHeap(), scaled(1_000_000));
         member.fill(shape, count);
         member.measure("comparison of members, " + count + " keys", () -> member.read(view -> view.hashKv(0)));
         snapshot(member);

@@ -34,7 +34,8 @@ final class MemberProcess implements AutoCloseable {
     /** The same outside the heap: direct buffers, and more threads and code. */
     private static final int NODE_NATIVE_MIB = 96;
 
-    private static final String PASSED = "passed";
+    private static final List<String> FAIL_IF_THRASHING = List.of("-XX:GCTimeLimit=80", "-XX:GCHeapFreeLimit=5");
+private static final String PASSED = "passed";
     private static final String AFTER_CRASHED_THREAD = "-+ +P R O C E S S";
 
     private final Process process;
@@ -42,7 +43,7 @@ final class MemberProcess implements AutoCloseable {
     private final boolean startsNodes;
 
     MemberProcess(Path directory, boolean full, boolean startsNodes) throws IOException {
-        List<String> options = new ArrayList<>(full ? List.of() : scaledDown(startsNodes));
+        List<String> options = new ArrayList<>(full ? FAIL_IF_THRASHING : scaledDown(startsNodes));
         options.addAll(List.of(
                 "-XX:+CrashOnOutOfMemoryError",
                 "-XX:-HeapDumpOnOutOfMemoryError",
@@ -132,14 +133,14 @@ final class MemberProcess implements AutoCloseable {
         MemoryPeaks peaks = new MemoryPeaks(
                 input.name(),
                 table,
-                (long) ballast.length << 20,
-                LIMIT_MIB - (input.startsNode() ? 0 : NODE_NATIVE_MIB));
+                (long) ballast.length << 20);
         try (SmallestMember member = new SmallestMember(Files.createTempDirectory("member"), peaks)) {
             input.script().accept(member);
             assertThat(WorstInputs.kindsOf(input.name()))
                     .as("the commands to measure")
                     .isSubsetOf(member.measuredKinds);
         }
-        Reference.reachabilityFence(ballast);
+        assertThat(peaks.maxResidentMib()).as("RssAnon in MiB").isLessThan(LIMIT_MIB - (input.startsNode() ? 0 : NODE_NATIVE_MIB));
+Reference.reachabilityFence(ballast);
     }
 }

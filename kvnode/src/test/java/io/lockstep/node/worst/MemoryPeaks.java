@@ -36,7 +36,7 @@ final class MemoryPeaks {
     private final String input;
     private final PrintStream table;
     private final long ballastBytes;
-    private final long maxResidentMib;
+    private long maxResidentMib;
 
     /** Guarded by this, as are the next two fields. The script's thread and the sampler use them. */
     private boolean measuring;
@@ -44,11 +44,11 @@ final class MemoryPeaks {
     private long heapBytes;
     private long residentMib;
 
-    MemoryPeaks(String input, PrintStream table, long ballastBytes, long maxResidentMib) {
+    MemoryPeaks(String input, PrintStream table, long ballastBytes) {
         this.input = input;
         this.table = table;
         this.ballastBytes = ballastBytes;
-        this.maxResidentMib = maxResidentMib;
+        
     }
 
     void beginRow(String step) {
@@ -77,8 +77,10 @@ final class MemoryPeaks {
         sample();
         measuring = false;
         table.printf(" %s | %d |", Sizes.FULL ? Long.toString((heapBytes - ballastBytes) >> 20) : "", residentMib);
-        assertThat(residentMib).as("RssAnon in MiB").isLessThan(maxResidentMib);
-    }
+        maxResidentMib = Math.max(maxResidentMib, residentMib); }
+
+/** Returns the peak of all steps. */
+long maxResidentMib() { return maxResidentMib; }
 
     private synchronized void sample() {
         try {

@@ -62,8 +62,7 @@ import picocli.CommandLine;
 
 /**
  * The real state of a member, with its clock of leases and its tokens, but without Raft and the network. Its clock
- * stands still, so no time limit cuts a command short. Background work runs only between the measured commands, so a
- * crash right after one finds it unflushed.
+ * stands still, so no time limit cuts a command short. Its background tasks run between commands.
  */
 final class SmallestMember implements AutoCloseable {
     static final long TERM = 1;
@@ -194,14 +193,16 @@ final class SmallestMember implements AutoCloseable {
         measuredKinds.add(kind);
         byte[] entry = entry(List.of(command));
         long index = state.appliedIndex() + 1;
-        state.flush();
+        Path before = directory.resolve("state/db-" + 1_000 * bootId);
+state.checkpoint(before);
         peaks.beginRow(kind + ": " + step);
         peaks.measure(() -> apply(index, entry));
         List<KvException> outcome = List.copyOf(refusals);
         List<Object> applied = summary();
         crash();
-        peaks.measure(() -> {
-            open();
+// A flush may have saved the command, so make sure that the crash loses it.
+Files.writeString(before.resolveSibling("CURRENT"), before.getFileName().toString());
+peaks.measure(() -> { open(); assertThat(state.appliedIndex()).isLessThan(index);
             apply(index, entry);
         });
         assertThat(summary()).as("the state after the replay").isEqualTo(applied);

@@ -18,9 +18,9 @@ record WorstInput(String name, boolean startsNode, ThrowingConsumer<SmallestMemb
         return Stream.of(new WorstInput(name, false, script));
     }
 
-    /** Returns an input for each of these shapes, or for all if none is given. */
+    /** Returns an input for each of these shapes. */
     static Stream<WorstInput> shaped(String name, ShapedScript script, Shape... shapes) {
-        return Stream.of(shapes.length == 0 ? Shape.values() : shapes)
+        return Stream.of(shapes)
                 .flatMap(shape -> one(name + "/" + shape, member -> script.run(member, shape)));
     }
 

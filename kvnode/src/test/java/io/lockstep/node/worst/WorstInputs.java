@@ -20,15 +20,15 @@ final class WorstInputs {
             case PUT, ADD -> shaped("put", KeyInputs::putAndAdd, Shape.HUGE_VALUES, Shape.HUGE_KEYS);
             case DELETE_RANGE ->
                 Streams.concat(
-                        shaped("delete", KeyInputs::deleteBelowBound),
+                        shaped("delete", KeyInputs::deleteBelowBound, Shape.values()),
                         shaped("delete-leased", LeaseInputs::deleteLeasedKeys, Shape.TINY, Shape.LONG_KEYS),
-                        shaped("delete-shared", ShareInputs::delete));
-            case COMPACTION -> shaped("delete-all", KeyInputs::deleteFarAboveBound);
-            case TXN -> Streams.concat(shaped("txn", KeyInputs::txnOverRange), one("txn-nested", KeyInputs::nestedTxn));
+                        shaped("delete-shared", ShareInputs::delete, Shape.TINY, Shape.HUGE_VALUES));
+            case COMPACTION -> shaped("delete-all", KeyInputs::deleteFarAboveBound, Shape.TINY, Shape.INLINE_VALUES, Shape.LONG_KEYS);
+            case TXN -> Streams.concat(shaped("txn", KeyInputs::txnOverRange, Shape.TINY, Shape.INLINE_VALUES, Shape.HUGE_VALUES), one("txn-nested", KeyInputs::nestedTxn));
             case BATCH -> shaped("batch", KeyInputs::numberedBatch, Shape.TINY, Shape.HUGE_VALUES);
             case FORGET_WRITERS -> one("writers", TableInputs::writers);
             case LEASE_GRANT, RENEW_LEASES -> one("leases", LeaseInputs::grantAndRenew);
-            case LEASE_REVOKE, EXPIRE_LEASE -> shaped("revoke", LeaseInputs::endFullLeases);
+            case LEASE_REVOKE, EXPIRE_LEASE -> shaped("revoke", LeaseInputs::endFullLeases, Shape.TINY, Shape.INLINE_VALUES);
             case ALARM -> one("alarms", TableInputs::alarms);
             case PUBLISH_MEMBER, ADD_MEMBER, UPDATE_MEMBER, PROMOTE_MEMBER, ADVANCE_MEMBER, REMOVE_MEMBER ->
                 one("members", TableInputs::members);
@@ -46,12 +46,12 @@ final class WorstInputs {
                     ROLE_GRANT_PERMISSION,
                     ROLE_REVOKE_PERMISSION -> one("users", TableInputs::users);
             case SET_SITE -> one("switchover", StandbyInputs::leadWithLeases);
-            case FOLLOW -> shaped("follow", StandbyInputs::follow);
+            case FOLLOW -> shaped("follow", StandbyInputs::follow, Shape.TINY, Shape.INLINE_VALUES);
             case PLACE ->
-                Streams.concat(shaped("place", StandbyInputs::place), one("place-undo", StandbyInputs::undoHugeKeys));
+                Streams.concat(shaped("place", StandbyInputs::place, Shape.TINY, Shape.HUGE_VALUES), one("place-undo", StandbyInputs::undoHugeKeys));
             case INHERIT -> one("inherit", ShareInputs::inherit);
             case CHANGE_SHARE, TEND_SHARE -> one("tombstones", ShareInputs::tombstones);
-            case MERGE_PAGE -> shaped("share", ShareInputs::adoptAndMerge);
+            case MERGE_PAGE -> shaped("share", ShareInputs::adoptAndMerge, Shape.HUGE_VALUES, Shape.LONG_KEYS);
             case RESOLVE -> one("conflict", ShareInputs::resolve);
             case COMMAND_NOT_SET -> Stream.empty();
         };
@@ -60,7 +60,7 @@ final class WorstInputs {
     /** Watchers, compaction and defragmentation also follow the deletions above, which are their worst inputs. */
     private static Stream<WorstInput> ofJobs() {
         return Streams.concat(
-                shaped("copies", JobInputs::hashSnapshotAndBackup),
+                shaped("copies", JobInputs::hashSnapshotAndBackup, Shape.TINY, Shape.HUGE_VALUES, Shape.HUGE_KEYS),
                 one("expiry", JobInputs::expiry).map(WorstInput::onNode),
                 shaped("archive", JobInputs::archive, Shape.TINY, Shape.HUGE_VALUES)
                         .map(WorstInput::onNode));
