@@ -49,7 +49,7 @@ final class KeyInputs {
         delete.getDeleteRangeBuilder().setRangeEnd(shape.key(count));
         member.executes(count + " keys, prev_kv", delete);
         assertThat(member.keys()).isEqualTo(count / 20 + 1);
-        JobInputs.watchNewestRevision(member, count);
+        JobInputs.watchNewestRevision(member, shape);
     }
 
     static void deleteFarAboveBound(SmallestMember member, Shape shape) throws Throwable {
@@ -65,7 +65,7 @@ final class KeyInputs {
         }
         member.accepts("with deletion bounds", command("delete_range { %s } %s", ALL, BOUNDS));
         assertThat(member.keys()).isZero();
-        JobInputs.watchNewestRevision(member, count);
+        JobInputs.watchNewestRevision(member, shape);
         JobInputs.compactAndDefragment(member);
     }
 

@@ -27,7 +27,7 @@ final class MemoryPeaks {
             "| input | step | live heap | RssAnon | live heap on replay | RssAnon on replay |\n|---|---|---|---|---|---|";
 
     private static final Pattern RSS_ANON = Pattern.compile("RssAnon:\\s*(\\d+)");
-    private static final long SAMPLE_MILLIS = 20;
+    private static final long SAMPLE_MILLIS = Sizes.FULL ? 20 : 500;
     private static final long RESOLUTION_BYTES = 4 << 20;
 
     private final List<MemoryPoolMXBean> pools = ManagementFactory.getMemoryPoolMXBeans().stream()
