@@ -23,6 +23,7 @@ import io.lockstep.node.serve.watch.SharedEvents;
 import io.lockstep.node.serve.watch.WatchHub;
 import io.lockstep.node.serve.watch.WatchLimits;
 import io.lockstep.node.serve.watch.WatchResponseSink;
+import io.lockstep.node.state.mvcc.ChangeChunk;
 import io.lockstep.proto.log.Command;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -34,9 +35,9 @@ import java.util.concurrent.CompletableFuture;
 /** The worst inputs of the background jobs. */
 final class JobInputs {
     /** A little more than a watch counts for a deletion, besides its key and value. */
-private static final int EVENT_OVERHEAD_BYTES = 184;
+    private static final int EVENT_OVERHEAD_BYTES = 184;
 
-private JobInputs() {}
+    private JobInputs() {}
 
     static void hashSnapshotAndBackup(SmallestMember member, Shape shape) throws Throwable {
         int count = Math.min(shape.beyondHeap(), scaled(1_000_000));
@@ -71,29 +72,42 @@ private JobInputs() {}
     }
 
     /** A watcher of the whole newest revision is cancelled. One of nearly as many keys as it may get gets them all. */
-static void watchNewestRevision(SmallestMember member, Shape shape) throws Throwable {
-WatchLimits real = WatchLimits.of(NodeLimits.DEFAULT.maxRequestBytes(), Duration.ofHours(1));
-int revisionBytes = scaled(real.history().revisionBytes());
-WatchLimits limits = new WatchLimits(real.maxQueuedBytes(), real.maxUnsentBytes(),
-new ChangeChunk.Limit(real.history().changes(), real.history().bytes(), revisionBytes),
-real.maxRecentChanges(), real.maxRecentBytes(), real.messageBytes(), real.fragmentBytes(), real.progressInterval());
-int most = revisionBytes / (2 * shape.keyBytes + shape.valueBytes + EVENT_OVERHEAD_BYTES);
-long revision = member.state().revision();
-try (WatchHub hub = new WatchHub(limits, member.state()::acquireView)) {
-member.measure("watchers catch up on all keys and on " + most + ", prev_kv", () -> {
-assertThat(eventsBelow(ByteString.copyFromUtf8("l"), revision, hub)).isEqualTo(CountingSink.CANCELLED);
-assertThat(eventsBelow(shape.key(most), revision, hub)).isEqualTo(most);
-});
-}
-}
+    static void watchNewestRevision(SmallestMember member, Shape shape) throws Throwable {
+        WatchLimits real = WatchLimits.of(NodeLimits.DEFAULT.maxRequestBytes(), Duration.ofHours(1));
+        int revisionBytes = scaled(real.history().revisionBytes());
+        WatchLimits limits = new WatchLimits(
+                real.maxQueuedBytes(),
+                real.maxUnsentBytes(),
+                new ChangeChunk.Limit(real.history().changes(), real.history().bytes(), revisionBytes),
+                real.maxRecentChanges(),
+                real.maxRecentBytes(),
+                real.messageBytes(),
+                real.fragmentBytes(),
+                real.progressInterval());
+        int most = revisionBytes / (2 * shape.keyBytes + shape.valueBytes + EVENT_OVERHEAD_BYTES);
+        long revision = member.state().revision();
+        try (WatchHub hub = new WatchHub(limits, member.state()::acquireView)) {
+            member.measure("watchers catch up on all keys and on " + most + ", prev_kv", () -> {
+                assertThat(eventsBelow(ByteString.copyFromUtf8("l"), revision, hub))
+                        .isEqualTo(CountingSink.CANCELLED);
+                assertThat(eventsBelow(shape.key(most), revision, hub)).isEqualTo(most);
+            });
+        }
+    }
 
-private static int eventsBelow(ByteString end, long revision, WatchHub hub) {
-CountingSink sink = new CountingSink();
-hub.open(sink).create(WatchCreateRequest.newBuilder().setKey(ByteString.copyFromUtf8("k")).setRangeEnd(end).setStartRevision(revision).setPrevKv(true).build());
-return sink.events.join();
-}
+    private static int eventsBelow(ByteString end, long revision, WatchHub hub) {
+        CountingSink sink = new CountingSink();
+        hub.open(sink)
+                .create(WatchCreateRequest.newBuilder()
+                        .setKey(ByteString.copyFromUtf8("k"))
+                        .setRangeEnd(end)
+                        .setStartRevision(revision)
+                        .setPrevKv(true)
+                        .build());
+        return sink.events.join();
+    }
 
-private static final class CountingSink implements WatchResponseSink {
+    private static final class CountingSink implements WatchResponseSink {
         static final int CANCELLED = -1;
 
         final CompletableFuture<Integer> events = new CompletableFuture<>();

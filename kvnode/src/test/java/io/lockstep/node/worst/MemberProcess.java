@@ -31,11 +31,11 @@ final class MemberProcess implements AutoCloseable {
     /** What a busy node holds besides its state: the log's entries, requests and answers. Ballast stands in for it. */
     private static final int NODE_HEAP_MIB = 64;
 
-    /** The same outside the heap: direct buffers, and more threads and code. */
+    /** The same outside the heap: direct buffers, more threads, and the optimising compiler. */
     private static final int NODE_NATIVE_MIB = 96;
 
     private static final List<String> FAIL_IF_THRASHING = List.of("-XX:GCTimeLimit=80", "-XX:GCHeapFreeLimit=5");
-private static final String PASSED = "passed";
+    private static final String PASSED = "passed";
     private static final String AFTER_CRASHED_THREAD = "-+ +P R O C E S S";
 
     private final Process process;
@@ -45,6 +45,7 @@ private static final String PASSED = "passed";
     MemberProcess(Path directory, boolean full, boolean startsNodes) throws IOException {
         List<String> options = new ArrayList<>(full ? FAIL_IF_THRASHING : scaledDown(startsNodes));
         options.addAll(List.of(
+                "-XX:TieredStopAtLevel=1",
                 "-XX:+CrashOnOutOfMemoryError",
                 "-XX:-HeapDumpOnOutOfMemoryError",
                 "-XX:-CreateCoredumpOnCrash",
@@ -72,11 +73,7 @@ private static final String PASSED = "passed";
 
     /** The heap shrinks less than the inputs, since classes and buffers take 10 MiB of it, and more in a whole node. */
     private static List<String> scaledDown(boolean startsNodes) {
-        return List.of(
-                startsNodes ? "-Xmx64m" : "-Xmx24m",
-                "-Dlockstep.memory.storageMiB=16",
-                "-XX:+UseSerialGC",
-                "-XX:TieredStopAtLevel=1");
+        return List.of(startsNodes ? "-Xmx64m" : "-Xmx24m", "-Dlockstep.memory.storageMiB=16", "-XX:+UseSerialGC");
     }
 
     static ProcessBuilder java(List<String> options, Class<?> main, List<String> arguments) {
@@ -130,17 +127,16 @@ private static final String PASSED = "passed";
 
     private static void runHere(WorstInput input, PrintStream table) throws Throwable {
         byte[][] ballast = new byte[Sizes.FULL && !input.startsNode() ? NODE_HEAP_MIB : 0][1 << 20];
-        MemoryPeaks peaks = new MemoryPeaks(
-                input.name(),
-                table,
-                (long) ballast.length << 20);
+        MemoryPeaks peaks = new MemoryPeaks(input.name(), table, (long) ballast.length << 20);
         try (SmallestMember member = new SmallestMember(Files.createTempDirectory("member"), peaks)) {
             input.script().accept(member);
             assertThat(WorstInputs.kindsOf(input.name()))
                     .as("the commands to measure")
                     .isSubsetOf(member.measuredKinds);
         }
-        assertThat(peaks.maxResidentMib()).as("RssAnon in MiB").isLessThan(LIMIT_MIB - (input.startsNode() ? 0 : NODE_NATIVE_MIB));
-Reference.reachabilityFence(ballast);
+        assertThat(peaks.maxResidentMib())
+                .as("RssAnon in MiB")
+                .isLessThan(LIMIT_MIB - (input.startsNode() ? 0 : NODE_NATIVE_MIB));
+        Reference.reachabilityFence(ballast);
     }
 }

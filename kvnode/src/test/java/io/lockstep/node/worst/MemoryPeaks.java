@@ -30,6 +30,9 @@ final class MemoryPeaks {
     private static final long SAMPLE_MILLIS = Sizes.FULL ? 20 : 500;
     private static final long RESOLUTION_BYTES = 4 << 20;
 
+    /** The sampler's collections take at most a fifth of the time. */
+    private static final int COLLECTION_SPACING = 5;
+
     private final List<MemoryPoolMXBean> pools = ManagementFactory.getMemoryPoolMXBeans().stream()
             .filter(pool -> pool.getType() == MemoryType.HEAP)
             .toList();
@@ -38,9 +41,10 @@ final class MemoryPeaks {
     private final long ballastBytes;
     private long maxResidentMib;
 
-    /** Guarded by this, as are the next two fields. The script's thread and the sampler use them. */
+    /** Guarded by this, as are the next three fields. The script's thread and the sampler use them. */
     private boolean measuring;
 
+    private long nextCollectionNanos = System.nanoTime();
     private long heapBytes;
     private long residentMib;
 
@@ -48,7 +52,6 @@ final class MemoryPeaks {
         this.input = input;
         this.table = table;
         this.ballastBytes = ballastBytes;
-        
     }
 
     void beginRow(String step) {
@@ -77,10 +80,13 @@ final class MemoryPeaks {
         sample();
         measuring = false;
         table.printf(" %s | %d |", Sizes.FULL ? Long.toString((heapBytes - ballastBytes) >> 20) : "", residentMib);
-        maxResidentMib = Math.max(maxResidentMib, residentMib); }
+        maxResidentMib = Math.max(maxResidentMib, residentMib);
+    }
 
-/** Returns the peak of all steps. */
-long maxResidentMib() { return maxResidentMib; }
+    /** Returns the peak of all steps. */
+    long maxResidentMib() {
+        return maxResidentMib;
+    }
 
     private synchronized void sample() {
         try {
@@ -94,8 +100,10 @@ long maxResidentMib() { return maxResidentMib; }
                 .filter(pool -> !pool.getName().contains("Eden"))
                 .mapToLong(pool -> pool.getUsage().getUsed())
                 .sum();
-        if (survivedBytes > heapBytes + RESOLUTION_BYTES) {
+        long now = System.nanoTime();
+        if (survivedBytes > heapBytes + RESOLUTION_BYTES && now - nextCollectionNanos > 0) {
             sampleHeap();
+            nextCollectionNanos = now + COLLECTION_SPACING * (System.nanoTime() - now);
         }
     }
 

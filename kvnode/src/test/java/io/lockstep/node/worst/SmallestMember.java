@@ -194,15 +194,17 @@ final class SmallestMember implements AutoCloseable {
         byte[] entry = entry(List.of(command));
         long index = state.appliedIndex() + 1;
         Path before = directory.resolve("state/db-" + 1_000 * bootId);
-state.checkpoint(before);
+        state.checkpoint(before);
         peaks.beginRow(kind + ": " + step);
         peaks.measure(() -> apply(index, entry));
         List<KvException> outcome = List.copyOf(refusals);
         List<Object> applied = summary();
         crash();
-// A flush may have saved the command, so make sure that the crash loses it.
-Files.writeString(before.resolveSibling("CURRENT"), before.getFileName().toString());
-peaks.measure(() -> { open(); assertThat(state.appliedIndex()).isLessThan(index);
+        // A flush may have saved the command, so make sure that the crash loses it.
+        Files.writeString(before.resolveSibling("CURRENT"), before.getFileName().toString());
+        peaks.measure(() -> {
+            open();
+            assertThat(state.appliedIndex()).isLessThan(index);
             apply(index, entry);
         });
         assertThat(summary()).as("the state after the replay").isEqualTo(applied);

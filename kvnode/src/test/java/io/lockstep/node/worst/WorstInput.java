@@ -20,8 +20,7 @@ record WorstInput(String name, boolean startsNode, ThrowingConsumer<SmallestMemb
 
     /** Returns an input for each of these shapes. */
     static Stream<WorstInput> shaped(String name, ShapedScript script, Shape... shapes) {
-        return Stream.of(shapes)
-                .flatMap(shape -> one(name + "/" + shape, member -> script.run(member, shape)));
+        return Stream.of(shapes).flatMap(shape -> one(name + "/" + shape, member -> script.run(member, shape)));
     }
 
     WorstInput onNode() {

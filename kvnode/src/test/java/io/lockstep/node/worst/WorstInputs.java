@@ -23,12 +23,17 @@ final class WorstInputs {
                         shaped("delete", KeyInputs::deleteBelowBound, Shape.values()),
                         shaped("delete-leased", LeaseInputs::deleteLeasedKeys, Shape.TINY, Shape.LONG_KEYS),
                         shaped("delete-shared", ShareInputs::delete, Shape.TINY, Shape.HUGE_VALUES));
-            case COMPACTION -> shaped("delete-all", KeyInputs::deleteFarAboveBound, Shape.TINY, Shape.INLINE_VALUES, Shape.LONG_KEYS);
-            case TXN -> Streams.concat(shaped("txn", KeyInputs::txnOverRange, Shape.TINY, Shape.INLINE_VALUES, Shape.HUGE_VALUES), one("txn-nested", KeyInputs::nestedTxn));
+            case COMPACTION ->
+                shaped("delete-all", KeyInputs::deleteFarAboveBound, Shape.TINY, Shape.INLINE_VALUES, Shape.LONG_KEYS);
+            case TXN ->
+                Streams.concat(
+                        shaped("txn", KeyInputs::txnOverRange, Shape.TINY, Shape.INLINE_VALUES, Shape.HUGE_VALUES),
+                        one("txn-nested", KeyInputs::nestedTxn));
             case BATCH -> shaped("batch", KeyInputs::numberedBatch, Shape.TINY, Shape.HUGE_VALUES);
             case FORGET_WRITERS -> one("writers", TableInputs::writers);
             case LEASE_GRANT, RENEW_LEASES -> one("leases", LeaseInputs::grantAndRenew);
-            case LEASE_REVOKE, EXPIRE_LEASE -> shaped("revoke", LeaseInputs::endFullLeases, Shape.TINY, Shape.INLINE_VALUES);
+            case LEASE_REVOKE, EXPIRE_LEASE ->
+                shaped("revoke", LeaseInputs::endFullLeases, Shape.TINY, Shape.INLINE_VALUES);
             case ALARM -> one("alarms", TableInputs::alarms);
             case PUBLISH_MEMBER, ADD_MEMBER, UPDATE_MEMBER, PROMOTE_MEMBER, ADVANCE_MEMBER, REMOVE_MEMBER ->
                 one("members", TableInputs::members);
@@ -48,7 +53,9 @@ final class WorstInputs {
             case SET_SITE -> one("switchover", StandbyInputs::leadWithLeases);
             case FOLLOW -> shaped("follow", StandbyInputs::follow, Shape.TINY, Shape.INLINE_VALUES);
             case PLACE ->
-                Streams.concat(shaped("place", StandbyInputs::place, Shape.TINY, Shape.HUGE_VALUES), one("place-undo", StandbyInputs::undoHugeKeys));
+                Streams.concat(
+                        shaped("place", StandbyInputs::place, Shape.TINY, Shape.HUGE_VALUES),
+                        one("place-undo", StandbyInputs::undoHugeKeys));
             case INHERIT -> one("inherit", ShareInputs::inherit);
             case CHANGE_SHARE, TEND_SHARE -> one("tombstones", ShareInputs::tombstones);
             case MERGE_PAGE -> shaped("share", ShareInputs::adoptAndMerge, Shape.HUGE_VALUES, Shape.LONG_KEYS);
