@@ -68,6 +68,9 @@ final class WorstInputs {
     private static Stream<WorstInput> ofJobs() {
         return Streams.concat(
                 shaped("copies", JobInputs::hashSnapshotAndBackup, Shape.TINY, Shape.HUGE_VALUES, Shape.HUGE_KEYS),
+                one("site-standby", SiteInputs::standby).map(WorstInput::onNode),
+                one("site-switch", SiteInputs::plannedSwitch).map(WorstInput::onNode),
+                one("site-sharing", SiteInputs::sharing).map(WorstInput::onNode),
                 one("expiry", JobInputs::expiry).map(WorstInput::onNode),
                 shaped("archive", JobInputs::archive, Shape.TINY, Shape.HUGE_VALUES)
                         .map(WorstInput::onNode));
