@@ -44,6 +44,19 @@ public final class RawCalls {
         return caller.forUser(caller.range(request));
     }
 
+    /**
+     * Reads keys, unless the response has more than {@code maxBytes}. Such a response is dropped unread, and the call
+     * fails with {@code RESOURCE_EXHAUSTED}.
+     *
+     * @throws IllegalArgumentException if {@code maxBytes} is not positive
+     */
+    public CompletableFuture<RangeResponse> rangeWithin(RangeRequest request, int maxBytes) {
+        if (maxBytes <= 0) {
+            throw new IllegalArgumentException("maxBytes " + maxBytes + ": must be positive");
+        }
+        return caller.forUser(caller.rangeWithin(request, maxBytes));
+    }
+
     /** Reads keys from this member only. The call is tried once. */
     public CompletableFuture<RangeResponse> range(Endpoint member, RangeRequest request) {
         return caller.forUser(caller.range(member, request));

@@ -21,6 +21,9 @@ public final class PagedKeyReader {
 
     private static final int FIRST_PAGE = 100;
 
+    /** The limit of a page with several keys. Huge values may follow tiny ones, when a page has 10,000 keys. */
+    private static final int MAX_PAGE_BYTES = 8 << 20;
+
     private final KvClient client;
     private final long revision;
     private final KeyspacePaginator ranges;
@@ -57,7 +60,9 @@ public final class PagedKeyReader {
 
     private CompletableFuture<RangeResponse> ask() {
         KeyRange part = KeyRange.between(ranges.from(), isLastPart() ? end : ranges.end());
-        return client.raw().range(at(revision, part).setLimit(pageSize.keys()).build());
+        int maxBytes = pageSize.keys() > 1 ? MAX_PAGE_BYTES : Integer.MAX_VALUE;
+        return client.raw()
+                .rangeWithin(at(revision, part).setLimit(pageSize.keys()).build(), maxBytes);
     }
 
     private boolean isLastPart() {
@@ -66,7 +71,7 @@ public final class PagedKeyReader {
                         && ByteString.unsignedLexicographicalComparator().compare(ranges.end(), end) >= 0);
     }
 
-    /** Waits for the next page. If the page is too large for the server or the link, retries with fewer keys. */
+    /** Waits for the next page. If the page is too large, or the link too thin, retries with fewer keys. */
     private RangeResponse await() {
         while (true) {
             try {

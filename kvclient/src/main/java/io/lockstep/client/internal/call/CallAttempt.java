@@ -21,12 +21,6 @@ public final class CallAttempt<Q, A> extends ClientCall.Listener<A> {
     public static final Metadata.Key<String> HAS_LEADER =
             Metadata.Key.of("hasleader", Metadata.ASCII_STRING_MARSHALLER);
 
-    /**
-     * Lifts any limit on the size of a response that a user's channel may have. Otherwise an oversized response would
-     * make a successful write look failed.
-     */
-    private static final CallOptions OPTIONS = CallOptions.DEFAULT.withMaxInboundMessageSize(Integer.MAX_VALUE);
-
     /** The call or batch that makes an attempt. It is notified exactly once of the attempt's end. */
     interface Owner<Q, A> {
         RetryingCall.Spec<Q, A> spec();
@@ -121,7 +115,9 @@ public final class CallAttempt<Q, A> extends ClientCall.Listener<A> {
     }
 
     private void send() {
-        CallOptions options = OPTIONS.withDeadlineAfter(call.attemptNanos(), TimeUnit.NANOSECONDS)
+        CallOptions options = CallOptions.DEFAULT
+                .withMaxInboundMessageSize(call.spec().maxResponseBytes())
+                .withDeadlineAfter(call.attemptNanos(), TimeUnit.NANOSECONDS)
                 .withStreamTracerFactory(mark);
         ClientCall<Q, A> own = slot.channel().newCall(call.spec().method(), options);
         own.start(this, headers(token));

@@ -68,8 +68,16 @@ public final class RetryingCall<Q, A> implements CallAttempt.Owner<Q, A> {
     /** Extended by the event loop, and read by the threads that start attempts. */
     private volatile long timeoutNanos;
 
-    /** The method, the request and the timeout of a call. */
-    record Spec<Q, A>(MethodDescriptor<Q, A> method, Q request, Kind kind, long timeoutNanos) {}
+    /** The method, the request and the limits of a call. */
+    record Spec<Q, A>(MethodDescriptor<Q, A> method, Q request, Kind kind, long timeoutNanos, int maxResponseBytes) {
+        /**
+         * Lifts any limit on the size of a response that a user's channel may have. Otherwise an oversized response
+         * would make a successful write look failed.
+         */
+        Spec(MethodDescriptor<Q, A> method, Q request, Kind kind, long timeoutNanos) {
+            this(method, request, kind, timeoutNanos, Integer.MAX_VALUE);
+        }
+    }
 
     /** Decides where a call goes and whether it may be repeated. */
     public enum Kind {

@@ -48,10 +48,14 @@ public record RpcCaller(RetryingCall.ClientContext calls, CallbackExecutors call
     }
 
     public CompletableFuture<RangeResponse> range(RangeRequest request) {
-        return call(
-                KVGrpc.getRangeMethod(),
-                request,
-                isNear(request) ? RetryingCall.Kind.NEAR_READ : RetryingCall.Kind.READ);
+        return rangeWithin(request, Integer.MAX_VALUE);
+    }
+
+    public CompletableFuture<RangeResponse> rangeWithin(RangeRequest request, int maxBytes) {
+        RetryingCall.Kind kind = isNear(request) ? RetryingCall.Kind.NEAR_READ : RetryingCall.Kind.READ;
+        RetryingCall.Spec<RangeRequest, RangeResponse> spec =
+                new RetryingCall.Spec<>(KVGrpc.getRangeMethod(), request, kind, timeout.toNanos(), maxBytes);
+        return new RetryingCall<>(calls, spec).start();
     }
 
     public CompletableFuture<RangeResponse> range(Endpoint member, RangeRequest request) {
