@@ -209,6 +209,8 @@ class ImportRulesTest {
                 .resideInAPackage(BASE + ".raft..")
                 .and()
                 .doNotHaveFullyQualifiedName(BASE + ".raft.JRaftInternals")
+                .and()
+                .haveNameNotMatching(".*ProfilerSignalGuard.*") // reflects on the JDK, not on JRaft
                 .should()
                 .dependOnClassesThat()
                 .resideInAPackage("java.lang.reflect")
