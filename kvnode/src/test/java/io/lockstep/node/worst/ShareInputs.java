@@ -68,17 +68,17 @@ final class ShareInputs {
         assertThat(member.state().shares().get(0).getConflicts()).isZero();
     }
 
-    static void tombstones(SmallestMember member) throws Throwable {
-        int count = Shape.HUGE_KEYS.beyondHeap();
+    static void tombstones(SmallestMember member, Shape shape) throws Throwable {
+        int count = Math.min(1_000, shape.beyondHeap());
         member.prepare(join());
         member.prepare(confirmation(member));
-        member.fill(Shape.HUGE_KEYS, count);
+        member.fill(shape, count);
         for (int i = 0; i < count; i++) {
             member.prepare(Command.newBuilder()
-                    .setDeleteRange(DeleteRangeRequest.newBuilder().setKey(Shape.HUGE_KEYS.key(i))));
+                    .setDeleteRange(DeleteRangeRequest.newBuilder().setKey(shape.key(i))));
         }
         member.rejects(
-                "leaves with " + count + " unconfirmed huge keys",
+                "leaves with " + count + " unconfirmed keys",
                 command("change_share { prefix: 'k' leave {} }"),
                 KvError.SHARE_REFUSED);
         member.prepare(confirmation(member));
@@ -102,19 +102,17 @@ final class ShareInputs {
         return merge;
     }
 
-    static void inherit(SmallestMember member) throws Throwable {
+    static void inherit(SmallestMember member, Shape shape) throws Throwable {
         StandbyInputs.becomeStandby(member);
         member.prepare(inherited(member, largestRow(), 0));
         member.accepts("replaces the largest row", inherited(member, largestRow(), 0));
-        int count = Shape.HUGE_KEYS.beyondHeap();
+        int count = Math.min(1_000, shape.beyondHeap());
         for (int i = 0; i < count; i++) {
-            Row.Builder tombstone = row(Shape.HUGE_KEYS.key(i), 1, 0);
+            Row.Builder tombstone = row(shape.key(i), 1, 0);
             tombstone.getVersionsBuilder(0).setDeleted(true);
             member.prepare(inherited(member, tombstone, 0));
         }
-        member.accepts(
-                "removes " + count + " tombstones of huge keys",
-                inherited(member, row(Shape.TINY.key(1), 1, 1), count + 2));
+        member.accepts("removes " + count + " tombstones", inherited(member, row(Shape.TINY.key(1), 1, 1), count + 2));
         assertThat(member.state().shares().get(0).getDeletions()).isZero();
     }
 

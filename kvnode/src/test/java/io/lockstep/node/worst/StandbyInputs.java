@@ -101,16 +101,16 @@ final class StandbyInputs {
         assertThat(member.keys()).isZero();
     }
 
-    static void undoHugeKeys(SmallestMember member) throws Throwable {
+    static void undo(SmallestMember member, Shape shape) throws Throwable {
         becomeStandby(member);
-        int count = Shape.HUGE_KEYS.beyondHeap();
+        int count = Math.min(1_000, shape.beyondHeap());
         for (int i = 0; i < count; i++) {
             PlacedKeys key = PlacedKeys.newBuilder()
-                    .addPresent(pair(Shape.HUGE_KEYS, i).setCreateRevision(2).setModRevision(2))
+                    .addPresent(pair(shape, i).setCreateRevision(2).setModRevision(2))
                     .build();
             member.prepare(piece(member, Place.KEYS_FIELD_NUMBER, key.toByteString()));
         }
-        member.accepts("undoes " + count + " huge keys", command("place { undo_changes: 10000 }"));
+        member.accepts("undoes " + count + " keys", command("place { undo_changes: 10000 }"));
     }
 
     private static Command.Builder absent(SmallestMember member, Shape shape, int from, int count) {

@@ -22,7 +22,7 @@ final class WorstInputs {
                 Streams.concat(
                         shaped("delete", KeyInputs::deleteBelowBound, Shape.values()),
                         shaped("delete-leased", LeaseInputs::deleteLeasedKeys, Shape.TINY, Shape.LONG_KEYS),
-                        shaped("delete-shared", ShareInputs::delete, Shape.TINY, Shape.HUGE_VALUES));
+                        shaped("delete-shared", ShareInputs::delete, Shape.HUGE_VALUES, Shape.TINY));
             case COMPACTION ->
                 shaped("delete-all", KeyInputs::deleteFarAboveBound, Shape.TINY, Shape.INLINE_VALUES, Shape.LONG_KEYS);
             case TXN ->
@@ -54,10 +54,11 @@ final class WorstInputs {
             case FOLLOW -> shaped("follow", StandbyInputs::follow, Shape.TINY, Shape.INLINE_VALUES);
             case PLACE ->
                 Streams.concat(
-                        shaped("place", StandbyInputs::place, Shape.TINY, Shape.HUGE_VALUES),
-                        one("place-undo", StandbyInputs::undoHugeKeys));
-            case INHERIT -> one("inherit", ShareInputs::inherit);
-            case CHANGE_SHARE, TEND_SHARE -> one("tombstones", ShareInputs::tombstones);
+                        shaped("place", StandbyInputs::place, Shape.HUGE_VALUES, Shape.TINY),
+                        shaped("place-undo", StandbyInputs::undo, Shape.LONG_KEYS, Shape.HUGE_KEYS));
+            case INHERIT -> shaped("inherit", ShareInputs::inherit, Shape.LONG_KEYS, Shape.HUGE_KEYS);
+            case CHANGE_SHARE, TEND_SHARE ->
+                shaped("tombstones", ShareInputs::tombstones, Shape.LONG_KEYS, Shape.HUGE_KEYS);
             case MERGE_PAGE -> shaped("share", ShareInputs::adoptAndMerge, Shape.HUGE_VALUES, Shape.LONG_KEYS);
             case RESOLVE -> one("conflict", ShareInputs::resolve);
             case COMMAND_NOT_SET -> Stream.empty();
@@ -67,12 +68,12 @@ final class WorstInputs {
     /** Watchers, compaction and defragmentation also follow the deletions above, which are their worst inputs. */
     private static Stream<WorstInput> ofJobs() {
         return Streams.concat(
-                shaped("copies", JobInputs::hashSnapshotAndBackup, Shape.TINY, Shape.HUGE_VALUES, Shape.HUGE_KEYS),
+                shaped("copies", JobInputs::hashSnapshotAndBackup, Shape.HUGE_VALUES, Shape.TINY, Shape.HUGE_KEYS),
                 one("site-standby", SiteInputs::standby).map(WorstInput::onNode),
                 one("site-switch", SiteInputs::plannedSwitch).map(WorstInput::onNode),
                 one("site-sharing", SiteInputs::sharing).map(WorstInput::onNode),
                 one("expiry", JobInputs::expiry).map(WorstInput::onNode),
-                shaped("archive", JobInputs::archive, Shape.TINY, Shape.HUGE_VALUES)
+                shaped("archive", JobInputs::archive, Shape.HUGE_VALUES, Shape.TINY)
                         .map(WorstInput::onNode));
     }
 

@@ -48,6 +48,7 @@ final class WorstInputsTest {
         System.out.println(MemoryPeaks.HEADER);
         Pattern selected = Pattern.compile(System.getProperty("worst.inputs", ""));
         return WorstInputs.byName().values().stream()
+                .filter(input -> full || !input.onlyFullSize())
                 .filter(input -> selected.matcher(input.name()).find())
                 .map(input -> DynamicTest.dynamicTest(input.name(), () -> run(input, full)));
     }
