@@ -1,11 +1,14 @@
 package io.lockstep.node.rpc.intake;
 
+import com.google.protobuf.Message;
 import io.grpc.Metadata;
 import io.lockstep.node.base.admission.AdmissionControl;
 import io.lockstep.node.base.admission.Budget;
 import io.lockstep.node.base.admission.Budget.Permit;
 import io.lockstep.node.base.admission.BudgetLimits;
 import io.lockstep.node.base.admission.MemoryPlan;
+import io.lockstep.node.error.KvError;
+import io.lockstep.node.error.KvException;
 import io.lockstep.node.rpc.ResponseMemoryLimits;
 import io.lockstep.node.rpc.RpcCall;
 import java.util.Optional;
@@ -21,6 +24,14 @@ import org.jspecify.annotations.Nullable;
 public final class OpenCallLimiter {
     /** Smaller requests are bounded by their number, and need no lock. */
     private static final int UNCOUNTED_BYTES = 4 << 10;
+
+    /** The heap that a parsed step of a transaction takes in addition to its bytes. */
+    private static final int STEP_BYTES = 160;
+
+    /** The member that takes a call holds its steps three times: in the request, the log entry and the response. */
+    private static final long MAX_STEPS = MemoryPlan.ofThisProcess().isReduced()
+            ? MemoryPlan.ofThisProcess().budgetedHeapBytes() / 4 / STEP_BYTES
+            : Long.MAX_VALUE;
 
     private final int maxUnshared;
     private final Semaphore unshared;
@@ -65,9 +76,20 @@ public final class OpenCallLimiter {
      * loop answers it, and the loop first reads from all other connections. So this limit refuses at once.
      *
      * @return null if the request is too small to count
-     * @throws RuntimeException "too many requests"
+     * @throws RuntimeException "too many requests", or "too many operations" if the request can never fit
      */
-    public @Nullable Permit holdRequest(RpcCall call, int bytes) {
+    public @Nullable Permit holdRequest(RpcCall call, Message request) {
+        long steps = TxnSteps.of(request);
+        if (steps > MAX_STEPS) {
+            throw new KvException.Rejected(
+                    KvError.TOO_MANY_OPS,
+                    "it has " + steps + ", and this member's memory holds " + MAX_STEPS + ": split the request");
+        }
+        return holdBytes(call, request.getSerializedSize() + steps * STEP_BYTES);
+    }
+
+    @Nullable
+    Permit holdBytes(RpcCall call, long bytes) {
         if (bytes <= UNCOUNTED_BYTES) {
             return null;
         }

@@ -74,7 +74,7 @@ final class UnaryCall<Q extends Message, R> {
     void serve(Q request, Metadata metadata) {
         metrics.received(request);
         try {
-            requestMemory = openCalls.holdRequest(call, request.getSerializedSize());
+            requestMemory = openCalls.holdRequest(call, request);
             admission.check(request, metadata, call);
         } catch (RuntimeException e) {
             close(status(e));

@@ -18,6 +18,8 @@ import org.jspecify.annotations.Nullable;
  * Executes one transaction in etcd's order. First the comparisons choose the branches. Then all puts in the chosen
  * branches are checked, and then all ranges. Finally the steps run, and each sees the changes of earlier ones. The
  * other branches are ignored.
+ *
+ * <p>A nested transaction may have 390,000 steps, so their responses share a header.
  */
 @ApplyThread
 final class TxnExecutor {
@@ -27,6 +29,8 @@ final class TxnExecutor {
 
     /** Null if another member answers. */
     private final @Nullable PreviousValues answer;
+
+    private ResponseHeader header = ResponseHeader.getDefaultInstance();
 
     TxnExecutor(MvccWriter writer, KeyCommands keys, WriteTxnRangeReader reads, @Nullable PreviousValues answer) {
         this.writer = writer;
@@ -61,10 +65,12 @@ final class TxnExecutor {
             if (op.hasRequestTxn()) {
                 TxnResponse.Builder nested = run(plan.nested().get(nestedPlan++));
                 // As in etcd, the header of a nested transaction is empty.
-                response.addResponsesBuilder().setResponseTxn(nested.setHeader(ResponseHeader.getDefaultInstance()));
+                nested.setHeader(ResponseHeader.getDefaultInstance());
+                response.addResponses(ResponseOp.newBuilder().setResponseTxn(nested));
             } else if (answer == null && op.hasRequestPut()) {
                 keys.checkedPut(op.getRequestPut(), null);
-            } else {
+            } else if (answer != null || !op.hasRequestRange()) {
+                // A checked range can't fail, so only the member that answers the client has to read it.
                 response.addResponses(step(op));
             }
         }
@@ -75,8 +81,7 @@ final class TxnExecutor {
         ResponseOp.Builder response = ResponseOp.newBuilder();
         switch (op.getRequestCase()) {
             case REQUEST_RANGE -> {
-                // A checked range can't fail, so only the member that answers the client has to read it.
-                RangeResponse.Builder read = answer != null ? reads.read(op.getRequestRange()) : null;
+                RangeResponse.Builder read = reads.read(op.getRequestRange());
                 if (read != null) {
                     response.setResponseRange(read);
                 }
@@ -92,7 +97,11 @@ final class TxnExecutor {
         return response;
     }
 
-    private ResponseHeader.Builder revisionHeader() {
-        return ResponseHeader.newBuilder().setRevision(writer.revisionsWithin().current());
+    private ResponseHeader revisionHeader() {
+        long revision = writer.revisionsWithin().current();
+        if (header.getRevision() != revision) {
+            header = ResponseHeader.newBuilder().setRevision(revision).build();
+        }
+        return header;
     }
 }

@@ -30,7 +30,7 @@ public record TxnPlan(boolean succeeded, List<RequestOp> ops, List<TxnPlan> nest
                 nested.add(of(op.getRequestTxn(), compares));
             }
         }
-        return new TxnPlan(succeeded, ops, nested);
+        return new TxnPlan(succeeded, ops, List.copyOf(nested));
     }
 
     /**

@@ -18,6 +18,9 @@ public final class WriteTxnRangeReader implements AutoCloseable {
     /** The time limit for all ranges together. It is checked between ranges, and periodically within long ones. */
     private static final long MAX_NANOS = TimeUnit.SECONDS.toNanos(1);
 
+    /** The memory of a range's response in addition to its pairs. */
+    private static final int RANGE_BYTES = 384;
+
     private final MvccWriter writer;
     private final LongSupplier nanoTime;
 
@@ -43,6 +46,7 @@ public final class WriteTxnRangeReader implements AutoCloseable {
         if (shortage == null) {
             try {
                 requireTime();
+                all.keep(RANGE_BYTES);
                 return ReadOnlyTxn.withHeader(writer.ranges(this::requireTime).execute(request, all));
             } catch (OutOfTimeException e) {
                 shortage = KvError.TXN_READS_TOO_LONG;

@@ -4,11 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.grpc.Metadata;
+import io.lockstep.api.Compare;
+import io.lockstep.api.TxnRequest;
 import io.lockstep.node.base.admission.AdmissionControl;
 import io.lockstep.node.base.admission.Budget;
 import io.lockstep.node.base.admission.TestAdmission;
 import io.lockstep.node.rpc.RpcCall;
 import java.net.InetSocketAddress;
+import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -33,13 +36,19 @@ class OpenCallLimiterTest {
     @Test
     void largeRequests_beyondTheirMemory_areRefusedAtOnce() {
         RpcCall call = RpcCall.beginStream();
-        Budget.Permit all = limiter.holdRequest(call, Integer.MAX_VALUE);
+        Budget.Permit all = limiter.holdBytes(call, Integer.MAX_VALUE);
 
-        assertThatThrownBy(() -> limiter.holdRequest(call, Integer.MAX_VALUE)).isInstanceOf(RuntimeException.class);
+        assertThatThrownBy(() -> limiter.holdBytes(call, Integer.MAX_VALUE)).isInstanceOf(RuntimeException.class);
         assertThat(TestAdmission.refusals(admission)).containsEntry("open_requests", 1L);
-        assertThat(limiter.holdRequest(call, 100)).isNull();
+        assertThat(limiter.holdBytes(call, 100)).isNull();
+        TxnRequest.Builder tinySteps = TxnRequest.newBuilder();
+        tinySteps
+                .addFailureBuilder()
+                .getRequestTxnBuilder()
+                .addAllCompare(Collections.nCopies(100, Compare.getDefaultInstance()));
+        assertThatThrownBy(() -> limiter.holdRequest(call, tinySteps.build())).isInstanceOf(RuntimeException.class);
         all.release();
-        assertThat(limiter.holdRequest(call, 1 << 20)).isNotNull();
+        assertThat(limiter.holdBytes(call, 1 << 20)).isNotNull();
     }
 
     @ParameterizedTest
