@@ -18,6 +18,7 @@ import java.util.function.LongSupplier;
 /** Checks the request of a write, and returns its command. Plain calls and batches both use it. */
 public final class WriteCommandFactory {
     private final LeaseCountLimit leaseLimit;
+    private final KeyLengthLimit keyLimit;
     private final RequestValidator checks;
     private final NodeServices node;
     private final Authorization authorization;
@@ -26,6 +27,7 @@ public final class WriteCommandFactory {
     public WriteCommandFactory(
             RequestValidator checks, NodeServices node, Authorization authorization, LongSupplier grantsInFlight) {
         this.leaseLimit = new LeaseCountLimit(node.members()::heaps, grantsInFlight);
+        this.keyLimit = new KeyLengthLimit(node.members()::heaps);
         this.checks = checks;
         this.node = node;
         this.authorization = authorization;
@@ -33,6 +35,12 @@ public final class WriteCommandFactory {
 
     /** @throws KvException.Rejected if the request is invalid by itself */
     public Command.Builder of(Write write, RpcCall call) {
+        Command.Builder command = commandOf(write, call);
+        keyLimit.check(command);
+        return command;
+    }
+
+    private Command.Builder commandOf(Write write, RpcCall call) {
         return switch (write.getRequestCase()) {
             case PUT -> put(write.getPut(), call);
             case DELETE_RANGE -> {
