@@ -93,7 +93,7 @@ final class KeyInputs {
 
     /** Fills the largest request with the shortest operations. */
     static void nestedTxn(SmallestMember member) throws Throwable {
-        member.accepts(REQUEST_BYTES / 13 + " puts", puts(0, REQUEST_BYTES / 13, Shape.TINY::put));
+        member.executes(REQUEST_BYTES / 13 + " puts", puts(0, REQUEST_BYTES / 13, Shape.TINY::put));
         for (String op : List.of("request_range { key: 'a' }", "request_delete_range { key: 'b' }", "request_txn {}")) {
             TxnRequest one = command("txn { success { %s } }", op).getTxn();
             int count = REQUEST_BYTES / one.getSerializedSize() * 9 / 10;

@@ -55,11 +55,11 @@ final class WorstInputs {
             case PLACE ->
                 Streams.concat(
                         shaped("place", StandbyInputs::place, Shape.HUGE_VALUES, Shape.TINY),
-                        shaped("place-undo", StandbyInputs::undo, Shape.LONG_KEYS, Shape.HUGE_KEYS));
+                        shaped("place-undo", StandbyInputs::undo, Shape.TINY, Shape.HUGE_KEYS));
             case INHERIT -> shaped("inherit", ShareInputs::inherit, Shape.LONG_KEYS, Shape.HUGE_KEYS);
-            case CHANGE_SHARE, TEND_SHARE ->
-                shaped("tombstones", ShareInputs::tombstones, Shape.LONG_KEYS, Shape.HUGE_KEYS);
-            case MERGE_PAGE -> shaped("share", ShareInputs::adoptAndMerge, Shape.HUGE_VALUES, Shape.LONG_KEYS);
+            case CHANGE_SHARE, TEND_SHARE -> shaped("tombstones", ShareInputs::tombstones, Shape.TINY, Shape.HUGE_KEYS);
+            case MERGE_PAGE ->
+                shaped("share", ShareInputs::adoptAndMerge, Shape.TINY, Shape.HUGE_VALUES, Shape.LONG_KEYS);
             case RESOLVE -> one("conflict", ShareInputs::resolve);
             case COMMAND_NOT_SET -> Stream.empty();
         };
