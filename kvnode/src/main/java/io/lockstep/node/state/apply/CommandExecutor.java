@@ -121,7 +121,7 @@ final class CommandExecutor {
         }
         try {
             Message response = atomically(command);
-            KvException unanswered = whyUnanswered();
+            KvException unanswered = command.hasBatch() ? null : whyUnanswered(); // a batch tells that for each write
             return unanswered == null ? new Outcome(response, null, "", takeReleases()) : outcomeOf(unanswered);
         } catch (KvException.Rejected e) {
             return outcomeOf(e);
