@@ -133,10 +133,11 @@ final class MemberProcess implements AutoCloseable {
             assertThat(WorstInputs.kindsOf(input.name()))
                     .as("the commands to measure")
                     .isSubsetOf(member.measuredKinds);
+        } finally {
+            Reference.reachabilityFence(ballast);
         }
         assertThat(peaks.maxResidentMib())
                 .as("RssAnon in MiB")
                 .isLessThan(LIMIT_MIB - (input.startsNode() ? 0 : NODE_NATIVE_MIB));
-        Reference.reachabilityFence(ballast);
     }
 }
