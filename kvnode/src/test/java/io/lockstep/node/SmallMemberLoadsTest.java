@@ -133,8 +133,9 @@ class SmallMemberLoadsTest {
             try {
                 succeeded += one.get();
             } catch (ExecutionException e) {
+                // The member also drops answers that this JVM leaves unread for 2 s, as on a busy machine.
                 assertThat(Status.fromThrowable(e).getDescription())
-                        .containsAnyOf("too many requests", "timed out", "REFUSED_STREAM");
+                        .containsAnyOf("too many requests", "timed out", "REFUSED_STREAM", "error code: CANCEL");
             }
         }
         return succeeded;
