@@ -8,6 +8,7 @@ import static io.lockstep.node.worst.Sizes.scaled;
 import com.google.protobuf.ByteString;
 import io.lockstep.api.auth.Permission;
 import io.lockstep.api.auth.User;
+import io.lockstep.node.base.admission.MemoryPlan;
 import io.lockstep.node.state.writer.DeduplicationLimits;
 import io.lockstep.proto.log.Command;
 import io.lockstep.proto.site.SiteUsers;
@@ -61,7 +62,7 @@ final class TableInputs {
         long revision = member.read(view -> view.permissions().revision());
         IntFunction<Command.Builder> logIn =
                 i -> command("auth_revision: %d log_in { user: 'u%d' token_hash: '%032d' }", revision, i % USERS, i);
-        int tokens = scaled(100_000);
+        int tokens = scaled(MemoryPlan.SMALLEST.scaled(100_000));
         member.prepare(tokens, logIn);
         member.accepts("after " + tokens + " others", logIn.apply(tokens));
         int writers = 250;
