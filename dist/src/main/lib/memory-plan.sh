@@ -66,13 +66,16 @@ find_limit() {
 
 # Sets what the user's options say about memory. -XX:MaxRAM replaces the limit.
 read_given_sizes() { # options in the order in which Java reads them
-  given_heap='' given_percent='' least_heap=0
+  given_heap='' given_percent='' given_young='' least_heap=0
   for option; do
+    option=${option#[\"\']}
+    option=${option%[\"\']}
     case $option in
       -XX:MaxRAM=*) to_mib "${option#*=}" && limit=$mib ;;
       -Xmx*) to_mib "${option#-Xmx}" && given_heap=$mib ;;
       -XX:MaxHeapSize=*) to_mib "${option#*=}" && given_heap=$mib ;;
       -XX:MaxRAMPercentage=*) value=${option#*=} && to_mib "${value%.*}m" && given_percent=$mib ;;
+      -Xmn* | -XX:*NewSize=* | -XX:NewRatio=*) given_young=yes ;;
       -Xms*) to_mib "${option#-Xms}" && least_heap=$mib ;;
       -XX:InitialHeapSize=* | -XX:MinHeapSize=*) to_mib "${option#*=}" && least_heap=$mib ;;
     esac
@@ -98,7 +101,7 @@ plan_memory() { # the user's options
   find_limit
   # "kv up" runs several nodes under one limit.
   [ -n "$limit" ] && to_mib "${KV_NODES_SHARING_MEMORY-}m" && limit=$((limit / mib))
-  read_given_sizes ${JAVA_TOOL_OPTIONS-} ${JDK_JAVA_OPTIONS-} $1 ${_JAVA_OPTIONS-}
+  read_given_sizes ${from_files-} ${JAVA_TOOL_OPTIONS-} ${JDK_JAVA_OPTIONS-} $1 ${_JAVA_OPTIONS-}
   [ -n "$limit" ] || return 0
   planned=-Dlockstep.memory.limitMiB=$limit
   # glibc has up to eight arenas for each core of the machine, and each keeps what was freed in it.
@@ -107,9 +110,10 @@ plan_memory() { # the user's options
 
   divide_limit
   [ -n "$given_heap" ] || planned_heap=-Xmx${heap}m
+  [ -n "$given_young" ] || planned_heap="$planned_heap -XX:MaxNewSize=$((${given_heap:-$heap} * 3 / 14))m"
   # Java itself misses the limit of a parent cgroup.
   [ -z "$given_percent" ] || planned="$planned -XX:MaxRAM=${limit}m"
-  planned="$planned -XX:MaxNewSize=$((heap * 3 / 14))m -XX:MaxDirectMemorySize=${direct}m -Dlockstep.memory.storageMiB=$storage"
+  planned="$planned -XX:MaxDirectMemorySize=${direct}m -Dlockstep.memory.storageMiB=$storage"
   # Each thread of the compiler and the collector has working memory, and a huge page is resident even if little of it is used.
   planned="$planned -XX:CICompilerCount=2 -XX:ParallelGCThreads=2"
   # One of netty's arenas can't use what is free in another.

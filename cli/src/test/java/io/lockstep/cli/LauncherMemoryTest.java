@@ -84,6 +84,7 @@ final class LauncherMemoryTest {
         "16384, -XX:MaxRAM=512m, 192, 64, 64, 2",
         "512, -XX:MaxRAM=1536m, 448, 256, , 6",
         "512, -XX:MaxRAMPercentage=50.0, 256, 48, 32, 2",
+        "512, \"-Xmx300m\", 300, 48, 32, 2",
         "512, -Xms64m, 192, 64, 64, 2",
         "512, -Xms256m, 256, 48, 32, 2",
         "512, -Xmx1g -XX:MaxDirectMemorySize=100m -Dlockstep.memory.storageMiB=90, 1024, 100, 90, 2"
@@ -121,6 +122,19 @@ final class LauncherMemoryTest {
         run("etcd", "--name=a");
 
         assertThat(settings).containsEntry("limitMiB", limit);
+    }
+
+    @Test
+    void node_withItsHeapInAFileOfOptions_keepsTheCollectorAndItsGenerations() throws Exception {
+        machine(512);
+        write("options", "# -Xmx1g\n-Xmx224m -XX:+UseCompressedOops -XX:MaxGCPauseMillis=50");
+        variables.put("JDK_JAVA_OPTIONS", "@" + home.resolve("options"));
+
+        run("kv", "node");
+
+        assertThat(mebibytes("MaxHeapSize")).isEqualTo(224);
+        assertThat(mebibytes("MaxNewSize")).isEqualTo(48);
+        assertThat(settings).containsEntry("UseParallelGC", "true");
     }
 
     @Test
