@@ -28,6 +28,9 @@ public final class ErrorExplainer {
                     + " with \"kv compact latest --physical\" and \"kv defrag --cluster\", then run \"kv"
                     + " alarm disarm\"";
         }
+        if (failed instanceof UnknownOutcome && failed.reason().contains(" was carried out")) {
+            return line(failed.reason()) + " (" + failed.endpoint() + ")";
+        }
         if (failed instanceof UnknownOutcome) {
             return line(failed.reason()) + " (" + failed.endpoint()
                     + "); the write may or may not have happened, and may still take effect: read the key before you repeat it";
