@@ -44,7 +44,10 @@ public record MemoryPlan(long limitBytes, long heapBytes, long directBytes, long
         long storage =
                 property("lockstep.memory.storageMiB").orElse(limit < FULL.limitBytes ? limit / 8 : FULL.storageBytes);
         return new MemoryPlan(
-                limit, heap, jvmOption("MaxDirectMemorySize").orElse(heap), Math.max(MIN_STORAGE_BYTES, storage));
+                limit,
+                heap,
+                jvmOption("MaxDirectMemorySize").orElseGet(Runtime.getRuntime()::maxMemory),
+                Math.max(MIN_STORAGE_BYTES, storage));
     }
 
     private static Optional<Long> property(String name) {
@@ -112,7 +115,7 @@ public record MemoryPlan(long limitBytes, long heapBytes, long directBytes, long
     }
 
     /** Returns why a member with this plan may run out of memory, and what to do. */
-    public Optional<String> warning() {
+    public Optional<String> warning(long maxRequestBytes) {
         if (limitBytes < SMALLEST.limitBytes) {
             return Optional.of("the limit is too small, so the node may be killed under load: raise it to "
                     + text(SMALLEST.limitBytes));
@@ -120,6 +123,10 @@ public record MemoryPlan(long limitBytes, long heapBytes, long directBytes, long
         if (heapBytes < SMALLEST.heapBytes) {
             return Optional.of("the heap is too small for the largest commands: set -Xmx" + SMALLEST.heapBytes / MIB
                     + "m or more in LOCKSTEP_JVM_OPTIONS");
+        }
+        if (isReduced() && maxRequestBytes > directBytes / 8) {
+            return Optional.of("requests of " + text(maxRequestBytes) + " may not fit: raise the limit to "
+                    + text(FULL.limitBytes) + ", or set --max-request-bytes=" + directBytes / 8 + " on all members");
         }
         long neededBytes = heapBytes + directBytes + storageBytes + OTHER_NATIVE_BYTES;
         return neededBytes <= limitBytes

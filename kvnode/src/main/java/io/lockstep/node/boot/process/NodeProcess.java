@@ -148,7 +148,7 @@ public class NodeProcess implements Callable<Integer> {
             flags.logFormat().ifPresent(format -> System.setProperty(LogConfigurator.FORMAT_PROPERTY, format));
             System.getProperties().putIfAbsent(LogConfigurator.MEMBER_PROPERTY, config.name());
             sayWhereSettingsAreFrom();
-            logMemoryPlan();
+            logMemoryPlan(config);
             FatalErrorListener fatal = (what, cause) -> {
                 logger().error("the node can't continue and stops: {}", what, cause);
                 exitCode.set(EXIT_FATAL);
@@ -196,9 +196,9 @@ public class NodeProcess implements Callable<Integer> {
         warnings().forEach(logger()::warn);
     }
 
-    private static void logMemoryPlan() {
+    private static void logMemoryPlan(NodeConfig config) {
         MemoryPlan plan = MemoryPlan.ofThisProcess();
-        plan.warning()
+        plan.warning(config.limits().maxRequestBytes())
                 .ifPresentOrElse(
                         warning -> logger().warn("{}; {}", plan.describe(), warning),
                         () -> logger().info("{}", plan.describe()));

@@ -11,14 +11,14 @@ class MemoryPlanTest {
     @CsvSource({"400, 192, raise it to 512 MiB", "4096, 128, set -Xmx192m", "512, 448, that is 726 MiB"})
     void plan_thatDoesNotFit_warns(long limit, long heap, String advice) {
         assertThat(new MemoryPlan(limit << 20, heap << 20, 64 << 20, 64 << 20)
-                        .warning()
+                        .warning(0)
                         .orElseThrow())
                 .contains(advice);
     }
 
     @Test
     void fullPlan_shrinksNothing() {
-        assertThat(MemoryPlan.FULL.warning()).isEmpty();
+        assertThat(MemoryPlan.FULL.warning(64 << 20)).isEmpty();
         assertThat(MemoryPlan.FULL.scaled(100)).isEqualTo(100);
         assertThat(MemoryPlan.FULL.processors(64)).isEqualTo(64);
         assertThat(MemoryPlan.FULL.budgetedHeapBytes())
@@ -27,7 +27,8 @@ class MemoryPlanTest {
 
     @Test
     void smallestPlan_hasSmallBudgetsAndFewThreads() {
-        assertThat(MemoryPlan.SMALLEST.warning()).isEmpty();
+        assertThat(MemoryPlan.SMALLEST.warning(8 << 20)).isEmpty();
+        assertThat(MemoryPlan.SMALLEST.warning(32 << 20).orElseThrow()).contains("--max-request-bytes=8388608");
         assertThat(MemoryPlan.SMALLEST.reduced(100)).isEqualTo(25);
         assertThat(MemoryPlan.SMALLEST.processors(64)).isEqualTo(2);
     }
