@@ -15,6 +15,7 @@ import io.lockstep.node.state.mvcc.StatePosition;
 import io.lockstep.node.state.storage.ApplyBatch;
 import io.lockstep.node.state.storage.Database;
 import io.lockstep.node.state.writer.DeduplicationSummary;
+import io.lockstep.proto.file.FreeSpace;
 import io.lockstep.proto.log.Command;
 import java.util.List;
 
@@ -52,7 +53,8 @@ final class OpenStateDatabase {
         this.setup = setup;
         this.database = database;
         LargeDeletion.removeUnfinished(database, stored.revisions());
-        this.fallback = new FallbackCheckpoint(database, setup.directory());
+        this.fallback = new FallbackCheckpoint(
+                database, setup.directory(), bytes -> FreeSpace.fits(database.directory(), bytes));
         this.batch = new ApplyBatch(database, setup.limits().batch().pieceBytes(), fallback);
         this.writer =
                 new MvccWriter(batch, stored.revisions(), setup.limits().batch().commandChangeBytes());
@@ -180,6 +182,11 @@ final class OpenStateDatabase {
     /** See {@link FallbackCheckpoint#ifWhole}. */
     boolean ifWhole(Runnable work) {
         return fallback.ifWhole(work);
+    }
+
+    /** See {@link FallbackCheckpoint#stopWaiting}. */
+    void stopWaiting() {
+        fallback.stopWaiting();
     }
 
     /** Closes the database, without the batch that a failure may have left unwritten. */

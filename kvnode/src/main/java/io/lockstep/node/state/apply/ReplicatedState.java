@@ -404,6 +404,7 @@ public final class ReplicatedState implements AutoCloseable {
     }
 
     private void close(Consumer<StateHousekeeping> last) {
+        views.live().stopWaiting();
         synchronized (changing) {
             if (closed) {
                 return;

@@ -219,6 +219,7 @@ public final class ApplyBatch implements RowReader {
             spilled = new SpilledBatch(database, frequent);
         }
         if (spilled != null) {
+            guard.beforePiece(heldBytes);
             spilled.writePiece(changes, undo, heldBytes);
         }
         heldBytes = 0;

@@ -9,6 +9,9 @@ public interface SpillGuard {
      */
     boolean begin();
 
+    /** Called before each piece. It may block until the disk has space for so many bytes. */
+    default void beforePiece(long bytes) {}
+
     /** Called after the last piece. */
     default void end() {}
 }
