@@ -154,7 +154,7 @@ public final class MvccWriter {
      */
     public int store(KeyValue kv, @Nullable StoredKeyValue old) {
         byte[] userKey = kv.getKey().toByteArray();
-        requireUnchanged(userKey);
+        requireUnchanged(userKey, old);
         byte[] encoded = kv.toByteArray();
         batch.put(ColumnFamily.CURRENT, userKey, rowOf(kv, encoded));
         recordChange(userKey, kv, encoded.length, old);
@@ -253,7 +253,7 @@ public final class MvccWriter {
      */
     public void remove(ByteString key, @Nullable StoredKeyValue old) {
         byte[] userKey = key.toByteArray();
-        requireUnchanged(userKey);
+        requireUnchanged(userKey, old);
         batch.delete(ColumnFamily.CURRENT, userKey);
         recordChange(userKey, KeyValue.getDefaultInstance(), 0, old);
         changes.add(userKey, new KeyChange(nextRevision(), key, null, old, stamp));
@@ -293,9 +293,9 @@ public final class MvccWriter {
         commandDeletedRange = true;
     }
 
-    /** A key may not change twice in one revision. */
-    private void requireUnchanged(byte[] userKey) {
-        if (changes.commandHas(nextRevision(), userKey)) {
+    /** A key may not change twice in one revision. An older version proves that it has not changed yet. */
+    private void requireUnchanged(byte[] userKey, @Nullable StoredKeyValue old) {
+        if ((old == null || old.modRevision() >= nextRevision()) && changes.commandHas(nextRevision(), userKey)) {
             throw new KvException.Rejected(KvError.DUPLICATE_KEY);
         }
     }
