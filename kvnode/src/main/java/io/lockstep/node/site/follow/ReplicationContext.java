@@ -17,8 +17,14 @@ import java.util.concurrent.TimeUnit;
  * The context of one attempt to follow: this site, its source, and the record that links them.
  *
  * @param record this site's record when the attempt began; a change of role, epoch, source or timeline ends the attempt
+ * @param silence outlives the attempt
  */
-record ReplicationContext(LocalStandbyNode local, SourceClient source, SiteRecord record, LeaseTtlCache leases) {
+record ReplicationContext(
+        LocalStandbyNode local,
+        SourceClient source,
+        SiteRecord record,
+        LeaseTtlCache leases,
+        WatchSilenceBackoff silence) {
     private static final long PROPOSAL_NANOS = TimeUnit.SECONDS.toNanos(10);
 
     boolean isCurrent(SiteRecord now) {

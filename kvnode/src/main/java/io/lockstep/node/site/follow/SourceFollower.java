@@ -53,6 +53,7 @@ public final class SourceFollower implements AutoCloseable {
 
     private final RemoteSiteClients site;
     private final LocalStandbyNode here;
+    private final WatchSilenceBackoff silence = new WatchSilenceBackoff();
     private final MaintenanceClock clock;
     /**
      * The pool's queue needs no limit. At most one tick, one check and one watch answer are queued, plus the outcomes
@@ -154,7 +155,7 @@ public final class SourceFollower implements AutoCloseable {
     }
 
     private void begin(SourceClient source, SiteRecord record) {
-        ReplicationContext fresh = new ReplicationContext(here, source, record, new LeaseTtlCache(source));
+        ReplicationContext fresh = new ReplicationContext(here, source, record, new LeaseTtlCache(source), silence);
         boolean isSame = link != null && link.isCurrent(record);
         copyNext &= isSame;
         problem = isSame ? problem : "";

@@ -19,7 +19,6 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -32,12 +31,6 @@ final class WatchReplication implements ReplicationAttempt, SourceWatch.Listener
             SiteMemory.OF_PROCESS.bufferBytes() / 4,
             RevisionEventFetcher.MAX_BYTES,
             SiteMemory.OF_PROCESS.revisionBytes());
-
-    /**
-     * If the source has newer revisions but the watched member sends nothing for this long, this site switches to
-     * another member.
-     */
-    private static final long STUCK_NANOS = TimeUnit.SECONDS.toNanos(5);
 
     private final ReplicationContext link;
     private final Executor thread;
@@ -280,7 +273,7 @@ final class WatchReplication implements ReplicationAttempt, SourceWatch.Listener
         if (!awaitsAnswer || !isBehind || watched.receivedBytes() != movedBytes) {
             movedBytes = watched.receivedBytes();
             movedNanos = nowNanos;
-        } else if (nowNanos - movedNanos > STUCK_NANOS) {
+        } else if (link.silence().expires(feed.last(), nowNanos - movedNanos)) {
             if (heard != null && isTooLong(heard.newest(), 0)) {
                 // The etcd may be silent because it is still reading its history. A new watch would make it start over,
                 // so copy the keys instead.

@@ -21,8 +21,12 @@ class FullResyncTest {
         try (EventLoops loops = new EventLoops(1, "copy-test");
                 SourceClient nobody =
                         new SourceClient(List.of("127.0.0.1:1"), SiteAccess.NONE, loops, new LongAdder())) {
-            ResyncKeyTransfer transfer = new ResyncKeyTransfer(
-                    new ReplicationContext(site, nobody, SiteRecord.getDefaultInstance(), new LeaseTtlCache(nobody)));
+            ResyncKeyTransfer transfer = new ResyncKeyTransfer(new ReplicationContext(
+                    site,
+                    nobody,
+                    SiteRecord.getDefaultInstance(),
+                    new LeaseTtlCache(nobody),
+                    new WatchSilenceBackoff()));
             transfer.begin(7);
             for (int i = 0; i < MANY; i++) {
                 transfer.delete(ByteString.copyFromUtf8("k" + i));

@@ -53,8 +53,8 @@ class WatchReplicationTest {
                 .put(PutRequest.newBuilder()
                         .setKey(ByteString.copyFromUtf8(key))
                         .build());
-        ReplicationContext link =
-                new ReplicationContext(site, client, SiteRecord.getDefaultInstance(), new LeaseTtlCache(client));
+        ReplicationContext link = new ReplicationContext(
+                site, client, SiteRecord.getDefaultInstance(), new LeaseTtlCache(client), new WatchSilenceBackoff());
         return new WatchReplication(link, thread, early, false);
     }
 
