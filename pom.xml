@@ -133,6 +133,12 @@
       </dependency>
       <dependency>
         <groupId>io.lockstep</groupId>
+        <artifactId>lockstep-proto</artifactId>
+        <version>${project.version}</version>
+        <type>test-jar</type>
+      </dependency>
+      <dependency>
+        <groupId>io.lockstep</groupId>
         <artifactId>lockstep-cli</artifactId>
         <version>${project.version}</version>
       </dependency>

@@ -110,6 +110,24 @@
   </build>
 
   <profiles>
+    <!-- The package io.lockstep.fixtures. A build without tests does not make its jar. -->
+    <profile>
+      <id>fixtures-for-tests</id>
+      <activation>
+        <property>
+          <name>maven.test.skip</name>
+          <value>!true</value>
+        </property>
+      </activation>
+      <dependencies>
+        <dependency>
+          <groupId>io.lockstep</groupId>
+          <artifactId>lockstep-proto</artifactId>
+          <type>test-jar</type>
+          <scope>test</scope>
+        </dependency>
+      </dependencies>
+    </profile>
     <!-- mvn -Ppit -pl jepsen-style-tests -am process-test-classes: do the checkers' tests notice
          a change of a checker? Without the published histories, which take seconds each and may not be there. -->
     <profile>
