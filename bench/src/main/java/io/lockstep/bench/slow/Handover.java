@@ -14,7 +14,7 @@ import java.util.List;
  */
 final class Handover {
     static final String REQUIREMENT = "a handover, then puts as fast";
-    static final Aim AIM = Aim.atMost(15, "s");
+    static final PerformanceAim AIM = PerformanceAim.atMost(15, "s");
 
     private static final int TIMEOUT_SECONDS = 60;
     /** etcd has no rule that would make it hand over later. */

@@ -5,7 +5,7 @@ import static io.lockstep.bench.compare.NumberFormatting.figure;
 /**
  * What one system did in one situation.
  *
- * @param value the figure that the situation's {@link Aim} judges, or NaN if there is none
+ * @param value the figure that the situation's {@link PerformanceAim} judges, or NaN if there is none
  */
 public record Outcome(Verdict verdict, String text, double value) {
     /** Whether the situation's requirement is met. */

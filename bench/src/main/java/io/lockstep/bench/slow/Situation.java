@@ -8,31 +8,52 @@ import java.util.stream.Stream;
 
 /** The rows of the table, in the order in which they run. The first word of a name is the situation's group. */
 public enum Situation {
-    ELECTION_ONE_SLOW("the leader is lost, and one survivor syncs in 300 ms", Elections.REQUIREMENT, Aim.PEERS_TIME),
-    ELECTION_BOTH_SLOW("the leader is lost, and both survivors sync in 300 ms", Elections.REQUIREMENT, Aim.PEERS_TIME),
-    LEASES_SLOW_FOLLOWER("holders renew at a follower that syncs in 900 ms", RenewedLeases.REQUIREMENT, Aim.NONE),
-    LEASES_STOPPED_DISKS("all disks stop for 7 s, with a TTL of 5 s", RenewedLeases.REQUIREMENT, Aim.NONE),
-    LEASES_NO_MAJORITY("both followers are down for longer than the TTL", RenewedLeases.REQUIREMENT, Aim.NONE),
-    LEASES_DEAD_HOLDER("nobody renews, and the leader is lost every few seconds", DeadHolders.REQUIREMENT, Aim.NONE),
+    ELECTION_ONE_SLOW(
+            "the leader is lost, and one survivor syncs in 300 ms",
+            ElectionTime.REQUIREMENT,
+            PerformanceAim.PEERS_TIME),
+    ELECTION_BOTH_SLOW(
+            "the leader is lost, and both survivors sync in 300 ms",
+            ElectionTime.REQUIREMENT,
+            PerformanceAim.PEERS_TIME),
+    LEASES_SLOW_FOLLOWER(
+            "holders renew at a follower that syncs in 900 ms", RenewedLeases.REQUIREMENT, PerformanceAim.NONE),
+    LEASES_STOPPED_DISKS("all disks stop for 7 s, with a TTL of 5 s", RenewedLeases.REQUIREMENT, PerformanceAim.NONE),
+    LEASES_NO_MAJORITY(
+            "both followers are down for longer than the TTL", RenewedLeases.REQUIREMENT, PerformanceAim.NONE),
+    LEASES_DEAD_HOLDER(
+            "nobody renews, and the leader is lost every few seconds",
+            LeaseExpiryTime.REQUIREMENT,
+            PerformanceAim.NONE),
     FAR_LEADER_READS(
-            "round trips of 150 ms, eight linearizable readers at the leader", FarLoads.REQUIREMENT, FarLoads.READ_AIM),
+            "round trips of 150 ms, eight linearizable readers at the leader",
+            WanPerformance.REQUIREMENT,
+            WanPerformance.READ_AIM),
     FAR_FOLLOWER_READS(
-            "round trips of 150 ms, eight linearizable readers at a follower", FarLoads.REQUIREMENT, FarLoads.READ_AIM),
-    FAR_PUTS("round trips of 150 ms, 16 clients put 100 KiB each", FarLoads.REQUIREMENT, Aim.PEERS_RATE),
-    CATCHUP_FAR_SNAPSHOT("a follower needs a snapshot, at a round trip of 150 ms", CatchUp.REQUIREMENT, Aim.PEERS_RATE),
+            "round trips of 150 ms, eight linearizable readers at a follower",
+            WanPerformance.REQUIREMENT,
+            WanPerformance.READ_AIM),
+    FAR_PUTS(
+            "round trips of 150 ms, 16 clients put 100 KiB each",
+            WanPerformance.REQUIREMENT,
+            PerformanceAim.PEERS_RATE),
+    CATCHUP_FAR_SNAPSHOT(
+            "a follower needs a snapshot, at a round trip of 150 ms", CatchUp.REQUIREMENT, PerformanceAim.PEERS_RATE),
     CATCHUP_THIN_LINK(
-            "a follower behind 10 Mbit/s has missed writes", CatchUp.REQUIREMENT, Aim.atMost(1.2, "times the bytes")),
+            "a follower behind 10 Mbit/s has missed writes",
+            CatchUp.REQUIREMENT,
+            PerformanceAim.atMost(1.2, "times the bytes")),
     HANDOVER_SLOW_LEADER("the leader syncs in 300 ms", Handover.REQUIREMENT, Handover.AIM),
     HANDOVER_FAR_LEADER(
             "the leader has a round trip of 150 ms to two members that are close together",
             Handover.REQUIREMENT,
             Handover.AIM),
-    STEADY_ALL_SLOW("all members sync in 300 ms", SteadyLeader.REQUIREMENT, Aim.NONE),
-    STEADY_FULL_LOAD("64 clients put as fast as they can", SteadyLeader.REQUIREMENT, Aim.NONE),
+    STEADY_ALL_SLOW("all members sync in 300 ms", LeaderStability.REQUIREMENT, PerformanceAim.NONE),
+    STEADY_FULL_LOAD("64 clients put as fast as they can", LeaderStability.REQUIREMENT, PerformanceAim.NONE),
     CROWD(
             "clients with TLS, a log-in, a watch and a lease; the leader is killed, then each member restarts",
             CrowdFailover.REQUIREMENT,
-            Aim.PEERS_LONGEST);
+            PerformanceAim.PEERS_LONGEST);
 
     static final int SLOW_SYNC_MILLIS = 300;
     static final int FAR_ROUND_TRIP_MILLIS = 150;
@@ -41,9 +62,9 @@ public enum Situation {
     final String requirement;
 
     @SuppressWarnings("ImmutableEnumChecker") // its function has no state
-    final Aim aim;
+    final PerformanceAim aim;
 
-    Situation(String description, String requirement, Aim aim) {
+    Situation(String description, String requirement, PerformanceAim aim) {
         this.description = description;
         this.requirement = requirement;
         this.aim = aim;
@@ -51,23 +72,23 @@ public enum Situation {
 
     Outcome measure(SlowCluster cluster, RunSize size) throws IOException, InterruptedException {
         return switch (this) {
-            case ELECTION_ONE_SLOW -> Elections.measure(cluster, 1, size.rounds());
-            case ELECTION_BOTH_SLOW -> Elections.measure(cluster, 2, size.rounds());
+            case ELECTION_ONE_SLOW -> ElectionTime.measure(cluster, 1, size.rounds());
+            case ELECTION_BOTH_SLOW -> ElectionTime.measure(cluster, 2, size.rounds());
             case LEASES_SLOW_FOLLOWER -> RenewedLeases.atSlowFollower(cluster);
             case LEASES_STOPPED_DISKS -> RenewedLeases.withStoppedDisks(cluster);
             case LEASES_NO_MAJORITY -> RenewedLeases.withoutMajority(cluster);
-            case LEASES_DEAD_HOLDER -> DeadHolders.measure(cluster);
-            case FAR_LEADER_READS -> FarLoads.reads(cluster, cluster.leader(), size.seconds());
-            case FAR_FOLLOWER_READS -> FarLoads.reads(cluster, cluster.follower(), size.seconds());
-            case FAR_PUTS -> FarLoads.puts(cluster, size.seconds());
+            case LEASES_DEAD_HOLDER -> LeaseExpiryTime.measure(cluster);
+            case FAR_LEADER_READS -> WanPerformance.reads(cluster, cluster.leader(), size.seconds());
+            case FAR_FOLLOWER_READS -> WanPerformance.reads(cluster, cluster.follower(), size.seconds());
+            case FAR_PUTS -> WanPerformance.puts(cluster, size.seconds());
             case CATCHUP_FAR_SNAPSHOT -> CatchUp.byFarSnapshot(cluster, size.backlogMiB());
             case CATCHUP_THIN_LINK -> CatchUp.overThinLink(cluster, size.backlogMiB());
             case HANDOVER_SLOW_LEADER ->
                 Handover.measure(cluster, node -> cluster.slowSyncs(node, SLOW_SYNC_MILLIS), size.seconds());
             case HANDOVER_FAR_LEADER ->
                 Handover.measure(cluster, node -> cluster.delayLinks(node, FAR_ROUND_TRIP_MILLIS), size.seconds());
-            case STEADY_ALL_SLOW -> SteadyLeader.withSlowDisks(cluster, size.steadySeconds());
-            case STEADY_FULL_LOAD -> SteadyLeader.underFullLoad(cluster, size.steadySeconds());
+            case STEADY_ALL_SLOW -> LeaderStability.withSlowDisks(cluster, size.steadySeconds());
+            case STEADY_FULL_LOAD -> LeaderStability.underFullLoad(cluster, size.steadySeconds());
             case CROWD -> throw new IllegalStateException("a crowd starts its own cluster");
         };
     }

@@ -19,9 +19,9 @@ class VerdictsTest {
 
     @Test
     void elections_withOneLateTry_missWhateverTheMedian() {
-        assertThat(Elections.judge(List.of(1.0, 2.0, 10.0)).verdict()).isEqualTo(MET);
-        assertThat(Elections.judge(List.of(1.0, 2.0, 10.1)).verdict()).isEqualTo(MISSED);
-        assertThat(Elections.judge(List.of(1.0, NEVER, 2.0)))
+        assertThat(ElectionTime.judge(List.of(1.0, 2.0, 10.0)).verdict()).isEqualTo(MET);
+        assertThat(ElectionTime.judge(List.of(1.0, 2.0, 10.1)).verdict()).isEqualTo(MISSED);
+        assertThat(ElectionTime.judge(List.of(1.0, NEVER, 2.0)))
                 .isEqualTo(new Outcome(MISSED, "2 of 3 in time; median 2.00 s, longest over 15 s", 2));
     }
 
@@ -42,9 +42,9 @@ class VerdictsTest {
     })
     void deadHolder_withATtlOfTenSeconds_mustEndBetweenBothBounds(
             double seconds, double outage, boolean ended, Outcome.Verdict expected) {
-        List<DeadHolders.Life> lives =
-                List.of(new DeadHolders.Life(5, 6, 0, true), new DeadHolders.Life(10, seconds, outage, ended));
-        assertThat(DeadHolders.judge(lives, 3).verdict()).isEqualTo(expected);
+        List<LeaseExpiryTime.Life> lives =
+                List.of(new LeaseExpiryTime.Life(5, 6, 0, true), new LeaseExpiryTime.Life(10, seconds, outage, ended));
+        assertThat(LeaseExpiryTime.judge(lives, 3).verdict()).isEqualTo(expected);
     }
 
     @ParameterizedTest
@@ -60,18 +60,19 @@ class VerdictsTest {
             long terms, long failed, Outcome.Verdict expected) {
         LoadResult.Latency latency = new LoadResult.Latency(1, 1, 1, 1, 1, 1);
         LoadResult puts = new LoadResult("put", 1, 0, 1, 10, 100, 10, latency, Map.of("UNAVAILABLE", failed), null, 0);
-        assertThat(SteadyLeader.judge(terms, puts).verdict()).isEqualTo(expected);
+        assertThat(LeaderStability.judge(terms, puts).verdict()).isEqualTo(expected);
     }
 
     @Test
     void farLoads_withARefusalOrWithoutAnswers_miss() {
-        assertThat(FarLoads.judgePuts(102.4, 0)).isEqualTo(new Outcome(MET, "10.0 MiB/s, 0 failed", 10));
-        assertThat(FarLoads.judgeReads(300, 0)).isEqualTo(new Outcome(MET, "median 2.00 round trips, 0 failed", 2));
+        assertThat(WanPerformance.judgePuts(102.4, 0)).isEqualTo(new Outcome(MET, "10.0 MiB/s, 0 failed", 10));
+        assertThat(WanPerformance.judgeReads(300, 0))
+                .isEqualTo(new Outcome(MET, "median 2.00 round trips, 0 failed", 2));
         assertThat(List.of(
-                        FarLoads.judgePuts(100, 1),
-                        FarLoads.judgePuts(0, 0),
-                        FarLoads.judgeReads(150, 1),
-                        FarLoads.judgeReads(0, 0)))
+                        WanPerformance.judgePuts(100, 1),
+                        WanPerformance.judgePuts(0, 0),
+                        WanPerformance.judgeReads(150, 1),
+                        WanPerformance.judgeReads(0, 0)))
                 .extracting(Outcome::verdict)
                 .containsOnly(MISSED);
     }
@@ -107,7 +108,7 @@ class VerdictsTest {
         SituationTable table = new SituationTable(List.of("lockstep", "etcd"));
         table.add(
                 Situation.ELECTION_ONE_SLOW,
-                List.of(Elections.judge(List.of(9.0)), Elections.judge(List.of(1.0, 1.0, NEVER))));
+                List.of(ElectionTime.judge(List.of(9.0)), ElectionTime.judge(List.of(1.0, 1.0, NEVER))));
 
         assertThat(table.allMet()).isTrue();
         assertThat(table.text().toString()).contains("median: not reached");

@@ -5,13 +5,13 @@ import java.io.IOException;
 import java.util.concurrent.TimeUnit;
 
 /** Counts new terms while no member would be a better leader than another. Terms also show a move there and back. */
-final class SteadyLeader {
+final class LeaderStability {
     static final String REQUIREMENT = "no handover";
 
     /** The history is compacted this often, so that a long load does not fill the quota. */
     private static final long COMPACTION_NANOS = TimeUnit.SECONDS.toNanos(10);
 
-    private SteadyLeader() {}
+    private LeaderStability() {}
 
     static Outcome withSlowDisks(SlowCluster cluster, int seconds) throws IOException, InterruptedException {
         long term = cluster.term();

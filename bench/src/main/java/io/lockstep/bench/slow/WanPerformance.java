@@ -5,14 +5,14 @@ import java.io.IOException;
 import java.util.List;
 
 /** Measures reads and large puts while all members are far from each other. The clients are close to their member. */
-final class FarLoads {
+final class WanPerformance {
     static final String REQUIREMENT = "no call fails";
-    static final Aim READ_AIM = Aim.atMost(1.2, "round trips");
+    static final PerformanceAim READ_AIM = PerformanceAim.atMost(1.2, "round trips");
 
     /** TCP's BBR keeps the old round trip for 10 s. These calls are not timed, but their failures count. */
     private static final int WARMUP_SECONDS = 12;
 
-    private FarLoads() {}
+    private WanPerformance() {}
 
     static Outcome reads(SlowCluster cluster, int node, int seconds) throws IOException, InterruptedException {
         separate(cluster);

@@ -8,7 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** Partitions the leader while survivors have slow disks, and measures the time until one of them leads. */
-final class Elections {
+final class ElectionTime {
     private static final int LIMIT_SECONDS = 10;
     static final String REQUIREMENT = "a leader within " + LIMIT_SECONDS + " s";
 
@@ -16,7 +16,7 @@ final class Elections {
     /** The time for a former leader to reconnect to the other follower, which no call shows. */
     private static final long RECONNECT_MILLIS = 500;
 
-    private Elections() {}
+    private ElectionTime() {}
 
     static Outcome measure(SlowCluster cluster, int slowSurvivors, int rounds) {
         List<Double> seconds = new ArrayList<>();

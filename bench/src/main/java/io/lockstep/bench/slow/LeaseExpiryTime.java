@@ -15,7 +15,7 @@ import java.util.function.BooleanSupplier;
  * Measures when leases end that nobody renews, while the leader is partitioned every few seconds. The time without a
  * working leader is the time in which no member acknowledges puts.
  */
-final class DeadHolders {
+final class LeaseExpiryTime {
     private static final int SLACK_SECONDS = 2;
     static final String REQUIREMENT = "from TTL to TTL + outages + " + SLACK_SECONDS + " s";
 
@@ -39,7 +39,7 @@ final class DeadHolders {
         }
     }
 
-    private DeadHolders() {}
+    private LeaseExpiryTime() {}
 
     static Outcome measure(SlowCluster cluster) {
         try (GrpcConnections members = cluster.connect(SlowCluster.ALL, 1);
