@@ -1,15 +1,11 @@
 package io.lockstep.bench.crowd;
 
+import io.lockstep.bench.http2.Connection;
+import io.lockstep.bench.http2.Sockets;
 import io.lockstep.bench.load.LoadFailedException;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelException;
 import io.netty.channel.EventLoopGroup;
-import io.netty.channel.MultiThreadIoEventLoopGroup;
-import io.netty.channel.epoll.Epoll;
-import io.netty.channel.epoll.EpollIoHandler;
-import io.netty.channel.epoll.EpollSocketChannel;
-import io.netty.channel.nio.NioIoHandler;
-import io.netty.channel.socket.nio.NioSocketChannel;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.util.concurrent.DefaultThreadFactory;
@@ -36,10 +32,7 @@ final class Crowd implements AutoCloseable {
     /** Each call has a deadline, so only a mistake of the benchmark takes this long. */
     private static final Duration STEP_TIMEOUT = Duration.ofMinutes(5);
 
-    private final EventLoopGroup loop = new MultiThreadIoEventLoopGroup(
-            1,
-            new DefaultThreadFactory("bench-crowd", true),
-            Epoll.isAvailable() ? EpollIoHandler.newFactory() : NioIoHandler.newFactory());
+    private final EventLoopGroup loop = Sockets.newEventLoop("bench-crowd");
     /** On the loop, the handshakes of some clients would delay the keep-alives of all others. */
     private final ExecutorService handshakes = Executors.newFixedThreadPool(
             Runtime.getRuntime().availableProcessors(), new DefaultThreadFactory("bench-handshake", true));
@@ -56,7 +49,7 @@ final class Crowd implements AutoCloseable {
     CompletableFuture<Connection> connect(String endpoint) {
         Channel channel;
         try {
-            channel = Epoll.isAvailable() ? new EpollSocketChannel() : new NioSocketChannel();
+            channel = Sockets.newChannel();
         } catch (ChannelException e) {
             return CompletableFuture.failedFuture(
                     new LoadFailedException("the benchmark can't open a socket: raise ulimit -n"));
@@ -68,7 +61,7 @@ final class Crowd implements AutoCloseable {
             handler.setHandshakeTimeoutMillis(0); // the connection has its own
             channel.pipeline().addLast(handler);
         }
-        Connection connection = new Connection(channel, endpoint);
+        Connection connection = new Connection(channel, endpoint, Connection.Tuning.TYPICAL_CLIENT);
         open.add(connection);
         channel.closeFuture().addListener(ended -> open.remove(connection));
         return connection.connect();

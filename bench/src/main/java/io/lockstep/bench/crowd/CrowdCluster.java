@@ -15,6 +15,7 @@ import io.lockstep.api.StatusRequest;
 import io.lockstep.api.StatusResponse;
 import io.lockstep.api.auth.Permission;
 import io.lockstep.bench.compare.SystemUnderTest;
+import io.lockstep.bench.http2.Connection;
 import io.lockstep.bench.load.LoadFailedException;
 import io.lockstep.harness.cluster.LoopbackCluster;
 import io.lockstep.harness.process.Wait;

@@ -5,6 +5,7 @@ import io.lockstep.api.LeaseGrantResponse;
 import io.lockstep.api.LeaseGrpc;
 import io.lockstep.api.RangeRequest;
 import io.lockstep.api.TxnRequest;
+import io.lockstep.bench.http2.Connection;
 import io.lockstep.bench.load.LoadFailedException;
 import io.lockstep.harness.process.ProcessUsage;
 import java.io.IOException;

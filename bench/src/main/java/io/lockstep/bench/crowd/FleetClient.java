@@ -4,6 +4,7 @@ import io.grpc.Status;
 import io.lockstep.api.LeaseGrpc;
 import io.lockstep.api.LeaseKeepAliveResponse;
 import io.lockstep.api.WatchResponse;
+import io.lockstep.bench.http2.Connection;
 import io.lockstep.bench.load.LoadFailedException;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -48,16 +49,16 @@ final class FleetClient {
     }
 
     private CompletableFuture<Status> keepAlive(Connection connection) {
-        Connection.Call stream =
+        Connection.Stream stream =
                 connection.stream(LeaseGrpc.getLeaseKeepAliveMethod(), Requests.keepAlive(lease), this::onRenewal);
         renewLater(stream);
-        return stream.ended.whenComplete((status, failure) -> renewing = false);
+        return stream.ended().whenComplete((status, failure) -> renewing = false);
     }
 
-    private void renewLater(Connection.Call stream) {
+    private void renewLater(Connection.Stream stream) {
         crowd.after(TTL.dividedBy(3), () -> {
-            if (!stream.ended.isDone()) {
-                stream.send(Requests.keepAlive(lease));
+            if (!stream.ended().isDone()) {
+                stream.requests().accept(Requests.keepAlive(lease));
                 renewLater(stream);
             }
         });

@@ -2,6 +2,7 @@ package io.lockstep.bench.crowd;
 
 import io.lockstep.api.KVGrpc;
 import io.lockstep.api.PutRequest;
+import io.lockstep.bench.http2.Connection;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;

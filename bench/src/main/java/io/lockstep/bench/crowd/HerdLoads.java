@@ -6,6 +6,7 @@ import io.lockstep.api.WatchResponse;
 import io.lockstep.api.lock.LockGrpc;
 import io.lockstep.api.lock.LockRequest;
 import io.lockstep.api.lock.UnlockRequest;
+import io.lockstep.bench.http2.Connection;
 import io.lockstep.bench.load.LoadFailedException;
 import java.io.IOException;
 import java.util.List;

@@ -12,6 +12,7 @@ import io.lockstep.api.RangeRequest;
 import io.lockstep.api.WatchGrpc;
 import io.lockstep.api.WatchRequest;
 import io.lockstep.api.WatchResponse;
+import io.lockstep.bench.http2.Connection;
 import io.lockstep.bench.load.LoadFailedException;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -79,13 +80,13 @@ final class Requests {
                 .setKey(bytes(prefix))
                 .setRangeEnd(endOf(prefix))
                 .setStartRevision(fromRevision);
-        Connection.Call call = client.stream(WatchGrpc.getWatchMethod(), request.build(), response -> {
+        Connection.Stream stream = client.stream(WatchGrpc.getWatchMethod(), request.build(), response -> {
             if (response.getCanceled()) {
                 throw new LoadFailedException("the watch was canceled: " + response.getCancelReason());
             }
             responses.accept(response);
         });
-        return call.ended.thenRun(() -> {
+        return stream.ended().thenRun(() -> {
             throw new LoadFailedException("the member ended the watch");
         });
     }

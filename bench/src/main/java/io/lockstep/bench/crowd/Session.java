@@ -1,5 +1,6 @@
 package io.lockstep.bench.crowd;
 
+import io.lockstep.bench.http2.Connection;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;

@@ -1,19 +1,21 @@
 package io.lockstep.bench.load;
 
-import io.netty.bootstrap.Bootstrap;
+import com.google.protobuf.InvalidProtocolBufferException;
+import io.grpc.MethodDescriptor;
+import io.grpc.Status;
+import io.lockstep.api.KVGrpc;
+import io.lockstep.api.TxnResponse;
+import io.lockstep.bench.http2.Connection;
+import io.lockstep.bench.http2.MessageDeframer;
+import io.lockstep.bench.http2.Sockets;
 import io.netty.buffer.PooledByteBufAllocator;
 import io.netty.channel.AdaptiveRecvByteBufAllocator;
-import io.netty.channel.ChannelOption;
-import io.netty.channel.EventLoopGroup;
-import io.netty.channel.MultiThreadIoEventLoopGroup;
-import io.netty.channel.epoll.Epoll;
-import io.netty.channel.epoll.EpollIoHandler;
-import io.netty.channel.epoll.EpollSocketChannel;
-import io.netty.channel.nio.NioIoHandler;
-import io.netty.channel.socket.nio.NioSocketChannel;
-import io.netty.util.concurrent.DefaultThreadFactory;
+import io.netty.channel.Channel;
+import io.netty.channel.EventLoop;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -26,8 +28,8 @@ public final class LeanConnections extends LoadClient {
     private static final int MAX_READ_BYTES = 256 << 10;
     private static final long CLOSE_TIMEOUT_SECONDS = 10;
 
-    private final EventLoopGroup eventLoop;
-    private final List<LeanConnection> connections = new ArrayList<>();
+    private final EventLoop eventLoop = Sockets.newEventLoop("bench-io").next();
+    private final List<Connection> connections = new ArrayList<>();
 
     /**
      * Connects, and waits for the handshakes.
@@ -35,24 +37,32 @@ public final class LeanConnections extends LoadClient {
      * @throws LoadFailedException if an endpoint can't be reached
      */
     public LeanConnections(List<String> endpoints) {
-        boolean epoll = Epoll.isAvailable();
-        eventLoop = new MultiThreadIoEventLoopGroup(
-                1,
-                new DefaultThreadFactory("bench-io", true),
-                epoll ? EpollIoHandler.newFactory() : NioIoHandler.newFactory());
-        Bootstrap sockets = new Bootstrap()
-                .group(eventLoop)
-                .channel(epoll ? EpollSocketChannel.class : NioSocketChannel.class)
-                .option(ChannelOption.ALLOCATOR, PooledByteBufAllocator.DEFAULT)
-                .option(
-                        ChannelOption.RECVBUF_ALLOCATOR,
-                        new AdaptiveRecvByteBufAllocator(MIN_READ_BYTES, MIN_READ_BYTES, MAX_READ_BYTES));
         try {
-            endpoints.forEach(endpoint -> connections.add(new LeanConnection(sockets.clone(), endpoint)));
+            endpoints.forEach(endpoint -> connections.add(awaitConnection(endpoint)));
         } catch (RuntimeException e) {
             close();
             throw e;
         }
+    }
+
+    private Connection awaitConnection(String endpoint) {
+        CompletableFuture<Connection> ready =
+                eventLoop.submit(() -> connect(endpoint)).syncUninterruptibly().getNow();
+        try {
+            return ready.join();
+        } catch (CompletionException e) {
+            throw new LoadFailedException("the member at " + endpoint + " accepts no connection");
+        }
+    }
+
+    private CompletableFuture<Connection> connect(String endpoint) {
+        Channel channel = Sockets.newChannel();
+        channel.config()
+                .setAllocator(PooledByteBufAllocator.DEFAULT)
+                .setRecvByteBufAllocator(
+                        new AdaptiveRecvByteBufAllocator(MIN_READ_BYTES, MIN_READ_BYTES, MAX_READ_BYTES));
+        eventLoop.register(channel);
+        return new Connection(channel, endpoint, Connection.Tuning.THROUGHPUT).connect();
     }
 
     @Override
@@ -60,9 +70,47 @@ public final class LeanConnections extends LoadClient {
         return connections.size();
     }
 
+    /** Any thread may start a call. Only a compare-and-set completes with its response. */
     @Override
     void start(int connection, Operation operation, Completion completion) {
-        connections.get(connection).start(operation, completion);
+        if (!eventLoop.inEventLoop()) {
+            eventLoop.execute(() -> start(connection, operation, completion));
+        } else if (operation instanceof Operation.Cas cas) {
+            compareAndSet(connections.get(connection), cas, completion);
+        } else {
+            connections
+                    .get(connection)
+                    .send(
+                            methodOf(operation),
+                            operation.request(),
+                            discarded -> {},
+                            status -> completion.done(null, status));
+        }
+    }
+
+    private static MethodDescriptor<?, ?> methodOf(Operation operation) {
+        if (operation instanceof Operation.Put) {
+            return KVGrpc.getPutMethod();
+        }
+        return operation instanceof Operation.Range ? KVGrpc.getRangeMethod() : KVGrpc.getTxnMethod();
+    }
+
+    private static void compareAndSet(Connection connection, Operation.Cas cas, Completion completion) {
+        List<TxnResponse> responses = new ArrayList<>(1);
+        connection.send(
+                KVGrpc.getTxnMethod(),
+                cas.request(),
+                new MessageDeframer(bytes -> responses.add(parse(bytes))),
+                status -> completion.done(status.isOk() && !responses.isEmpty() ? responses.get(0) : null, status));
+    }
+
+    /** The method's own parser reads from a stream, for which it allocates 4 KiB each time. */
+    private static TxnResponse parse(byte[] response) {
+        try {
+            return TxnResponse.parseFrom(response);
+        } catch (InvalidProtocolBufferException e) {
+            throw Status.INTERNAL.withCause(e).asRuntimeException();
+        }
     }
 
     @Override

@@ -6,7 +6,9 @@ import com.google.protobuf.ByteString;
 import io.grpc.Status;
 import io.lockstep.api.PutRequest;
 import io.lockstep.api.mvcc.KeyValue;
+import io.lockstep.bench.http2.MessageDeframer;
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufAllocator;
 import io.netty.buffer.Unpooled;
 import java.util.ArrayList;
 import java.util.List;
@@ -23,7 +25,11 @@ class CrowdAccountingTest {
         List<PutRequest> sent = List.of(Requests.put("a", 300), Requests.put("b", 1), PutRequest.getDefaultInstance());
         for (int length = 1; length < 400; length++) {
             ByteBuf stream = Unpooled.buffer();
-            sent.forEach(message -> stream.writeBytes(MessageDeframer.frame(message)));
+            for (PutRequest message : sent) {
+                ByteBuf frame = MessageDeframer.frame(message, ByteBufAllocator.DEFAULT);
+                stream.writeBytes(frame);
+                frame.release();
+            }
             List<ByteString> found = new ArrayList<>();
             MessageDeframer deframer = new MessageDeframer(bytes -> found.add(ByteString.copyFrom(bytes)));
             while (stream.isReadable()) {

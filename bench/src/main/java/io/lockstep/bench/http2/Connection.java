@@ -1,4 +1,4 @@
-package io.lockstep.bench.crowd;
+package io.lockstep.bench.http2;
 
 import com.google.protobuf.Message;
 import io.grpc.MethodDescriptor;
@@ -7,10 +7,11 @@ import io.lockstep.api.KVGrpc;
 import io.lockstep.api.RangeRequest;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
+import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelOutboundHandlerAdapter;
-import io.netty.handler.codec.http2.DefaultHttp2Headers;
+import io.netty.handler.codec.ByteToMessageDecoder;
 import io.netty.handler.codec.http2.Http2ConnectionHandler;
 import io.netty.handler.codec.http2.Http2ConnectionHandlerBuilder;
 import io.netty.handler.codec.http2.Http2Error;
@@ -19,15 +20,16 @@ import io.netty.handler.codec.http2.Http2FrameAdapter;
 import io.netty.handler.codec.http2.Http2Headers;
 import io.netty.handler.codec.http2.Http2Settings;
 import io.netty.handler.ssl.SslHandler;
+import io.netty.util.AsciiString;
+import io.netty.util.collection.IntObjectHashMap;
+import io.netty.util.collection.IntObjectMap;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.URI;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
@@ -36,38 +38,68 @@ import java.util.function.Consumer;
 /**
  * One client's gRPC connection, directly on Netty's HTTP/2. A channel of grpc-java would not do: it can't stop reading
  * from its socket, and it buffers whole responses, which for a herd of lists take more memory than this process has.
+ * It also takes more CPU time for each call.
  */
-final class Connection {
-    static final Duration DEADLINE = Duration.ofSeconds(30);
+public final class Connection {
+    public static final Duration DEADLINE = Duration.ofSeconds(30);
 
-    /** The flow-control window with which grpc-java starts. */
-    private static final int WINDOW_BYTES = 1 << 20;
+    /** What a connection is tuned for. */
+    public enum Tuning {
+        /** Has the flow-control window with which grpc-java starts. */
+        TYPICAL_CLIENT(1 << 20),
+        /** Has a window so large that no server waits for it, and queues calls beyond the server's limit of streams. */
+        THROUGHPUT(1 << 30);
 
+        private final int windowBytes;
+
+        Tuning(int windowBytes) {
+            this.windowBytes = windowBytes;
+        }
+    }
+
+    /** A streaming call. {@code ended} fails unless the server ends the call with OK. */
+    public record Stream(Consumer<Message> requests, CompletableFuture<Status> ended) {}
+
+    private static final AsciiString GRPC_STATUS = AsciiString.of("grpc-status");
     private static final Status CLOSED = Status.UNAVAILABLE.withDescription("the connection was closed");
 
     private final Channel channel;
     private final String endpoint;
+    private final Tuning tuning;
+    private final HeaderCache headerCache;
     private final Http2ConnectionHandler http;
     private final ChannelHandlerContext context;
     private final CompletableFuture<Connection> ready = new CompletableFuture<>();
-    private final Map<Integer, Call> calls = new HashMap<>();
+    private final IntObjectMap<Call> calls = new IntObjectHashMap<>();
+    private final Runnable flushTask = this::flush;
     private String token = "";
+    private boolean flushScheduled;
 
     /** @param channel a registered channel that is not connected yet */
-    Connection(Channel channel, String endpoint) {
+    public Connection(Channel channel, String endpoint, Tuning tuning) {
         this.channel = channel;
         this.endpoint = endpoint;
+        this.tuning = tuning;
+        this.headerCache =
+                new HeaderCache(channel.pipeline().get(SslHandler.class) == null ? "http" : "https", endpoint);
         this.http = new Http2ConnectionHandlerBuilder()
                 .server(false)
-                .initialSettings(Http2Settings.defaultSettings().initialWindowSize(WINDOW_BYTES))
+                .validateHeaders(tuning == Tuning.TYPICAL_CLIENT)
+                .encoderEnforceMaxConcurrentStreams(tuning == Tuning.THROUGHPUT)
+                .initialSettings(Http2Settings.defaultSettings().initialWindowSize(tuning.windowBytes))
                 .gracefulShutdownTimeoutMillis(0)
                 .frameListener(new FrameListener())
                 .build();
+        if (tuning == Tuning.THROUGHPUT) {
+            // By default Netty copies each read behind the incomplete frame of the previous one.
+            http.setCumulator(ByteToMessageDecoder.COMPOSITE_CUMULATOR);
+            http.setDiscardAfterReads(1);
+        }
         this.context = channel.pipeline().addLast(http, new FailureListener()).context(http);
     }
 
     /** Connects. The result completes when the server has sent its settings. */
-    CompletableFuture<Connection> connect() {
+    public CompletableFuture<Connection> connect() {
         URI address = URI.create("//" + endpoint);
         channel.connect(new InetSocketAddress(address.getHost(), address.getPort()))
                 .addListener(connected -> {
@@ -80,23 +112,23 @@ final class Connection {
     }
 
     /** Sends this token with all later calls; an empty one is left out. */
-    Connection withToken(String token) {
+    public Connection withToken(String token) {
         this.token = token;
         return this;
     }
 
-    <Q extends Message, A> CompletableFuture<A> call(MethodDescriptor<Q, A> method, Q request) {
+    public <Q extends Message, A> CompletableFuture<A> call(MethodDescriptor<Q, A> method, Q request) {
         return call(method, request, DEADLINE);
     }
 
-    <Q extends Message, A> CompletableFuture<A> call(MethodDescriptor<Q, A> method, Q request, Duration deadline) {
-        List<byte[]> responses = new ArrayList<>(1);
-        return unary(method, request, deadline, new MessageDeframer(responses::add))
-                .thenApply(ended -> parse(method, responses.get(0)));
+    public <Q extends Message, A> CompletableFuture<A> call(
+            MethodDescriptor<Q, A> method, Q request, Duration deadline) {
+        List<A> responses = new ArrayList<>(1);
+        return unary(method, request, deadline, parser(method, responses::add)).thenApply(ended -> responses.get(0));
     }
 
     /** Discards the response as it arrives, and returns its length in bytes. */
-    CompletableFuture<Long> list(RangeRequest request) {
+    public CompletableFuture<Long> list(RangeRequest request) {
         long[] bytes = {0};
         return unary(KVGrpc.getRangeMethod(), request, DEADLINE, data -> bytes[0] += data.readableBytes())
                 .thenApply(ended -> bytes[0]);
@@ -104,37 +136,60 @@ final class Connection {
 
     private CompletableFuture<?> unary(
             MethodDescriptor<?, ?> method, Message request, Duration deadline, Consumer<ByteBuf> reader) {
-        Call call = new Call(reader);
-        call.start(headers(method).set("grpc-timeout", deadline.toMillis() + "m"));
+        CompletableFuture<Status> ended = new CompletableFuture<>();
+        Call call = new Call(reader, status -> complete(ended, status));
+        call.start(method, deadline);
         call.write(request, true);
         onTimeout(
-                call.ended,
+                ended,
                 deadline,
                 () -> call.end(Status.DEADLINE_EXCEEDED.withDescription("no response before the deadline")));
-        return call.ended;
+        return ended;
+    }
+
+    /**
+     * Starts a unary call at the lowest cost: without a deadline, a future, or an exception for its failure.
+     *
+     * @param reader gets the bytes of the response as they arrive; an exception of it ends the call
+     */
+    public void send(MethodDescriptor<?, ?> method, Message request, Consumer<ByteBuf> reader, Consumer<Status> onEnd) {
+        Call call = new Call(reader, onEnd);
+        call.start(method, HeaderCache.NO_DEADLINE);
+        call.write(request, true);
     }
 
     /** Opens a stream without a deadline. An exception of {@code responses} ends it. */
-    <Q extends Message, A> Call stream(MethodDescriptor<Q, A> method, Q first, Consumer<A> responses) {
-        Call call = new Call(new MessageDeframer(bytes -> responses.accept(parse(method, bytes))));
-        call.start(headers(method));
-        call.send(first);
-        return call;
+    public <Q extends Message, A> Stream stream(MethodDescriptor<Q, A> method, Q first, Consumer<A> responses) {
+        CompletableFuture<Status> ended = new CompletableFuture<>();
+        Call call = new Call(parser(method, responses), status -> complete(ended, status));
+        call.start(method, HeaderCache.NO_DEADLINE);
+        call.write(first, false);
+        return new Stream(request -> call.write(request, false), ended);
     }
 
-    private static <A> A parse(MethodDescriptor<?, A> method, byte[] response) {
-        return method.parseResponse(new ByteArrayInputStream(response));
+    private static <A> Consumer<ByteBuf> parser(MethodDescriptor<?, A> method, Consumer<A> responses) {
+        return new MessageDeframer(bytes -> responses.accept(method.parseResponse(new ByteArrayInputStream(bytes))));
     }
 
-    private Http2Headers headers(MethodDescriptor<?, ?> method) {
-        Http2Headers headers = new DefaultHttp2Headers(false)
-                .method("POST")
-                .scheme(channel.pipeline().get(SslHandler.class) == null ? "http" : "https")
-                .authority(endpoint)
-                .path("/" + method.getFullMethodName())
-                .set("content-type", "application/grpc")
-                .set("te", "trailers");
-        return token.isEmpty() ? headers : headers.set("token", token);
+    private static void complete(CompletableFuture<Status> ended, Status status) {
+        if (status.isOk()) {
+            ended.complete(status);
+        } else {
+            ended.completeExceptionally(status.asRuntimeException());
+        }
+    }
+
+    /** The calls that follow one batch of responses leave in one write. */
+    private void scheduleFlush() {
+        if (!flushScheduled) {
+            flushScheduled = true;
+            channel.eventLoop().execute(flushTask);
+        }
+    }
+
+    private void flush() {
+        flushScheduled = false;
+        channel.flush();
     }
 
     private void onTimeout(CompletableFuture<?> result, Duration timeout, Runnable action) {
@@ -143,7 +198,7 @@ final class Connection {
     }
 
     /** Stops reading from the socket, as a paused process does. */
-    void stopReading() {
+    public void stopReading() {
         channel.config().setAutoRead(false);
         // Without auto-read, the HTTP/2 handler asks for more bytes by itself.
         channel.pipeline().addFirst(new ChannelOutboundHandlerAdapter() {
@@ -152,11 +207,11 @@ final class Connection {
         });
     }
 
-    boolean isOpen() {
+    public boolean isOpen() {
         return channel.isActive();
     }
 
-    void close() {
+    public void close() {
         close(CLOSED);
     }
 
@@ -169,40 +224,38 @@ final class Connection {
     }
 
     /** A call in flight. */
-    final class Call {
-        /** Fails unless the server ends the call with OK. */
-        final CompletableFuture<Status> ended = new CompletableFuture<>();
-
+    private final class Call {
         private final int id = http.connection().local().incrementAndGetNextStreamId();
         private final Consumer<ByteBuf> reader;
+        private final Consumer<Status> onEnd;
+        private boolean halfClosed;
+        private boolean ended;
 
-        private Call(Consumer<ByteBuf> reader) {
+        private Call(Consumer<ByteBuf> reader, Consumer<Status> onEnd) {
             this.reader = reader;
+            this.onEnd = onEnd;
         }
 
-        private void start(Http2Headers headers) {
+        private void start(MethodDescriptor<?, ?> method, Duration deadline) {
             calls.put(id, this);
             if (!isOpen()) {
                 end(CLOSED);
                 return;
             }
-            http.encoder()
-                    .writeHeaders(context, id, headers, 0, false, context.newPromise())
-                    .addListener(written -> {
-                        if (!written.isSuccess()) {
-                            end(Status.UNAVAILABLE.withDescription("the call could not be sent"));
-                        }
-                    });
-        }
-
-        void send(Message request) {
-            write(request, false);
+            Http2Headers headers = headerCache.get(method, deadline, token);
+            ChannelFuture written = http.encoder().writeHeaders(context, id, headers, 0, false, context.newPromise());
+            // Netty refuses a stream at once. A write that fails later closes the connection, which ends all calls.
+            if (written.cause() != null) {
+                end(Status.UNAVAILABLE.withDescription("the call could not be sent"));
+            }
         }
 
         private void write(Message request, boolean last) {
-            if (!ended.isDone()) {
-                http.encoder().writeData(context, id, MessageDeframer.frame(request), 0, last, context.newPromise());
-                channel.flush();
+            if (!ended) {
+                halfClosed = last;
+                ByteBuf frame = MessageDeframer.frame(request, context.alloc());
+                http.encoder().writeData(context, id, frame, 0, last, context.newPromise());
+                scheduleFlush();
             }
         }
 
@@ -215,14 +268,16 @@ final class Connection {
         }
 
         private void end(Status status) {
-            calls.remove(id);
-            // By then Netty has removed a stream that both sides have ended.
-            channel.eventLoop().execute(this::resetIfOpen);
-            if (status.isOk()) {
-                ended.complete(status);
-            } else {
-                ended.completeExceptionally(status.asRuntimeException());
+            if (ended) {
+                return;
             }
+            ended = true;
+            calls.remove(id);
+            if (isOpen() && !(status.isOk() && halfClosed)) {
+                // By then Netty has removed a stream that both sides have ended.
+                channel.eventLoop().execute(this::resetIfOpen);
+            }
+            onEnd.accept(status);
         }
 
         private void resetIfOpen() {
@@ -239,7 +294,7 @@ final class Connection {
             if (!ready.isDone()) {
                 http.decoder()
                         .flowController()
-                        .incrementWindowSize(http.connection().connectionStream(), WINDOW_BYTES);
+                        .incrementWindowSize(http.connection().connectionStream(), tuning.windowBytes);
                 ready.complete(Connection.this);
             }
         }
@@ -247,7 +302,10 @@ final class Connection {
         @Override
         public int onDataRead(ChannelHandlerContext unused, int id, ByteBuf data, int padding, boolean last) {
             int consumed = data.readableBytes() + padding;
-            ifOpen(id, call -> call.read(data));
+            Call call = calls.get(id);
+            if (call != null) {
+                call.read(data);
+            }
             return consumed;
         }
 
@@ -262,19 +320,22 @@ final class Connection {
                 int padding,
                 boolean last) {
             if (last) {
-                Status status = Status.fromCodeValue(headers.getInt("grpc-status", Status.Code.UNKNOWN.value()));
-                String text =
-                        headers.get("grpc-message", status.getCode().name()).toString();
-                ifOpen(id, call -> call.end(status.withDescription(text)));
+                endCall(id, statusOf(headers));
             }
+        }
+
+        private static Status statusOf(Http2Headers trailers) {
+            Status status = Status.fromCodeValue(trailers.getInt(GRPC_STATUS, Status.Code.UNKNOWN.value()));
+            if (status.isOk()) {
+                return status;
+            }
+            return status.withDescription(
+                    trailers.get("grpc-message", status.getCode().name()).toString());
         }
 
         @Override
         public void onRstStreamRead(ChannelHandlerContext unused, int id, long code) {
-            ifOpen(
-                    id,
-                    call -> call.end(Status.CANCELLED.withDescription(
-                            "the member reset the call: " + Http2Error.valueOf(code))));
+            endCall(id, Status.CANCELLED.withDescription("the member reset the call: " + Http2Error.valueOf(code)));
         }
 
         @Override
@@ -282,10 +343,10 @@ final class Connection {
             close(Status.UNAVAILABLE.withDescription("the member sent GOAWAY: " + Http2Error.valueOf(code)));
         }
 
-        private void ifOpen(int id, Consumer<Call> action) {
+        private void endCall(int id, Status status) {
             Call call = calls.get(id);
             if (call != null) {
-                action.accept(call);
+                call.end(status);
             }
         }
     }
