@@ -47,17 +47,10 @@ final class KeyToolsTest {
     /** The limits are below the defaults, so an import has to divide its transactions. */
     @BeforeAll
     static void start() {
-        NodeLimits usual = NodeLimits.DEFAULT;
         cluster = EmbeddedCluster.builder(1)
-                .limits(new NodeLimits(
-                        MAX_REQUEST_BYTES,
-                        50,
-                        usual.maxConcurrentStreams(),
-                        usual.snapshotEntries(),
-                        usual.snapshotBytes(),
-                        usual.logMarginEntries(),
-                        usual.watchProgressInterval(),
-                        usual.maxLearners()))
+                .limits(NodeLimits.DEFAULT
+                        .withMaxRequestBytes(MAX_REQUEST_BYTES)
+                        .withMaxTxnOps(50))
                 .start();
         client = KvClient.builder()
                 .endpoints(cluster.endpoint(0))

@@ -35,16 +35,7 @@ final class UnequalSiteLimitsTest {
 
     private KvNode start(String name, int maxRequestBytes) throws IOException {
         Path data = directory.resolve(name);
-        NodeLimits usual = NodeLimits.DEFAULT;
-        NodeLimits limits = new NodeLimits(
-                maxRequestBytes,
-                usual.maxTxnOps(),
-                usual.maxConcurrentStreams(),
-                usual.snapshotEntries(),
-                usual.snapshotBytes(),
-                usual.logMarginEntries(),
-                usual.watchProgressInterval(),
-                usual.maxLearners());
+        NodeLimits limits = NodeLimits.DEFAULT.withMaxRequestBytes(maxRequestBytes);
         int port = TestPortAllocator.take();
         return KvNode.start(NodeConfig.embedded(data)
                 .clientUrls("http://127.0.0.1:" + port)

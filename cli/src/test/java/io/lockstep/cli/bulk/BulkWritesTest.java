@@ -35,16 +35,7 @@ final class BulkWritesTest {
 
     @BeforeAll
     static void start() {
-        NodeLimits usual = NodeLimits.DEFAULT;
-        NodeLimits low = new NodeLimits(
-                MAX_BYTES,
-                MAX_OPS,
-                usual.maxConcurrentStreams(),
-                usual.snapshotEntries(),
-                usual.snapshotBytes(),
-                usual.logMarginEntries(),
-                usual.watchProgressInterval(),
-                usual.maxLearners());
+        NodeLimits low = NodeLimits.DEFAULT.withMaxRequestBytes(MAX_BYTES).withMaxTxnOps(MAX_OPS);
         cluster = EmbeddedCluster.builder(1).limits(low).start();
         for (String line : List.of(
                 "user add root:r",

@@ -45,17 +45,8 @@ final class UndoTest {
 
     @BeforeAll
     static void start() {
-        NodeLimits usual = NodeLimits.DEFAULT;
         cluster = EmbeddedCluster.builder(1)
-                .limits(new NodeLimits(
-                        usual.maxRequestBytes(),
-                        MAX_TXN_OPS,
-                        usual.maxConcurrentStreams(),
-                        usual.snapshotEntries(),
-                        usual.snapshotBytes(),
-                        usual.logMarginEntries(),
-                        usual.watchProgressInterval(),
-                        usual.maxLearners()))
+                .limits(NodeLimits.DEFAULT.withMaxTxnOps(MAX_TXN_OPS))
                 .start();
         cluster.awaitLeader();
         client = KvClient.builder()

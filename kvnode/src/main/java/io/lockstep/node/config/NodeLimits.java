@@ -71,6 +71,44 @@ public record NodeLimits(
                 Duration.ZERO);
     }
 
+    /**
+     * Returns a copy with another maximum size of a write request, like {@code --max-request-bytes}.
+     *
+     * @throws ConfigException if the value is out of that setting's range
+     */
+    public NodeLimits withMaxRequestBytes(int bytes) {
+        return new NodeLimits(
+                bytes,
+                maxTxnOps,
+                maxConcurrentStreams,
+                snapshotEntries,
+                snapshotBytes,
+                logMarginEntries,
+                watchProgressInterval,
+                maxLearners,
+                slowWork,
+                slowCall);
+    }
+
+    /**
+     * Returns a copy with another maximum number of operations in a transaction, like {@code --max-txn-ops}.
+     *
+     * @throws ConfigException if the value is out of that setting's range
+     */
+    public NodeLimits withMaxTxnOps(int operations) {
+        return new NodeLimits(
+                maxRequestBytes,
+                operations,
+                maxConcurrentStreams,
+                snapshotEntries,
+                snapshotBytes,
+                logMarginEntries,
+                watchProgressInterval,
+                maxLearners,
+                slowWork,
+                slowCall);
+    }
+
     public NodeLimits withSlowCallLog(Duration work, Duration call) {
         return new NodeLimits(
                 maxRequestBytes,

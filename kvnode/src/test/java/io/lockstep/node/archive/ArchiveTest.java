@@ -404,16 +404,7 @@ final class ArchiveTest {
 
     @Test
     void change_aboveTheUsualLimits_isRestoredWithUsersAndTheSameHash() throws IOException {
-        NodeLimits usual = NodeLimits.DEFAULT;
-        limits = new NodeLimits(
-                16 << 20,
-                usual.maxTxnOps(),
-                usual.maxConcurrentStreams(),
-                usual.snapshotEntries(),
-                usual.snapshotBytes(),
-                usual.logMarginEntries(),
-                usual.watchProgressInterval(),
-                usual.maxLearners());
+        limits = NodeLimits.DEFAULT.withMaxRequestBytes(16 << 20);
         KvNode node = startAndAwaitBase("a");
         put(node, "k", "v".repeat(10 << 20));
         var unused = AuthGrpc.newBlockingStub(node.channel())
