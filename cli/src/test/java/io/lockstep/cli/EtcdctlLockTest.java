@@ -9,6 +9,7 @@ import io.lockstep.client.KeyRange;
 import io.lockstep.client.Keyspace;
 import io.lockstep.client.KvClient;
 import io.lockstep.client.Lease;
+import io.lockstep.fixtures.EtcdBinary;
 import io.lockstep.node.embedded.EmbeddedCluster;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -25,7 +26,7 @@ final class EtcdctlLockTest {
 
     @Test
     void etcdctlAndEachRecipe_inBothOrders_excludeEachOther() throws Exception {
-        Path etcdctl = RealEtcd.program().resolveSibling("etcdctl");
+        Path etcdctl = EtcdBinary.findOrSkip().resolveSibling("etcdctl");
         try (EmbeddedCluster cluster = EmbeddedCluster.start(1);
                 KvClient client = KvClient.builder()
                         .endpoints(cluster.endpoints())

@@ -1,19 +1,13 @@
 package io.lockstep.cli;
 
-import static org.assertj.core.api.Assertions.fail;
-import static org.junit.jupiter.api.Assumptions.abort;
-
+import io.lockstep.fixtures.EtcdBinary;
 import io.lockstep.node.boot.ports.TestPortAllocator;
-import java.io.File;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Stream;
 
 /** A real etcd with its etcdctl, from {@code ETCD_BIN} or the PATH. */
 public final class RealEtcd implements AutoCloseable {
@@ -30,22 +24,8 @@ public final class RealEtcd implements AutoCloseable {
         this.port = port;
     }
 
-    /** Returns the program, or skips the test if there is none. */
-    static Path program() {
-        Optional<Path> etcd = find();
-        if (etcd.isEmpty()) {
-            String what = "no etcd: set ETCD_BIN to the path of an etcd 3.5, or have it on the PATH";
-            System.out.println("SKIPPED: " + what);
-            if ("true".equals(System.getenv("CI"))) {
-                fail(what);
-            }
-            abort(what);
-        }
-        return etcd.orElseThrow();
-    }
-
     public static RealEtcd start(Path directory) throws IOException {
-        Path etcd = program();
+        Path etcd = EtcdBinary.findOrSkip();
         int port = TestPortAllocator.take();
         String client = "http://127.0.0.1:" + port;
         String peer = "http://127.0.0.1:" + TestPortAllocator.take();
@@ -61,15 +41,6 @@ public final class RealEtcd implements AutoCloseable {
                 .redirectOutput(directory.resolve("etcd.log").toFile())
                 .start();
         return new RealEtcd(etcd.resolveSibling("etcdctl"), process, port);
-    }
-
-    private static Optional<Path> find() {
-        String named = System.getenv("ETCD_BIN");
-        Stream<Path> candidates = named != null && !named.isEmpty()
-                ? Stream.of(Path.of(named))
-                : Stream.of(System.getenv().getOrDefault("PATH", "").split(File.pathSeparator))
-                        .map(folder -> Path.of(folder, "etcd"));
-        return candidates.filter(Files::isExecutable).findFirst();
     }
 
     public String endpoint() {

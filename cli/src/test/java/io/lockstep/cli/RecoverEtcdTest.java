@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.lockstep.cli.ManualExampleMachines.Machine;
+import io.lockstep.fixtures.EtcdBinary;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -50,7 +51,7 @@ final class RecoverEtcdTest {
     private void start(Machine machine) throws IOException {
         String own = "http://" + machine.file("/").getFileName();
         List<String> command = new ArrayList<>(List.of(
-                RealEtcd.program().toString(),
+                EtcdBinary.findOrSkip().toString(),
                 machine.reachable("--advertise-client-urls=" + own + ":2379"),
                 machine.reachable("--initial-advertise-peer-urls=" + own + ":2380"),
                 "--election-timeout=3000"));

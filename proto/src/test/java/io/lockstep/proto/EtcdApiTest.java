@@ -11,9 +11,10 @@ import io.etcd.jetcd.api.ElectionOuterClass;
 import io.etcd.jetcd.api.JetcdProto;
 import io.etcd.jetcd.api.Kv;
 import io.lockstep.api.RpcProto;
+import io.lockstep.fixtures.EtcdBinary;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.SortedMap;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
@@ -49,15 +50,13 @@ class EtcdApiTest {
     @Test
     @Tag("full")
     void etcdPart_nextToTheDescriptorsOfARealEtcd_isTheSame() throws Exception {
-        Optional<EtcdBinary> found = EtcdBinary.find();
-        assumeTrue(found.isPresent(), "skipped: no etcd to compare with; set ETCD_BIN to an etcd 3.5 binary");
-        EtcdBinary etcd = found.get();
+        Path etcd = EtcdBinary.findOrSkip();
+        String version = EtcdBinary.version(etcd);
         assumeTrue(
-                etcd.version().startsWith(API_LEVEL),
-                () -> "skipped: " + etcd.path() + " is etcd " + etcd.version()
-                        + "; set ETCD_BIN to an etcd 3.5 binary");
+                version.startsWith(API_LEVEL),
+                () -> "skipped: " + etcd + " is etcd " + version + "; set ETCD_BIN to an etcd 3.5 binary");
 
-        List<FileDescriptorProto> theirs = etcd.apiFiles();
+        List<FileDescriptorProto> theirs = EtcdDescriptors.apiFiles(etcd);
 
         assertThat(theirs)
                 .extracting(FileDescriptorProto::getPackage)

@@ -3,6 +3,7 @@ package io.lockstep.node.compat;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.lockstep.fixtures.EtcdBinary;
 import io.lockstep.node.config.SettingSources;
 import io.lockstep.node.config.Settings;
 import java.io.IOException;
@@ -23,7 +24,7 @@ class EtcdHelpTest {
     @Test
     void everyFlagInTheHelpOfEtcd_isKnown() throws IOException {
         List<Path> binaries = Stream.concat(
-                        EtcdServer.binary().stream(),
+                        EtcdBinary.find().stream(),
                         Stream.ofNullable(System.getenv("NEWEST_ETCD_BIN")).map(Path::of))
                 .toList();
         assumeTrue(!binaries.isEmpty(), "needs etcd: set ETCD_BIN");

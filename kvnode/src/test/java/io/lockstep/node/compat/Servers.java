@@ -1,8 +1,8 @@
 package io.lockstep.node.compat;
 
+import io.lockstep.fixtures.EtcdBinary;
 import java.lang.module.ModuleDescriptor.Version;
 import java.nio.file.Path;
-import java.util.Optional;
 import org.junit.jupiter.api.Assumptions;
 
 /** Which servers the tests of this package compare. */
@@ -16,22 +16,19 @@ final class Servers {
 
     /** The etcd to compare with. Without one the test is skipped, saying so; under CI that is a failure. */
     static Path etcdOrSkip() {
-        Optional<Path> binary = EtcdServer.binary();
-        if (binary.isEmpty()) {
-            skip("SKIPPED: no etcd to compare with; set ETCD_BIN to an etcd 3.5 or put one on the PATH");
-        }
-        String version = EtcdServer.version(binary.orElseThrow());
+        Path binary = EtcdBinary.findOrSkip();
+        String version = EtcdBinary.version(binary);
         if (!version.startsWith(API_LEVEL)) {
-            skip("SKIPPED: " + binary.get() + " is etcd " + version + ", but an etcd 3.5 is needed to compare with");
+            skip("SKIPPED: " + binary + " is etcd " + version + ", but an etcd 3.5 is needed to compare with");
         }
-        return binary.get();
+        return binary;
     }
 
     /** The etcd to compare auth with, or as {@link #etcdOrSkip}. */
     static Path safeEtcdOrSkip() {
         String newest = System.getenv("NEWEST_ETCD_BIN");
         Path etcd = newest == null || newest.isBlank() ? etcdOrSkip() : Path.of(newest);
-        if (Version.parse(EtcdServer.version(etcd)).compareTo(Version.parse(SAFE_LEVEL)) < 0) {
+        if (Version.parse(EtcdBinary.version(etcd)).compareTo(Version.parse(SAFE_LEVEL)) < 0) {
             skip("SKIPPED: " + etcd + " is older than etcd " + SAFE_LEVEL
                     + ", which changed auth: set NEWEST_ETCD_BIN to a newer one");
         }
