@@ -41,6 +41,12 @@
       <artifactId>grpc-core</artifactId>
       <scope>provided</scope>
     </dependency>
+    <!-- For TestCa. Maven does not pass it on with the test jar, so a module that uses TestCa needs it too. -->
+    <dependency>
+      <groupId>org.bouncycastle</groupId>
+      <artifactId>bcpkix-jdk18on</artifactId>
+      <scope>test</scope>
+    </dependency>
     <!-- Only its generated classes are wanted: they run with our protobuf and grpc. -->
     <dependency>
       <groupId>io.etcd</groupId>

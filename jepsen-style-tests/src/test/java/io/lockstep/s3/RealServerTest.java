@@ -7,8 +7,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import com.google.common.util.concurrent.RateLimiter;
+import io.lockstep.fixtures.TestCa;
 import io.lockstep.harness.network.TcpRelay;
-import io.lockstep.jepsen.archive.PrivateCa;
 import io.lockstep.jepsen.archive.S3Server;
 import io.lockstep.node.archive.store.Store;
 import java.io.IOException;
@@ -175,12 +175,12 @@ final class RealServerTest {
         variables.remove("AWS_CA_BUNDLE");
         assertThat(failureAt(server.url(BUCKET))).contains("not trusted: set AWS_CA_BUNDLE");
 
-        config = "[default]\nca_bundle = " + server.authority.bundle;
+        config = "[default]\nca_bundle = " + server.caBundle;
         assertWorks(server.url(BUCKET));
 
         variables.put("AWS_CA_BUNDLE", temp + "/ca.pem");
         assertThat(failureAt(server.url(BUCKET))).contains("AWS_CA_BUNDLE must name a PEM file", "ca.pem");
-        Path other = new PrivateCa(temp).bundle;
+        Path other = new TestCa("authority").writeTo(temp.resolve("ca.pem"));
         assertThat(failureAt(server.url(BUCKET))).contains("add the authority's certificate to " + other);
     }
 
@@ -198,7 +198,7 @@ final class RealServerTest {
                 region = test
                 ca_bundle = %s
                 endpoint_url = %s
-                """.formatted(S3Server.KEY_ID, S3Server.SECRET, server.authority.bundle, server.endpoint());
+                """.formatted(S3Server.KEY_ID, S3Server.SECRET, server.caBundle, server.endpoint());
         variables.put("HTTPS_PROXY", proxy("CONNECT 127.0.0.1:", "403 No"));
 
         assertWorks("s3://backups/prod");

@@ -24,7 +24,7 @@ import io.lockstep.api.WatchGrpc;
 import io.lockstep.api.WatchRequest;
 import io.lockstep.api.WatchResponse;
 import io.lockstep.api.auth.UserAddOptions;
-import io.lockstep.node.base.tls.TestCa;
+import io.lockstep.fixtures.TestCa;
 import io.lockstep.node.base.tls.TestClient;
 import io.lockstep.node.config.AuthSettings;
 import io.lockstep.node.config.NodeConfig;

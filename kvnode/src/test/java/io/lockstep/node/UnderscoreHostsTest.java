@@ -6,7 +6,7 @@ import io.grpc.ManagedChannel;
 import io.grpc.netty.NettyChannelBuilder;
 import io.lockstep.api.KVGrpc;
 import io.lockstep.api.MemberAddRequest;
-import io.lockstep.node.base.tls.TestCa;
+import io.lockstep.fixtures.TestCa;
 import io.lockstep.node.config.EmbeddedConfig;
 import io.lockstep.node.config.NodeConfig;
 import io.lockstep.node.config.NodeLimits;

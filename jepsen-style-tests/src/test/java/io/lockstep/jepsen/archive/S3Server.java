@@ -2,12 +2,15 @@ package io.lockstep.jepsen.archive;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.lockstep.fixtures.TestCa;
 import io.lockstep.harness.network.TcpRelay;
 import io.lockstep.harness.process.ServerProcess;
 import io.lockstep.jepsen.run.MachineRequirements;
 import io.lockstep.node.boot.ports.TestPortAllocator;
+import java.io.OutputStream;
 import java.net.InetSocketAddress;
 import java.net.URI;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -15,6 +18,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import javax.net.ssl.TrustManagerFactory;
 import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
 import software.amazon.awssdk.core.checksums.RequestChecksumCalculation;
 import software.amazon.awssdk.core.exception.SdkException;
@@ -32,6 +36,9 @@ public final class S3Server implements AutoCloseable {
     /** A name that only a test's proxy knows. The bucket may be a part of it. */
     public static final String DOMAIN = "s3.test";
 
+    /** Long enough for processes with wrong clocks. */
+    private static final TestCa.Validity VALIDITY = new TestCa.Validity(Duration.ofDays(7), Duration.ofDays(7));
+
     public enum Condition {
         HEALTHY,
         SLOW,
@@ -42,10 +49,11 @@ public final class S3Server implements AutoCloseable {
     public volatile Condition condition = Condition.HEALTHY;
 
     public final InetSocketAddress address = new InetSocketAddress("127.0.0.1", TestPortAllocator.take());
-    public final PrivateCa authority;
+    public final Path caBundle;
     public final S3Client owner;
 
     private final Path folder;
+    private final Path trustStore;
     private final ServerProcess process;
     private final TcpRelay relay;
     private final List<String> properties = new ArrayList<>();
@@ -55,9 +63,15 @@ public final class S3Server implements AutoCloseable {
         String program = System.getenv("MINIO_BIN");
         MachineRequirements.require(program != null, "MINIO_BIN does not name MinIO's server");
         this.folder = folder;
-        authority = new PrivateCa(folder);
-        Path certificates = authority.issue(folder.resolve("certificates"), "127.0.0.1", DOMAIN, "*." + DOMAIN);
-        owner = owner();
+        TestCa authority = new TestCa("authority", VALIDITY);
+        caBundle = authority.writeTo(folder.resolve("ca.pem"));
+        trustStore = folder.resolve("ca.p12");
+        try (OutputStream out = Files.newOutputStream(trustStore)) {
+            authority.trustStore().store(out, SECRET.toCharArray());
+        }
+        Path certificates = Files.createDirectories(folder.resolve("certificates"));
+        authority.issue("store", "127.0.0.1", DOMAIN, "*." + DOMAIN).writeTo(certificates.resolve("public.crt"), certificates.resolve("private.key"));
+        owner = owner(authority);
         ProcessBuilder minio = new ProcessBuilder(
                 program,
                 "server",
@@ -94,7 +108,9 @@ public final class S3Server implements AutoCloseable {
         }
     }
 
-    private S3Client owner() {
+    private S3Client owner(TestCa authority) throws Exception {
+        TrustManagerFactory trust = TrustManagerFactory.getInstance("PKIX");
+        trust.init(authority.trustStore());
         return S3Client.builder()
                 .endpointOverride(URI.create("https://127.0.0.1:" + address.getPort()))
                 .region(Region.of("test"))
@@ -105,7 +121,7 @@ public final class S3Server implements AutoCloseable {
                         .proxyConfiguration(ProxyConfiguration.builder()
                                 .useEnvironmentVariableValues(false)
                                 .build())
-                        .tlsTrustManagersProvider(authority::trust))
+                        .tlsTrustManagersProvider(trust::getTrustManagers))
                 .build();
     }
 
@@ -126,9 +142,9 @@ public final class S3Server implements AutoCloseable {
                         "aws.secretAccessKey",
                         SECRET,
                         "javax.net.ssl.trustStore",
-                        authority.trustStore.toString(),
+                        trustStore.toString(),
                         "javax.net.ssl.trustStorePassword",
-                        PrivateCa.PASSWORD)
+                        SECRET)
                 .forEach((name, value) -> {
                     properties.add(name);
                     System.setProperty(name, value);
@@ -143,7 +159,7 @@ public final class S3Server implements AutoCloseable {
                 "AWS_SECRET_ACCESS_KEY",
                 SECRET,
                 "AWS_CA_BUNDLE",
-                authority.bundle.toString(),
+                caBundle.toString(),
                 "AWS_EC2_METADATA_DISABLED",
                 "true",
                 "AWS_CONFIG_FILE",

@@ -1,7 +1,7 @@
 package io.lockstep.node.compat;
 
+import io.lockstep.fixtures.TestCa;
 import io.lockstep.node.KvNode;
-import io.lockstep.node.base.tls.TestCa;
 import io.lockstep.node.config.AuthSettings;
 import io.lockstep.node.config.NodeConfig;
 import io.lockstep.node.config.TlsFiles;

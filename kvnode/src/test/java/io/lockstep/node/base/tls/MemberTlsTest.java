@@ -2,6 +2,7 @@ package io.lockstep.node.base.tls;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.lockstep.fixtures.TestCa;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.channel.embedded.EmbeddedChannel;
 import io.netty.handler.ssl.SslHandler;

@@ -3,6 +3,7 @@ package io.lockstep.node.base.tls;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.lockstep.fixtures.TestCa;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.util.List;

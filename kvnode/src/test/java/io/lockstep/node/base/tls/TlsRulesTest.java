@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
+import io.lockstep.fixtures.TestCa;
 import io.lockstep.proto.pem.Certificates;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -2,9 +2,9 @@ package io.lockstep.node.boot.ports;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.lockstep.fixtures.TestCa;
 import io.lockstep.node.KvNode;
 import io.lockstep.node.base.tls.LogLines;
-import io.lockstep.node.base.tls.TestCa;
 import io.lockstep.node.config.NodeConfig;
 import io.lockstep.node.config.NodeFlags;
 import io.lockstep.node.config.TlsFiles;

@@ -3,7 +3,7 @@ package io.lockstep.node.rpc.auth;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.lockstep.node.base.tls.TestCa;
+import io.lockstep.fixtures.TestCa;
 import io.lockstep.node.state.auth.KnownUsers;
 import io.lockstep.node.state.auth.Permissions;
 import io.lockstep.node.state.auth.Principal;

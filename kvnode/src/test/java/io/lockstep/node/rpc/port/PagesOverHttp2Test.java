@@ -6,7 +6,7 @@ import static org.awaitility.Awaitility.await;
 import com.google.protobuf.ByteString;
 import io.lockstep.api.KVGrpc;
 import io.lockstep.api.PutRequest;
-import io.lockstep.node.base.tls.TestCa;
+import io.lockstep.fixtures.TestCa;
 import io.lockstep.node.base.tls.TestClient;
 import io.lockstep.node.rpc.EchoStream;
 import io.lockstep.node.rpc.FakeNode;
