@@ -8,9 +8,9 @@ import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import com.google.common.util.concurrent.RateLimiter;
 import io.lockstep.fixtures.TestCa;
-import io.lockstep.harness.network.TcpRelay;
 import io.lockstep.jepsen.archive.S3Server;
 import io.lockstep.node.archive.store.Store;
+import io.lockstep.node.base.relay.TcpRelay;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;

@@ -3,19 +3,18 @@ package io.lockstep.client;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
+import io.lockstep.node.base.relay.TcpRelay;
 import io.lockstep.node.embedded.EmbeddedCluster;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
-import java.net.Socket;
+import java.net.InetSocketAddress;
 import java.net.URI;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -31,33 +30,30 @@ class ThinLinkTest {
             .endpoints(cluster.endpoint(0))
             .timeout(Duration.ofSeconds(60))
             .build();
-    private final ExecutorService relays = Executors.newCachedThreadPool();
-    private final ServerSocket link = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
-    private final String thinEndpoint = "127.0.0.1:" + link.getLocalPort();
     private final AtomicInteger carried = new AtomicInteger();
+    private final TcpRelay link;
+    private final String thinEndpoint;
 
     ThinLinkTest() throws IOException {
         URI member = URI.create(cluster.endpoint(0));
-        var unused = relays.submit(() -> {
-            try (Socket client = link.accept();
-                    Socket server = new Socket(member.getHost(), member.getPort())) {
-                var unusedToo = relays.submit(() -> client.getInputStream().transferTo(server.getOutputStream()));
-                byte[] buffer = new byte[4_000];
-                for (int count; (count = server.getInputStream().read(buffer)) >= 0; Thread.sleep(20)) {
-                    carried.addAndGet(count);
-                    client.getOutputStream().write(buffer, 0, count);
-                }
-                return carried;
-            }
-        });
+        TcpRelay.Gate slow = bytes -> {
+            Thread.sleep(20);
+            carried.addAndGet(bytes);
+        };
+        // Only the first connection passes, so a client that gives it up fails.
+        var once = new AtomicReference<>(new TcpRelay.Gates(bytes -> {}, slow, 4_000));
+        link = new TcpRelay(
+                new InetSocketAddress("127.0.0.1", 0),
+                new InetSocketAddress(member.getHost(), member.getPort()),
+                client -> Optional.ofNullable(once.getAndSet(null)));
+        thinEndpoint = "127.0.0.1:" + link.port();
     }
 
     @AfterEach
-    void close() throws IOException {
-        link.close();
+    void close() {
+        link.abort();
         near.close();
         cluster.close();
-        relays.shutdownNow();
     }
 
     @Test

@@ -1,5 +1,6 @@
 package io.lockstep.harness.network;
 
+import io.lockstep.node.base.relay.TcpRelay;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;

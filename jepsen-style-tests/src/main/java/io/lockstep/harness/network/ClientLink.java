@@ -2,6 +2,7 @@ package io.lockstep.harness.network;
 
 import com.google.protobuf.ByteString;
 import io.lockstep.api.LeaseKeepAliveRequest;
+import io.lockstep.node.base.relay.TcpRelay;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;

@@ -1,5 +1,6 @@
 package io.lockstep.harness.network;
 
+import io.lockstep.node.base.relay.TcpRelay;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;

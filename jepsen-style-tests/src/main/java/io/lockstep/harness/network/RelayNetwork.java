@@ -3,6 +3,7 @@ package io.lockstep.harness.network;
 import io.lockstep.harness.process.RunResources;
 import io.lockstep.harness.process.Wait;
 import io.lockstep.harness.server.ServerKind;
+import io.lockstep.node.base.relay.TcpRelay;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;

@@ -3,9 +3,9 @@ package io.lockstep.jepsen.archive;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lockstep.fixtures.TestCa;
-import io.lockstep.harness.network.TcpRelay;
 import io.lockstep.harness.process.ServerProcess;
 import io.lockstep.jepsen.run.MachineRequirements;
+import io.lockstep.node.base.relay.TcpRelay;
 import io.lockstep.node.boot.ports.TestPortAllocator;
 import java.io.OutputStream;
 import java.net.InetSocketAddress;
@@ -70,7 +70,9 @@ public final class S3Server implements AutoCloseable {
             authority.trustStore().store(out, SECRET.toCharArray());
         }
         Path certificates = Files.createDirectories(folder.resolve("certificates"));
-        authority.issue("store", "127.0.0.1", DOMAIN, "*." + DOMAIN).writeTo(certificates.resolve("public.crt"), certificates.resolve("private.key"));
+        authority
+                .issue("store", "127.0.0.1", DOMAIN, "*." + DOMAIN)
+                .writeTo(certificates.resolve("public.crt"), certificates.resolve("private.key"));
         owner = owner(authority);
         ProcessBuilder minio = new ProcessBuilder(
                 program,

@@ -1,16 +1,15 @@
 package io.lockstep.node.raft.transport;
 
+import io.lockstep.node.base.relay.TcpRelay;
 import io.lockstep.node.boot.ports.TestPortAllocator;
 import java.io.IOException;
-import java.io.InputStream;
-import java.io.OutputStream;
 import java.net.InetAddress;
-import java.net.ServerSocket;
+import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.util.Collections;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Semaphore;
 import org.jspecify.annotations.Nullable;
 
@@ -18,22 +17,21 @@ import org.jspecify.annotations.Nullable;
 final class MeteredLink implements AutoCloseable {
     private static final int CHUNK_BYTES = 4_096;
 
-    private final ServerSocket near = new ServerSocket(0, 10, InetAddress.getLoopbackAddress());
-    private final int farPort;
+    private final int farPort = TestPortAllocator.take();
+    private final TcpRelay relay;
     private final Semaphore bytes = new Semaphore(Integer.MAX_VALUE / 2);
-    private final ConcurrentLinkedQueue<Socket> sockets = new ConcurrentLinkedQueue<>();
     private final Map<Socket, Long> carried = new ConcurrentHashMap<>();
     /** The only connection that is metered; null for all. */
     private volatile @Nullable Socket only;
 
     MeteredLink() throws IOException {
-        farPort = TestPortAllocator.take();
-        daemon(this::accept);
+        InetAddress here = InetAddress.getLoopbackAddress();
+        relay = new TcpRelay(new InetSocketAddress(here, 0), new InetSocketAddress(here, farPort), this::gates);
     }
 
     /** Where the sender connects to. */
     int port() {
-        return near.getLocalPort();
+        return relay.port();
     }
 
     /** Where the receiver has to listen. */
@@ -55,65 +53,20 @@ final class MeteredLink implements AutoCloseable {
         bytes.release(count);
     }
 
-    private void accept() {
-        while (!near.isClosed()) {
-            try {
-                join(near.accept());
-            } catch (IOException e) {
-                return;
-            }
-        }
+    private Optional<TcpRelay.Gates> gates(Socket sender) {
+        return Optional.of(new TcpRelay.Gates(count -> meter(sender, count), count -> {}, CHUNK_BYTES));
     }
 
-    private void join(Socket sender) {
-        sockets.add(sender);
-        try {
-            Socket receiver = new Socket(InetAddress.getLoopbackAddress(), farPort);
-            sockets.add(receiver);
-            daemon(() -> relay(sender, receiver, bytes));
-            daemon(() -> relay(receiver, sender, null));
-        } catch (IOException e) {
-            // Nobody listens there yet: the sender tries again.
-            end(sender);
-        }
-    }
-
-    private void relay(Socket from, Socket to, @Nullable Semaphore allowed) {
-        byte[] chunk = new byte[CHUNK_BYTES];
-        try (from;
-                to) {
-            InputStream in = from.getInputStream();
-            OutputStream out = to.getOutputStream();
-            for (int read = in.read(chunk); read >= 0; read = in.read(chunk)) {
-                carried.merge(from, (long) read, Long::sum);
-                if (allowed != null && (only == null || only == from)) {
-                    allowed.acquireUninterruptibly(read);
-                }
-                out.write(chunk, 0, read);
-            }
-        } catch (IOException e) {
-            // One side has gone: both go.
-        }
-    }
-
-    private static void daemon(Runnable task) {
-        Thread thread = new Thread(task, "metered-link");
-        thread.setDaemon(true);
-        thread.start();
-    }
-
-    private static void end(Socket socket) {
-        try {
-            socket.close();
-        } catch (IOException e) {
-            // It is gone all the same.
+    private void meter(Socket sender, int count) {
+        carried.merge(sender, (long) count, Long::sum);
+        if (only == null || only == sender) {
+            bytes.acquireUninterruptibly(count);
         }
     }
 
     @Override
-    public void close() throws IOException {
-        near.close();
-        sockets.forEach(MeteredLink::end);
+    public void close() {
+        relay.abort();
         bytes.release(Integer.MAX_VALUE / 2);
     }
 }

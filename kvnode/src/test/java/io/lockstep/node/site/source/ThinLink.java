@@ -1,45 +1,42 @@
 package io.lockstep.node.site.source;
 
+import io.lockstep.node.base.relay.TcpRelay;
 import io.lockstep.node.config.HostPort;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
-import java.net.Socket;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
+import java.net.InetSocketAddress;
+import java.util.Optional;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
 
 /** Relays one connection at up to 200 KB/s each way, and goes silent after a given number of bytes. */
 final class ThinLink implements AutoCloseable {
-    private final ServerSocket listener = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
-    private final ExecutorService threads = Executors.newCachedThreadPool();
+    private final AtomicLong downloaded = new AtomicLong();
+    private final CountDownLatch closed = new CountDownLatch(1);
+    private final TcpRelay relay;
 
     ThinLink(HostPort target, long bytesUntilSilence) throws IOException {
-        var unused = threads.submit(() -> {
-            try (Socket client = listener.accept();
-                    Socket server = new Socket(target.host(), target.port())) {
-                var unusedToo = threads.submit(() -> relay(server, client, bytesUntilSilence));
-                return relay(client, server, Long.MAX_VALUE);
+        TcpRelay.Gate slow = bytes -> Thread.sleep(20);
+        TcpRelay.Gate slowThenSilent = bytes -> {
+            slow.pass(bytes);
+            if (downloaded.getAndAdd(bytes) >= bytesUntilSilence) {
+                closed.await();
             }
-        });
-    }
-
-    private static long relay(Socket from, Socket to, long maxBytes) throws IOException, InterruptedException {
-        byte[] buffer = new byte[4_000];
-        long total = 0;
-        for (int count; total < maxBytes && (count = from.getInputStream().read(buffer)) >= 0; total += count) {
-            to.getOutputStream().write(buffer, 0, count);
-            Thread.sleep(20);
-        }
-        return total;
+        };
+        var once = new AtomicReference<>(new TcpRelay.Gates(slow, slowThenSilent, 4_000));
+        relay = new TcpRelay(
+                new InetSocketAddress("127.0.0.1", 0),
+                new InetSocketAddress(target.host(), target.port()),
+                client -> Optional.ofNullable(once.getAndSet(null)));
     }
 
     String endpoint() {
-        return "127.0.0.1:" + listener.getLocalPort();
+        return "127.0.0.1:" + relay.port();
     }
 
     @Override
-    public void close() throws IOException {
-        listener.close();
-        threads.shutdownNow();
+    public void close() {
+        relay.abort();
+        closed.countDown();
     }
 }
