@@ -4,10 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.lockstep.cli.command.Console;
-import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
-import java.io.PrintStream;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -166,9 +164,7 @@ final class EtcdctlOperatorsOutputTest {
         private final Thread thread;
 
         Running(String... words) {
-            PrintStream to = new PrintStream(out, true, StandardCharsets.UTF_8);
-            Console console =
-                    new Console(new ByteArrayInputStream(new byte[0]), to, to, kv.environment(), kv.folder(), false);
+            Console console = kv.console(out);
             thread = new Thread(() -> Kv.run(words, console), "kv-running");
             thread.start();
         }

@@ -11,7 +11,6 @@ import io.lockstep.cli.usage.DurationConverter;
 import io.lockstep.cli.usage.RawArgumentBytes;
 import io.lockstep.cli.usage.TtlSecondsConverter;
 import java.io.IOException;
-import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -40,7 +39,7 @@ final class HelpAndFirstErrorsTest {
     }
 
     private Console console(Map<String, String> environment) {
-        return new Console(InputStream.nullInputStream(), System.out, System.err, environment, folder, false);
+        return new KvRun(environment, folder).console();
     }
 
     @ParameterizedTest

@@ -5,14 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.lockstep.cli.command.Console;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Map;
 import org.junit.jupiter.api.Test;
 import picocli.CommandLine;
 import picocli.CommandLine.Model.OptionSpec;
 
 /** The help is the reference of {@code kv}, so it must be complete for every row of the table of commands. */
 final class HelpCompletenessTest {
-    private final Console console = new Console(System.in, System.out, System.err, Map.of(), Path.of("."), false);
+    private final Console console = KvRun.in(Path.of(".")).console();
 
     private final List<CommandTable.Row> commands = CommandTable.TOPICS.stream()
             .flatMap(topic -> topic.rows().stream())

@@ -1,20 +1,30 @@
 package io.lockstep.cli;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lockstep.cli.command.Console;
+import io.lockstep.cli.input.ScriptLineReader;
 import io.lockstep.node.embedded.EmbeddedCluster;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
 import java.io.PrintStream;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.Map;
+import java.util.Optional;
 
 /** Runs {@code kv} in this JVM. */
 public record KvRun(Map<String, String> environment, Path folder) {
     public record Result(int exitCode, String out, String err) {}
+
+    /** Runs in this folder, without environment variables. */
+    public static KvRun in(Path folder) {
+        return new KvRun(Map.of(), folder);
+    }
 
     /** Sends commands to the cluster's first member, with a timeout that is long enough for a busy machine. */
     static KvRun at(EmbeddedCluster site, Path folder) {
@@ -56,15 +66,46 @@ public record KvRun(Map<String, String> environment, Path folder) {
 
     Result run(String input, ByteArrayOutputStream out, String... words) {
         ByteArrayOutputStream err = new ByteArrayOutputStream();
-        Console console = new Console(
-                new ByteArrayInputStream(input.getBytes(StandardCharsets.UTF_8)),
-                new PrintStream(out, true, StandardCharsets.UTF_8),
-                new PrintStream(err, true, StandardCharsets.UTF_8),
+        int exitCode = Kv.run(words, console(new ByteArrayInputStream(input.getBytes(UTF_8)), out, err, false));
+        return new Result(exitCode, out.toString(ISO_8859_1), err.toString(ISO_8859_1));
+    }
+
+    /**
+     * Runs a command, and decodes its output as UTF-8. The other methods return one character for each byte.
+     *
+     * @param terminal whether standard output is a terminal; it has no colour
+     */
+    public Result runAsText(InputStream in, boolean terminal, String... words) {
+        ByteArrayOutputStream out = new ByteArrayOutputStream();
+        ByteArrayOutputStream err = new ByteArrayOutputStream();
+        int exitCode = Kv.run(words, console(in, out, err, terminal));
+        return new Result(exitCode, out.toString(UTF_8), err.toString(UTF_8));
+    }
+
+    /** Returns a console that has no input and discards its output, for a test of a part of a command. */
+    public Console console() {
+        return console(OutputStream.nullOutputStream());
+    }
+
+    /** Returns a console that has no input, and writes standard output and standard error to one stream. */
+    public Console console(OutputStream both) {
+        return console(InputStream.nullInputStream(), both);
+    }
+
+    public Console console(InputStream in, OutputStream both) {
+        return console(in, both, both, false);
+    }
+
+    private Console console(InputStream in, OutputStream out, OutputStream err, boolean terminal) {
+        return new Console(
+                in,
+                new ScriptLineReader(in),
+                new PrintStream(out, true, UTF_8),
+                new PrintStream(err, true, UTF_8),
                 environment,
                 folder,
-                false);
-        int exitCode = Kv.run(words, console);
-        return new Result(
-                exitCode, out.toString(StandardCharsets.ISO_8859_1), err.toString(StandardCharsets.ISO_8859_1));
+                false,
+                terminal,
+                Optional.empty());
     }
 }

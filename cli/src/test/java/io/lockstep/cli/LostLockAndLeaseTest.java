@@ -4,15 +4,12 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.lockstep.cli.command.Console;
 import io.lockstep.cli.usage.RawArgumentBytes;
 import io.lockstep.client.KeyRange;
 import io.lockstep.client.KvClient;
 import io.lockstep.node.embedded.EmbeddedCluster;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
-import java.io.InputStream;
-import java.io.PrintStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -143,11 +140,9 @@ final class LostLockAndLeaseTest {
     }
 
     private Future<Integer> kv(String... words) {
-        PrintStream both = new PrintStream(said, true, UTF_8);
         Map<String, String> environment =
                 Map.of("LOCKSTEP_ENDPOINTS", cluster.endpoint(0), "LOCKSTEP_COMMAND_TIMEOUT", "2m");
-        return holder.submit(() ->
-                Kv.run(words, new Console(InputStream.nullInputStream(), both, both, environment, folder, false)));
+        return holder.submit(() -> Kv.run(words, new KvRun(environment, folder).console(said)));
     }
 
     private Future<Integer> startJob(String job, boolean stops) {

@@ -6,7 +6,6 @@ import io.lockstep.cli.command.Console;
 import io.lockstep.cli.command.LocalClusterFile;
 import io.lockstep.node.boot.ports.TestPortAllocator;
 import java.io.IOException;
-import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -87,7 +86,7 @@ final class NodeOptionTest {
 
     @Test
     void node_ofAnotherModulesCommand_becomesItsEndpoint() {
-        Console console = new Console(InputStream.nullInputStream(), System.out, System.err, Map.of(), folder, false);
+        Console console = KvRun.in(folder).console();
         List<String> words = new ArrayList<>(List.of("--site=b", "load", "--node", "1", "--mix", "get"));
 
         assertThat(ExternalModuleCommands.takeLocalEndpoints(words, console)).contains(endpoint(3));

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.lockstep.cli.command.Console;
 import io.lockstep.cli.usage.CommandFailed;
 import io.lockstep.node.boot.ports.TestPortAllocator;
-import java.io.InputStream;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -57,7 +56,7 @@ public final class OptionPairs {
 
     /** Checks that each option, except those of the connection, has a row, and that the refused pairs are refused. */
     public void check(Path folder) {
-        Console console = new Console(InputStream.nullInputStream(), System.out, System.err, Map.of(), folder, false);
+        Console console = KvRun.in(folder).console();
         CommandSpec command =
                 CommandTable.line(CommandTable.named(start), console).getCommandSpec();
         CommandSpec connection = command.mixins().get("connection");

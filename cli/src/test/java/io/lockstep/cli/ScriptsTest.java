@@ -14,7 +14,6 @@ import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.InputStream;
 import java.io.OutputStream;
-import java.io.PrintStream;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
@@ -189,7 +188,6 @@ final class ScriptsTest {
     @Test
     void put_withoutValueAtATerminal_saysWhatItWaitsFor() {
         ByteArrayOutputStream shown = new ByteArrayOutputStream();
-        PrintStream terminal = new PrintStream(shown, true, UTF_8);
         InputStream typed = new ByteArrayInputStream("typed".getBytes(UTF_8)) {
             private int ends;
 
@@ -201,7 +199,7 @@ final class ScriptsTest {
                 return count;
             }
         };
-        Console console = new Console(typed, terminal, terminal, kv().environment(), folder, false);
+        Console console = kv().console(typed, shown);
 
         try (ShellSession shell = new ShellSession(new ConnectionOptions(), Optional.of(prompt -> ""))) {
             Kv.run(new String[] {"put", "t"}, console.within(shell, typed));

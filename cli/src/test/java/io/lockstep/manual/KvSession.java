@@ -5,10 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.lockstep.cli.Kv;
-import io.lockstep.cli.command.Console;
+import io.lockstep.cli.KvRun;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
-import java.io.PrintStream;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -83,8 +82,7 @@ final class KvSession {
     }
 
     private void run(List<String> words, String input, ByteArrayOutputStream output) {
-        PrintStream terminal = new PrintStream(output, true, UTF_8);
         ByteArrayInputStream typed = new ByteArrayInputStream(input.getBytes(UTF_8));
-        Kv.run(words.toArray(String[]::new), new Console(typed, terminal, terminal, environment, folder, false));
+        Kv.run(words.toArray(String[]::new), new KvRun(environment, folder).console(typed, output));
     }
 }

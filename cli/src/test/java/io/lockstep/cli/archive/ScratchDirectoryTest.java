@@ -2,11 +2,10 @@ package io.lockstep.cli.archive;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.lockstep.cli.KvRun;
 import io.lockstep.cli.command.Console;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
-import java.io.InputStream;
-import java.io.PrintStream;
 import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -29,8 +28,7 @@ final class ScratchDirectoryTest {
         Path running = left(temp.resolve("kv-archive3-1"), "lock");
         Path ofRelease040 = left(temp.resolve("kv-archive4"), "base");
         ByteArrayOutputStream said = new ByteArrayOutputStream();
-        PrintStream out = new PrintStream(said, true, StandardCharsets.UTF_8);
-        Console console = new Console(InputStream.nullInputStream(), out, out, Map.of("TMPDIR", "tmp"), temp, false);
+        Console console = new KvRun(Map.of("TMPDIR", "tmp"), temp).console(said);
 
         try (FileChannel held = FileChannel.open(running.resolve("lock"), StandardOpenOption.WRITE)) {
             var unused = held.lock();

@@ -2,20 +2,14 @@ package io.lockstep.cli.keys;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.lockstep.cli.Kv;
 import io.lockstep.cli.KvRun;
-import io.lockstep.cli.command.Console;
-import io.lockstep.cli.input.ScriptLineReader;
 import io.lockstep.node.embedded.EmbeddedCluster;
 import java.io.ByteArrayInputStream;
-import java.io.ByteArrayOutputStream;
 import java.io.InputStream;
-import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.Map;
-import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -44,20 +38,9 @@ final class AtATerminalTest {
     }
 
     private static KvRun.Result run(boolean terminal, InputStream in, String line) {
-        ByteArrayOutputStream out = new ByteArrayOutputStream();
-        ByteArrayOutputStream err = new ByteArrayOutputStream();
-        Console console = new Console(
-                in,
-                new ScriptLineReader(in),
-                new PrintStream(out, true, StandardCharsets.UTF_8),
-                new PrintStream(err, true, StandardCharsets.UTF_8),
-                Map.of("LOCKSTEP_ENDPOINTS", cluster.endpoint(0), "LOCKSTEP_COMMAND_TIMEOUT", "1m"),
-                Path.of("."),
-                false,
-                terminal,
-                Optional.empty());
-        int exitCode = Kv.run(line.split(" "), console);
-        return new KvRun.Result(exitCode, out.toString(StandardCharsets.UTF_8), err.toString(StandardCharsets.UTF_8));
+        KvRun kv = new KvRun(
+                Map.of("LOCKSTEP_ENDPOINTS", cluster.endpoint(0), "LOCKSTEP_COMMAND_TIMEOUT", "1m"), Path.of("."));
+        return kv.runAsText(in, terminal, line.split(" "));
     }
 
     private static KvRun.Result run(boolean terminal, String line) {

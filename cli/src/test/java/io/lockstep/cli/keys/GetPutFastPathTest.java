@@ -3,16 +3,16 @@ package io.lockstep.cli.keys;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lockstep.cli.CommandTable;
+import io.lockstep.cli.KvRun;
 import io.lockstep.cli.command.Console;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Map;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import picocli.CommandLine;
 
 final class GetPutFastPathTest {
-    private final Console console = new Console(System.in, System.out, System.err, Map.of(), Path.of("."), false);
+    private final Console console = KvRun.in(Path.of(".")).console();
 
     /** Fails if an option gets a default value that only picocli knows. */
     @ParameterizedTest

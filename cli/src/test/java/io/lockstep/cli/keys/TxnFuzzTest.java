@@ -3,16 +3,15 @@ package io.lockstep.cli.keys;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lockstep.api.TxnRequest;
+import io.lockstep.cli.KvRun;
 import io.lockstep.cli.command.Console;
 import io.lockstep.cli.usage.CommandFailed;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.OutputStream;
-import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 /** Any input of {@code kv txn} is a transaction, or is refused with a message. */
@@ -45,12 +44,9 @@ public final class TxnFuzzTest {
     }
 
     private static TxnRequest read(byte[] input) throws IOException {
-        PrintStream nowhere = new PrintStream(OutputStream.nullOutputStream(), false, StandardCharsets.UTF_8);
-        return new TxnParser(
-                        new Console(
-                                new ByteArrayInputStream(input), nowhere, nowhere, Map.of(), Path.of("nowhere"), false),
-                        false)
-                .read();
+        Console console =
+                KvRun.in(Path.of("nowhere")).console(new ByteArrayInputStream(input), OutputStream.nullOutputStream());
+        return new TxnParser(console, false).read();
     }
 
     @Test

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.lockstep.api.TxnRequest;
+import io.lockstep.cli.KvRun;
 import io.lockstep.cli.command.Console;
 import io.lockstep.cli.usage.CommandFailed;
 import java.io.ByteArrayInputStream;
@@ -16,10 +17,8 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.io.PipedInputStream;
 import java.io.PipedOutputStream;
-import java.io.PrintStream;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -28,8 +27,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** In the tables, a slash is a line end. */
 final class TxnParserTest {
     private static TxnRequest read(InputStream in) throws IOException {
-        PrintStream nowhere = new PrintStream(OutputStream.nullOutputStream());
-        return new TxnParser(new Console(in, nowhere, nowhere, Map.of(), Path.of("."), false), false).read();
+        return new TxnParser(KvRun.in(Path.of(".")).console(in, OutputStream.nullOutputStream()), false).read();
     }
 
     private static TxnRequest read(String text) throws IOException {
@@ -93,9 +91,7 @@ final class TxnParserTest {
     void read_lastSectionWritesAndLacksItsBlankLine_isAcceptedWithANote() throws IOException {
         String text = "mod(a) > 0\n\nput a 1\n\nput b 2\n";
         ByteArrayOutputStream said = new ByteArrayOutputStream();
-        PrintStream out = new PrintStream(said, true, UTF_8);
-        Console console =
-                new Console(new ByteArrayInputStream(text.getBytes(UTF_8)), out, out, Map.of(), Path.of("."), false);
+        Console console = KvRun.in(Path.of(".")).console(new ByteArrayInputStream(text.getBytes(UTF_8)), said);
 
         assertThat(new TxnParser(console, false).read()).isEqualTo(read(text + "\n"));
         assertThat(said.toString(UTF_8)).contains("ends with line 5");

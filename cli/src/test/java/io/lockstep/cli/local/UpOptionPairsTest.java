@@ -8,8 +8,6 @@ import io.lockstep.cli.command.Console;
 import io.lockstep.cli.command.LocalClusterFile;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
-import java.io.InputStream;
-import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -28,8 +26,7 @@ final class UpOptionPairsTest {
     private final ByteArrayOutputStream said = new ByteArrayOutputStream();
 
     private Console console(Map<String, String> variables) {
-        PrintStream out = new PrintStream(said, true, StandardCharsets.UTF_8);
-        return new Console(InputStream.nullInputStream(), out, out, variables, temp, false);
+        return new KvRun(variables, temp).console(said);
     }
 
     @Test

@@ -5,12 +5,10 @@ import static org.awaitility.Awaitility.await;
 
 import io.lockstep.cli.KvRun;
 import io.lockstep.cli.command.ConnectionOptions;
-import io.lockstep.cli.command.Console;
 import io.lockstep.cli.command.ShellSession;
 import io.lockstep.cli.input.LineEditor;
 import io.lockstep.node.embedded.EmbeddedCluster;
 import java.io.ByteArrayInputStream;
-import java.io.PrintStream;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -188,12 +186,9 @@ final class ShellTest {
         script("put user/ann 1\nput 'user/bob smith' 2\nput --  -dash 3\nput other 4\n");
         ConnectionOptions options = new ConnectionOptions();
         options.endpoints = cluster.endpoint(0);
-        try (ShellSession shared = new ShellSession(options, Optional.empty());
-                PrintStream nowhere = new PrintStream(PrintStream.nullOutputStream())) {
+        try (ShellSession shared = new ShellSession(options, Optional.empty())) {
             Completions completions = new Completions(
-                    new Console(new ByteArrayInputStream(new byte[0]), nowhere, nowhere, Map.of(), directory, false)
-                            .within(shared, new ByteArrayInputStream(new byte[0])),
-                    shared);
+                    KvRun.in(directory).console().within(shared, new ByteArrayInputStream(new byte[0])), shared);
 
             assertThat(found(completions, "ge")).containsExactly("get");
             assertThat(found(completions, ""))

@@ -3,9 +3,7 @@ package io.lockstep.cli.undo;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
-import io.lockstep.cli.Kv;
 import io.lockstep.cli.KvRun;
-import io.lockstep.cli.command.Console;
 import io.lockstep.client.GetOptions;
 import io.lockstep.client.KeyRange;
 import io.lockstep.client.Keyspace;
@@ -13,9 +11,7 @@ import io.lockstep.client.KvClient;
 import io.lockstep.node.config.NodeLimits;
 import io.lockstep.node.embedded.EmbeddedCluster;
 import java.io.ByteArrayInputStream;
-import java.io.ByteArrayOutputStream;
 import java.io.InputStream;
-import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -80,20 +76,10 @@ final class UndoTest {
     }
 
     private KvRun.Result undo(String line, InputStream in) {
-        ByteArrayOutputStream out = new ByteArrayOutputStream();
-        ByteArrayOutputStream err = new ByteArrayOutputStream();
-        Console console = new Console(
-                in,
-                new PrintStream(out, true, StandardCharsets.UTF_8),
-                new PrintStream(err, true, StandardCharsets.UTF_8),
-                Map.of("LOCKSTEP_ENDPOINTS", cluster.endpoint(0), "LOCKSTEP_COMMAND_TIMEOUT", "1m"),
-                Path.of("."),
-                false);
-        int exitCode = Kv.run(("undo " + line.replace("app/", app)).split(" "), console);
-        return new KvRun.Result(
-                exitCode,
-                out.toString(StandardCharsets.UTF_8).replace(app, "app/"),
-                err.toString(StandardCharsets.UTF_8));
+        KvRun kv = new KvRun(
+                Map.of("LOCKSTEP_ENDPOINTS", cluster.endpoint(0), "LOCKSTEP_COMMAND_TIMEOUT", "1m"), Path.of("."));
+        KvRun.Result result = kv.runAsText(in, false, ("undo " + line.replace("app/", app)).split(" "));
+        return new KvRun.Result(result.exitCode(), result.out().replace(app, "app/"), result.err());
     }
 
     /** Runs the command at a terminal. While the question is open, something else happens. */
