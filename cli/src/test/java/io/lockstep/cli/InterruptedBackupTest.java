@@ -1,5 +1,6 @@
 package io.lockstep.cli;
 
+import static io.lockstep.fixtures.Requests.putRequest;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -10,7 +11,6 @@ import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
 import io.lockstep.api.KVGrpc;
 import io.lockstep.api.MaintenanceGrpc;
-import io.lockstep.api.PutRequest;
 import io.lockstep.api.SnapshotRequest;
 import io.lockstep.api.SnapshotResponse;
 import io.lockstep.node.datadir.backup.BackupReader;
@@ -50,11 +50,7 @@ class InterruptedBackupTest {
             byte[] value = new byte[1 << 20];
             for (int key = 0; key < 24; key++) { // more than the connection buffers
                 new Random(key).nextBytes(value);
-                KVGrpc.newBlockingStub(cluster.channel(0))
-                        .put(PutRequest.newBuilder()
-                                .setKey(ByteString.copyFromUtf8("k" + key))
-                                .setValue(ByteString.copyFrom(value))
-                                .build());
+                KVGrpc.newBlockingStub(cluster.channel(0)).put(putRequest("k" + key, ByteString.copyFrom(value)));
             }
             ByteArrayOutputStream pipe = new ByteArrayOutputStream() {
                 @Override

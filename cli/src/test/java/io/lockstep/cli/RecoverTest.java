@@ -1,5 +1,6 @@
 package io.lockstep.cli;
 
+import static io.lockstep.fixtures.Requests.putRequest;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -192,9 +193,7 @@ final class RecoverTest {
     /** Sends writes to a leader without followers, until its log has grown by so many entries. */
     private static void appendUnansweredWrites(Machine leader, int entries) {
         Channel channel = leader.node().channel();
-        PutRequest put = PutRequest.newBuilder()
-                .setKey(ByteString.copyFromUtf8("unanswered"))
-                .build();
+        PutRequest put = putRequest("unanswered");
         long wanted = lastLogIndex(channel) + entries;
         List<Future<?>> puts = new ArrayList<>();
         await("the entries in the leader's log")

@@ -1,5 +1,6 @@
 package io.lockstep.cli;
 
+import static io.lockstep.fixtures.Requests.putRequest;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
@@ -84,10 +85,7 @@ final class SiteDataTest {
         put(sites.get(1), "key/1", "y");
         sites.get(0).sync().delete("key/699");
         sites.get(1).sync().delete("key/698");
-        PutRequest leased = PutRequest.newBuilder()
-                .setKey(ByteString.copyFromUtf8("key/2"))
-                .setValue(ByteString.copyFromUtf8("value"))
-                .build();
+        PutRequest leased = putRequest("key/2", "value");
         sites.get(0).put(leased).join();
         sites.get(1).put(leased.toBuilder().setLease(77).build()).join();
         KvRun.Result differs = kv("site", "verify", "--other-endpoints", other);

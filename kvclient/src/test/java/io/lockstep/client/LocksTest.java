@@ -1,10 +1,10 @@
 package io.lockstep.client;
 
+import static io.lockstep.fixtures.Requests.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import com.google.protobuf.ByteString;
 import io.lockstep.node.embedded.EmbeddedCluster;
 import java.time.Duration;
 import java.util.List;
@@ -23,10 +23,6 @@ class LocksTest extends OnThreeNodes {
 
     LocksTest(EmbeddedCluster cluster) {
         super(cluster);
-    }
-
-    private static ByteString bytes(String text) {
-        return ByteString.copyFromUtf8(text);
     }
 
     @Test

@@ -1,11 +1,11 @@
 package io.lockstep.client;
 
+import static io.lockstep.fixtures.Requests.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertTimeout;
 
-import com.google.protobuf.ByteString;
 import io.grpc.Channel;
 import io.lockstep.api.RangeResponse;
 import io.lockstep.node.embedded.EmbeddedCluster;
@@ -33,10 +33,6 @@ class RealClusterTest {
 
     RealClusterTest(EmbeddedCluster cluster) {
         this.cluster = cluster;
-    }
-
-    private static ByteString bytes(String text) {
-        return ByteString.copyFromUtf8(text);
     }
 
     private static String value(RangeResponse answer) {

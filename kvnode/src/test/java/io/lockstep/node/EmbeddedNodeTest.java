@@ -1,10 +1,12 @@
 package io.lockstep.node;
 
+import static io.lockstep.fixtures.Requests.bytes;
+import static io.lockstep.fixtures.Requests.getRequest;
+import static io.lockstep.fixtures.Requests.putRequest;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import com.google.protobuf.ByteString;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
 import io.grpc.ClientCall;
@@ -15,7 +17,6 @@ import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.MetadataUtils;
 import io.lockstep.api.KVGrpc;
-import io.lockstep.api.PutRequest;
 import io.lockstep.api.RangeRequest;
 import io.lockstep.api.RangeResponse;
 import io.lockstep.node.config.NodeConfig;
@@ -38,25 +39,16 @@ class EmbeddedNodeTest {
     @TempDir
     Path directory;
 
-    private static ByteString bytes(String text) {
-        return ByteString.copyFromUtf8(text);
-    }
-
     private static KVGrpc.KVBlockingStub kv(Channel channel) {
         return KVGrpc.newBlockingStub(channel).withDeadlineAfter(10, TimeUnit.SECONDS);
     }
 
     private static void put(KvNode node, String key, String value) {
-        var unused = kv(node.channel())
-                .put(PutRequest.newBuilder()
-                        .setKey(bytes(key))
-                        .setValue(bytes(value))
-                        .build());
+        var unused = kv(node.channel()).put(putRequest(key, value));
     }
 
     private static RangeResponse get(KvNode node, String key) {
-        return kv(node.channel())
-                .range(RangeRequest.newBuilder().setKey(bytes(key)).build());
+        return kv(node.channel()).range(getRequest(key));
     }
 
     @Test
@@ -114,8 +106,7 @@ class EmbeddedNodeTest {
                     node.channel(),
                     MetadataUtils.newAttachHeadersInterceptor(dial),
                     MetadataUtils.newCaptureMetadataInterceptor(new AtomicReference<>(), trailers));
-            var unused = kv(channel)
-                    .range(RangeRequest.newBuilder().setKey(bytes("k")).build());
+            var unused = kv(channel).range(getRequest("k"));
             assertThat(trailers.get().get(Metadata.Key.of("lockstep-served", Metadata.ASCII_STRING_MARSHALLER)))
                     .isIn("bounded", "linearizable");
         }

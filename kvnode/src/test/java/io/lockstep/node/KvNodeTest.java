@@ -1,5 +1,7 @@
 package io.lockstep.node;
 
+import static io.lockstep.fixtures.Requests.getRequest;
+import static io.lockstep.fixtures.Requests.putRequest;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.fail;
@@ -86,12 +88,7 @@ class KvNodeTest {
     }
 
     private static void put(KvNode node, String key, String value) {
-        call(
-                node,
-                kv -> kv.put(PutRequest.newBuilder()
-                        .setKey(ByteString.copyFromUtf8(key))
-                        .setValue(ByteString.copyFromUtf8(value))
-                        .build()));
+        call(node, kv -> kv.put(putRequest(key, value)));
     }
 
     private static ResponseHeader putOnAll(KvNode node, String key, String value) {
@@ -118,14 +115,7 @@ class KvNodeTest {
     }
 
     private static String get(KvNode node, String key) {
-        return call(
-                node,
-                kv -> kv.range(RangeRequest.newBuilder()
-                                .setKey(ByteString.copyFromUtf8(key))
-                                .build())
-                        .getKvs(0)
-                        .getValue()
-                        .toStringUtf8());
+        return call(node, kv -> kv.range(getRequest(key)).getKvs(0).getValue().toStringUtf8());
     }
 
     /** How a read that may lag by ten seconds was served, on a node that has had time to prove something. */

@@ -1,5 +1,6 @@
 package io.lockstep.node;
 
+import static io.lockstep.fixtures.Requests.getRequest;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
@@ -275,9 +276,7 @@ class LostMajorityTest {
         try (EmbeddedCluster standby = EmbeddedCluster.start(1)) {
             SiteCalls.follow(standby, List.of(nodes.url("clients")), false);
             KVGrpc.KVBlockingStub kv = KVGrpc.newBlockingStub(standby.channel(0));
-            RangeRequest after = RangeRequest.newBuilder()
-                    .setKey(ByteString.copyFromUtf8("after"))
-                    .build();
+            RangeRequest after = getRequest("after");
             NamedNodes.served(() -> kv.range(after));
             nodes.crash("a");
 

@@ -1,5 +1,6 @@
 package io.lockstep.node;
 
+import static io.lockstep.fixtures.Requests.putRequest;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -150,7 +151,7 @@ public final class NamedNodes implements AutoCloseable {
     }
 
     public static PutRequest put(String key) {
-        return PutRequest.newBuilder().setKey(ByteString.copyFromUtf8(key)).build();
+        return putRequest(key);
     }
 
     ResponseHeader put(String name, String key) {

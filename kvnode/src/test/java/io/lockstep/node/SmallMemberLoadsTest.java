@@ -1,5 +1,6 @@
 package io.lockstep.node;
 
+import static io.lockstep.fixtures.Requests.putRequest;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -156,10 +157,7 @@ class SmallMemberLoadsTest {
     private static PutRequest put(String key, int bytes) {
         byte[] value = new byte[bytes];
         new Random(bytes).nextBytes(value);
-        return PutRequest.newBuilder()
-                .setKey(key(key))
-                .setValue(ByteString.copyFrom(value))
-                .build();
+        return putRequest(key(key), ByteString.copyFrom(value));
     }
 
     private static ByteString key(String text) {

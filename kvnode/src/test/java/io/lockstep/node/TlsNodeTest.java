@@ -1,5 +1,7 @@
 package io.lockstep.node;
 
+import static io.lockstep.fixtures.Requests.getRequest;
+import static io.lockstep.fixtures.Requests.putRequest;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -17,8 +19,6 @@ import io.lockstep.api.AuthGrpc;
 import io.lockstep.api.AuthUserAddRequest;
 import io.lockstep.api.AuthUserGrantRoleRequest;
 import io.lockstep.api.KVGrpc;
-import io.lockstep.api.PutRequest;
-import io.lockstep.api.RangeRequest;
 import io.lockstep.api.WatchCreateRequest;
 import io.lockstep.api.WatchGrpc;
 import io.lockstep.api.WatchRequest;
@@ -98,9 +98,7 @@ class TlsNodeTest {
     private static void put(Channel channel, String key) {
         var unused = KVGrpc.newBlockingStub(channel)
                 .withDeadlineAfter(10, TimeUnit.SECONDS)
-                .put(PutRequest.newBuilder()
-                        .setKey(ByteString.copyFromUtf8(key))
-                        .build());
+                .put(putRequest(key));
     }
 
     private void withAuth() {
@@ -215,9 +213,7 @@ class TlsNodeTest {
         assertThat(answer.body()).contains("user name is empty");
         assertThat(KVGrpc.newBlockingStub(root)
                         .withDeadlineAfter(10, TimeUnit.SECONDS)
-                        .range(RangeRequest.newBuilder()
-                                .setKey(ByteString.copyFromUtf8("k"))
-                                .build())
+                        .range(getRequest("k"))
                         .getCount())
                 .isZero();
 

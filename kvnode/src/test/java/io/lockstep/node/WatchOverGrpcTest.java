@@ -1,5 +1,8 @@
 package io.lockstep.node;
 
+import static io.lockstep.fixtures.Requests.bytes;
+import static io.lockstep.fixtures.Requests.getRequest;
+import static io.lockstep.fixtures.Requests.putRequest;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -13,8 +16,6 @@ import io.lockstep.api.CompactionRequest;
 import io.lockstep.api.DeleteRangeRequest;
 import io.lockstep.api.DeleteRangeResponse;
 import io.lockstep.api.KVGrpc;
-import io.lockstep.api.PutRequest;
-import io.lockstep.api.RangeRequest;
 import io.lockstep.api.WatchCreateRequest;
 import io.lockstep.api.WatchGrpc;
 import io.lockstep.api.WatchProgressRequest;
@@ -52,11 +53,7 @@ class WatchOverGrpcTest {
     private void awaitLeader() {
         await().atMost(Duration.ofSeconds(60))
                 .ignoreExceptions()
-                .until(() ->
-                        kv().range(RangeRequest.newBuilder().setKey(bytes("a")).build())
-                                        .getHeader()
-                                        .getRevision()
-                                == 1);
+                .until(() -> kv().range(getRequest("a")).getHeader().getRevision() == 1);
     }
 
     @AfterEach
@@ -273,10 +270,7 @@ class WatchOverGrpcTest {
     }
 
     private void put(String key, ByteString value) {
-        var unused = kv().put(PutRequest.newBuilder()
-                .setKey(bytes(key))
-                .setValue(value)
-                .build());
+        var unused = kv().put(putRequest(key, value));
     }
 
     private void delete(String key) {
@@ -286,10 +280,6 @@ class WatchOverGrpcTest {
 
     private static WatchCreateRequest.Builder key(String key) {
         return WatchCreateRequest.newBuilder().setKey(bytes(key));
-    }
-
-    private static ByteString bytes(String text) {
-        return ByteString.copyFromUtf8(text);
     }
 
     private static final class Watch extends ClientCall.Listener<WatchResponse> {

@@ -1,11 +1,10 @@
 package io.lockstep.cli.site;
 
+import static io.lockstep.fixtures.Requests.putRequest;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import com.google.protobuf.ByteString;
-import io.lockstep.api.PutRequest;
 import io.lockstep.cli.KvRun;
 import io.lockstep.cli.RealEtcd;
 import io.lockstep.cli.scan.HistoryWatch;
@@ -152,11 +151,7 @@ final class LostChangesExporterTest {
     }
 
     private void put(String key, long lease) {
-        site.put(PutRequest.newBuilder()
-                        .setKey(ByteString.copyFromUtf8(key))
-                        .setLease(lease)
-                        .build())
-                .join();
+        site.put(putRequest(key, "", lease)).join();
     }
 
     private String list(long after) {

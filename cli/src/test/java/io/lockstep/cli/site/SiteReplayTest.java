@@ -1,5 +1,6 @@
 package io.lockstep.cli.site;
 
+import static io.lockstep.fixtures.Requests.putRequest;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_16BE;
 import static java.nio.charset.StandardCharsets.UTF_16LE;
@@ -8,7 +9,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
-import io.lockstep.api.PutRequest;
 import io.lockstep.cli.KvRun;
 import io.lockstep.cli.output.LostChange;
 import io.lockstep.cli.scan.PagedKeyReader;
@@ -212,11 +212,7 @@ final class SiteReplayTest {
     void replay_keysWithLeasesAndExpiries_areSkipped() {
         site.leases().grant(600, 7).join();
         for (String key : List.of("expired", "released", "unlisted")) {
-            site.put(PutRequest.newBuilder()
-                            .setKey(ByteString.copyFromUtf8(key))
-                            .setLease(7)
-                            .build())
-                    .join();
+            site.put(putRequest(key, "", 7)).join();
         }
 
         KvRun.Result result = replay("""

@@ -1,6 +1,7 @@
 package io.lockstep.cli.walk;
 
-import com.google.protobuf.ByteString;
+import static io.lockstep.fixtures.Requests.bytes;
+
 import io.lockstep.api.DeleteRangeRequest;
 import io.lockstep.api.DeleteRangeResponse;
 import io.lockstep.api.PutResponse;
@@ -161,9 +162,5 @@ final class Clients {
             world.note("a write at " + at + " fails: " + cause.reason());
             return Optional.empty();
         }
-    }
-
-    private static ByteString bytes(String text) {
-        return ByteString.copyFromUtf8(text);
     }
 }

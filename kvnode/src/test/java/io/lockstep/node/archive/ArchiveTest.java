@@ -1,5 +1,6 @@
 package io.lockstep.node.archive;
 
+import static io.lockstep.fixtures.Requests.putRequest;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -132,16 +133,9 @@ final class ArchiveTest {
         return MaintenanceGrpc.newBlockingStub(node.channel()).status(StatusRequest.getDefaultInstance());
     }
 
-    private static ByteString bytes(String text) {
-        return ByteString.copyFromUtf8(text);
-    }
-
     /** Repeats the put until it is acknowledged, and returns its revision. */
     private static long put(KvNode node, String key, String value) {
-        PutRequest put = PutRequest.newBuilder()
-                .setKey(bytes(key))
-                .setValue(bytes(value))
-                .build();
+        PutRequest put = putRequest(key, value);
         return await().atMost(TIMEOUT)
                 .pollDelay(Duration.ZERO)
                 .pollInSameThread()
@@ -393,8 +387,7 @@ final class ArchiveTest {
         KvNode node = startAndAwaitBase("a");
         var unused = LeaseGrpc.newBlockingStub(node.channel())
                 .leaseGrant(LeaseGrantRequest.newBuilder().setID(7).setTTL(5).build());
-        var ignored = KVGrpc.newBlockingStub(node.channel())
-                .put(PutRequest.newBuilder().setKey(bytes("k")).setLease(7).build());
+        var ignored = KVGrpc.newBlockingStub(node.channel()).put(putRequest("k", "", 7));
         long alive = now();
         await().atMost(TIMEOUT).until(() -> requests().contains("expire lease 7"));
 
@@ -495,8 +488,7 @@ final class ArchiveTest {
         KvNode node = startAndAwaitBase("a");
         var stub = KVGrpc.newFutureStub(node.channel());
         IntStream.range(0, 200)
-                .mapToObj(i ->
-                        stub.put(PutRequest.newBuilder().setKey(bytes("k" + i)).build()))
+                .mapToObj(i -> stub.put(putRequest("k" + i)))
                 .toList()
                 .forEach(Futures::getUnchecked);
         archivedNow();

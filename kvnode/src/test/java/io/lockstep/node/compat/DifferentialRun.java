@@ -11,6 +11,7 @@ import io.lockstep.api.LeaseLeasesResponse;
 import io.lockstep.api.LeaseRevokeRequest;
 import io.lockstep.api.LeaseStatus;
 import io.lockstep.api.RangeResponse;
+import io.lockstep.fixtures.Requests;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -9,6 +9,7 @@ import io.lockstep.api.PutRequest;
 import io.lockstep.api.RangeRequest;
 import io.lockstep.api.RequestOp;
 import io.lockstep.api.TxnRequest;
+import io.lockstep.fixtures.Requests;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,5 +1,6 @@
 package io.lockstep.node.compat;
 
+import static io.lockstep.fixtures.Requests.putRequest;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -40,7 +41,6 @@ import io.lockstep.api.LeaseRevokeRequest;
 import io.lockstep.api.LeaseTimeToLiveRequest;
 import io.lockstep.api.LeaseTimeToLiveResponse;
 import io.lockstep.api.MaintenanceGrpc;
-import io.lockstep.api.PutRequest;
 import io.lockstep.api.RangeRequest;
 import io.lockstep.api.RangeResponse;
 import io.lockstep.api.RequestOp;
@@ -301,8 +301,7 @@ final class EtcdSample {
     }
 
     private static RequestOp.Builder putOp(String key, String value) {
-        return RequestOp.newBuilder()
-                .setRequestPut(PutRequest.newBuilder().setKey(text(key)).setValue(text(value)));
+        return RequestOp.newBuilder().setRequestPut(putRequest(text(key), text(value)));
     }
 
     private void delete(String key) {

@@ -14,6 +14,7 @@ import io.lockstep.api.RangeRequest;
 import io.lockstep.api.RangeResponse;
 import io.lockstep.api.RequestOp;
 import io.lockstep.api.TxnRequest;
+import io.lockstep.fixtures.Requests;
 import io.lockstep.proto.site.FollowSiteRequest;
 import io.lockstep.proto.site.SiteStatusRequest;
 import io.lockstep.proto.site.SiteStatusResponse;

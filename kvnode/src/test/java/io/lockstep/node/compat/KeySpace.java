@@ -1,6 +1,7 @@
 package io.lockstep.node.compat;
 
 import com.google.protobuf.ByteString;
+import io.lockstep.fixtures.Requests;
 import java.util.List;
 import java.util.random.RandomGenerator;
 

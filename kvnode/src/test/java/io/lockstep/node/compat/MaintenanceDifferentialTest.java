@@ -1,5 +1,6 @@
 package io.lockstep.node.compat;
 
+import static io.lockstep.fixtures.Requests.putRequest;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
@@ -190,7 +191,7 @@ class MaintenanceDifferentialTest {
     }
 
     private static PutRequest put() {
-        return PutRequest.newBuilder().setKey(KEY).setValue(KEY).build();
+        return putRequest(KEY, KEY);
     }
 
     private static List<String> answers(List<Call> calls, String endpoint) {

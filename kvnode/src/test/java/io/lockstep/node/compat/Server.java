@@ -4,6 +4,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.grpc.StatusRuntimeException;
 import io.lockstep.api.StatusRequest;
+import io.lockstep.fixtures.Requests;
 import java.time.Duration;
 
 /** A server with a single member, for one test or class: an etcd in a process, or ours in this one. */

@@ -1,11 +1,10 @@
 package io.lockstep.node.compat;
 
+import static io.lockstep.fixtures.Requests.getRequest;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import com.google.protobuf.ByteString;
 import io.lockstep.api.KVGrpc;
-import io.lockstep.api.RangeRequest;
 import io.lockstep.node.KvNode;
 import io.lockstep.node.boot.ports.TestPortAllocator;
 import io.lockstep.node.config.HostPort;
@@ -71,9 +70,7 @@ class SnapshotByEtcdctlTest {
             for (KvNode node : nodes) {
                 assertThat(KVGrpc.newBlockingStub(node.channel())
                                 .withDeadlineAfter(10, TimeUnit.SECONDS)
-                                .range(RangeRequest.newBuilder()
-                                        .setKey(ByteString.copyFromUtf8("a"))
-                                        .build())
+                                .range(getRequest("a"))
                                 .getKvs(0)
                                 .getValue()
                                 .toStringUtf8())

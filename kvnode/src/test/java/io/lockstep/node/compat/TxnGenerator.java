@@ -7,6 +7,7 @@ import io.lockstep.api.PutRequest;
 import io.lockstep.api.RangeRequest;
 import io.lockstep.api.RequestOp;
 import io.lockstep.api.TxnRequest;
+import io.lockstep.fixtures.Requests;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;

@@ -1,5 +1,6 @@
 package io.lockstep.node.compat;
 
+import static io.lockstep.fixtures.Requests.putRequest;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
@@ -13,6 +14,7 @@ import io.lockstep.api.ResponseHeader;
 import io.lockstep.api.TxnRequest;
 import io.lockstep.api.WatchCreateRequest;
 import io.lockstep.api.WatchCreateRequest.FilterType;
+import io.lockstep.fixtures.Requests;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -199,7 +201,7 @@ class WatchDifferentialTest {
 
     private static RequestOp put(String key, ByteString value) {
         return RequestOp.newBuilder()
-                .setRequestPut(PutRequest.newBuilder().setKey(bytes(key)).setValue(value))
+                .setRequestPut(putRequest(bytes(key), value))
                 .build();
     }
 
@@ -353,10 +355,7 @@ class WatchDifferentialTest {
         }
 
         private PutRequest putOf(String key) {
-            return PutRequest.newBuilder()
-                    .setKey(bytes(key))
-                    .setValue(bytes("v" + random.nextInt(100)))
-                    .build();
+            return putRequest(bytes(key), bytes("v" + random.nextInt(100)));
         }
 
         private DeleteRangeRequest deletion() {

@@ -1,9 +1,10 @@
 package io.lockstep.node.embedded;
 
+import static io.lockstep.fixtures.Requests.putRequest;
+
 import com.google.protobuf.ByteString;
 import io.grpc.Channel;
 import io.lockstep.api.KVGrpc;
-import io.lockstep.api.PutRequest;
 import io.lockstep.api.RangeRequest;
 import io.lockstep.api.RangeResponse;
 import java.util.concurrent.TimeUnit;
@@ -17,13 +18,7 @@ final class Calls {
     }
 
     static long put(Channel channel, String key, String value) {
-        return kv(channel)
-                .put(PutRequest.newBuilder()
-                        .setKey(ByteString.copyFromUtf8(key))
-                        .setValue(ByteString.copyFromUtf8(value))
-                        .build())
-                .getHeader()
-                .getRevision();
+        return kv(channel).put(putRequest(key, value)).getHeader().getRevision();
     }
 
     static RangeRequest.Builder range(String key) {

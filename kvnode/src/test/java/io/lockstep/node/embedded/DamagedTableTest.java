@@ -1,5 +1,6 @@
 package io.lockstep.node.embedded;
 
+import static io.lockstep.fixtures.Requests.putRequest;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -13,7 +14,6 @@ import io.lockstep.api.DefragmentRequest;
 import io.lockstep.api.DeleteRangeRequest;
 import io.lockstep.api.KVGrpc;
 import io.lockstep.api.MaintenanceGrpc;
-import io.lockstep.api.PutRequest;
 import io.lockstep.api.RangeRequest;
 import io.lockstep.node.KvNode;
 import io.lockstep.node.datadir.directory.OfflineMemberState;
@@ -53,11 +53,7 @@ public class DamagedTableTest {
     private static void put(Channel channel, int key) {
         byte[] value = new byte[20_000];
         new Random(key).nextBytes(value);
-        kv(channel)
-                .put(PutRequest.newBuilder()
-                        .setKey(ByteString.copyFromUtf8("k" + key))
-                        .setValue(ByteString.copyFrom(value))
-                        .build());
+        kv(channel).put(putRequest("k" + key, ByteString.copyFrom(value)));
     }
 
     /** Leaves the values in one table. */

@@ -1,17 +1,16 @@
 package io.lockstep.node.embedded;
 
+import static io.lockstep.fixtures.Requests.putRequest;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import com.google.common.util.concurrent.ListenableFuture;
-import com.google.protobuf.ByteString;
 import io.grpc.Metadata;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.MetadataUtils;
 import io.lockstep.api.KVGrpc;
-import io.lockstep.api.PutRequest;
 import io.lockstep.api.RequestOp;
 import io.lockstep.api.TxnRequest;
 import io.lockstep.api.TxnResponse;
@@ -121,8 +120,7 @@ class EmbeddedClusterTest {
         Metadata all = new Metadata();
         all.put(Metadata.Key.of("lockstep-ack", Metadata.ASCII_STRING_MARSHALLER), "all");
         TxnRequest smallWithLargeAnswer = TxnRequest.newBuilder()
-                .addSuccess(RequestOp.newBuilder()
-                        .setRequestPut(PutRequest.newBuilder().setKey(ByteString.copyFromUtf8("small"))))
+                .addSuccess(RequestOp.newBuilder().setRequestPut(putRequest("small")))
                 .addSuccess(RequestOp.newBuilder().setRequestRange(Calls.range("large")))
                 .build();
         List<ListenableFuture<TxnResponse>> greedy = new ArrayList<>();

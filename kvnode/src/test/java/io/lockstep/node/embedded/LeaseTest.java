@@ -1,5 +1,6 @@
 package io.lockstep.node.embedded;
 
+import static io.lockstep.fixtures.Requests.putRequest;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -14,7 +15,6 @@ import io.lockstep.api.LeaseRevokeRequest;
 import io.lockstep.api.LeaseStatus;
 import io.lockstep.api.LeaseTimeToLiveRequest;
 import io.lockstep.api.LeaseTimeToLiveResponse;
-import io.lockstep.api.PutRequest;
 import io.lockstep.api.RangeRequest;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -59,11 +59,7 @@ class LeaseTest {
     }
 
     private static void attach(int node, String key, long lease) {
-        var unused = Calls.kv(cluster.channel(node))
-                .put(PutRequest.newBuilder()
-                        .setKey(ByteString.copyFromUtf8(key))
-                        .setLease(lease)
-                        .build());
+        var unused = Calls.kv(cluster.channel(node)).put(putRequest(key, "", lease));
     }
 
     private static LeaseTimeToLiveResponse timeToLive(int node, long lease) {

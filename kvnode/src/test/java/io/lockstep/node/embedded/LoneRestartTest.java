@@ -1,10 +1,10 @@
 package io.lockstep.node.embedded;
 
+import static io.lockstep.fixtures.Requests.putRequest;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import com.google.protobuf.ByteString;
 import io.grpc.Channel;
 import io.grpc.StatusRuntimeException;
 import io.lockstep.api.KVGrpc;
@@ -27,9 +27,7 @@ final class LoneRestartTest {
             Calls.put(cluster.channel(leader), "key", "committed");
             long committed = lastLogIndex(cluster.channel(leader));
             cluster.isolate(leader);
-            PutRequest onlyInTheLog = PutRequest.newBuilder()
-                    .setKey(ByteString.copyFromUtf8("key"))
-                    .build();
+            PutRequest onlyInTheLog = putRequest("key");
             Future<?> put = KVGrpc.newFutureStub(cluster.channel(leader)).put(onlyInTheLog);
             await("the write in the leader's log").until(() -> lastLogIndex(cluster.channel(leader)) > committed);
             cluster.kill((leader + 1) % 3);

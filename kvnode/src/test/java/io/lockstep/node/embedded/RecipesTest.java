@@ -1,11 +1,13 @@
 package io.lockstep.node.embedded;
 
+import static io.lockstep.fixtures.Requests.bytes;
+import static io.lockstep.fixtures.Requests.getRequest;
+import static io.lockstep.fixtures.Requests.putRequest;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import com.google.common.util.concurrent.ListenableFuture;
-import com.google.protobuf.ByteString;
 import io.grpc.Channel;
 import io.grpc.ClientInterceptors;
 import io.grpc.Metadata;
@@ -23,7 +25,6 @@ import io.lockstep.api.KVGrpc;
 import io.lockstep.api.LeaseGrantRequest;
 import io.lockstep.api.LeaseGrpc;
 import io.lockstep.api.LeaseRevokeRequest;
-import io.lockstep.api.PutRequest;
 import io.lockstep.api.RangeRequest;
 import io.lockstep.api.election.CampaignRequest;
 import io.lockstep.api.election.CampaignResponse;
@@ -62,10 +63,6 @@ class RecipesTest {
     @AfterAll
     static void close() {
         cluster.close();
-    }
-
-    private static ByteString bytes(String text) {
-        return ByteString.copyFromUtf8(text);
     }
 
     private static long grant() {
@@ -129,14 +126,13 @@ class RecipesTest {
             LeaseGrpc.newBlockingStub(old)
                     .leaseGrant(
                             LeaseGrantRequest.newBuilder().setID(1).setTTL(600).build());
-            KVGrpc.newBlockingStub(old)
-                    .put(PutRequest.newBuilder().setKey(bytes("l/holder")).build());
+            KVGrpc.newBlockingStub(old).put(putRequest("l/holder"));
             var waiting = LockGrpc.newFutureStub(old)
                     .lock(LockRequest.newBuilder()
                             .setName(bytes("l"))
                             .setLease(1)
                             .build());
-            RangeRequest key = RangeRequest.newBuilder().setKey(bytes("l/1")).build();
+            RangeRequest key = getRequest("l/1");
             await().atMost(TIMEOUT)
                     .until(() -> KVGrpc.newBlockingStub(old).range(key).getCount() == 1);
 
@@ -212,9 +208,7 @@ class RecipesTest {
                 .getID();
         var unused = done(lock(0, "retried", grant()));
         ListenableFuture<LockResponse> waiting = lock(follower, "retried", lease);
-        RangeRequest place = RangeRequest.newBuilder()
-                .setKey(bytes("retried/" + Long.toHexString(lease)))
-                .build();
+        RangeRequest place = getRequest("retried/" + Long.toHexString(lease));
         await().atMost(TIMEOUT)
                 .until(() -> Calls.kv(cluster.channel(follower)).range(place).getCount() == 1);
 
@@ -266,10 +260,7 @@ class RecipesTest {
     }
 
     private static long revision() {
-        return Calls.kv(cluster.channel(0))
-                .range(RangeRequest.newBuilder().setKey(bytes("any")).build())
-                .getHeader()
-                .getRevision();
+        return Calls.kv(cluster.channel(0)).range(getRequest("any")).getHeader().getRevision();
     }
 
     @Test

@@ -1,6 +1,7 @@
 package io.lockstep.node.embedded;
 
 import static com.google.protobuf.ByteString.copyFromUtf8;
+import static io.lockstep.fixtures.Requests.putRequest;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -385,8 +386,7 @@ class SharesServiceTest {
                         .build());
         Channel sites = with(as("root", 0), "lockstep-ack", "sites");
 
-        PutResponse put = Calls.kv(sites)
-                .put(PutRequest.newBuilder().setKey(copyFromUtf8("cut/1")).build());
+        PutResponse put = Calls.kv(sites).put(putRequest("cut/1"));
 
         assertThat(put.getHeader().getAckMissingSitesList()).containsExactly("b");
         assertThatThrownBy(() -> Calls.put(sites, "stock/1", "x"))

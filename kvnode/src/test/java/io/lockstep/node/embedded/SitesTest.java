@@ -1,5 +1,6 @@
 package io.lockstep.node.embedded;
 
+import static io.lockstep.fixtures.Requests.putRequest;
 import static io.lockstep.node.embedded.SiteCalls.TIMEOUT;
 import static io.lockstep.node.embedded.SiteCalls.awaitKnown;
 import static io.lockstep.node.embedded.SiteCalls.awaitRole;
@@ -16,14 +17,12 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import com.google.common.util.concurrent.ListenableFuture;
-import com.google.protobuf.ByteString;
 import io.lockstep.api.HashKVRequest;
 import io.lockstep.api.KVGrpc;
 import io.lockstep.api.LeaseGrantRequest;
 import io.lockstep.api.LeaseGrpc;
 import io.lockstep.api.LeaseTimeToLiveRequest;
 import io.lockstep.api.MaintenanceGrpc;
-import io.lockstep.api.PutRequest;
 import io.lockstep.proto.site.LeadSiteRequest;
 import io.lockstep.proto.site.LeadSiteResponse;
 import io.lockstep.proto.site.RegisterSiteRequest;
@@ -146,11 +145,7 @@ class SitesTest {
     }
 
     private static void putLeased(EmbeddedCluster site, String key, long lease) {
-        var unused = KVGrpc.newBlockingStub(site.channel(0))
-                .put(PutRequest.newBuilder()
-                        .setKey(ByteString.copyFromUtf8(key))
-                        .setLease(lease)
-                        .build());
+        var unused = KVGrpc.newBlockingStub(site.channel(0)).put(putRequest(key, "", lease));
     }
 
     @Test

@@ -1,5 +1,7 @@
 package io.lockstep.node.embedded;
 
+import static io.lockstep.fixtures.Requests.bytes;
+import static io.lockstep.fixtures.Requests.putRequest;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -13,7 +15,6 @@ import io.lockstep.api.LeaseGrantRequest;
 import io.lockstep.api.LeaseGrpc;
 import io.lockstep.api.LeaseTimeToLiveRequest;
 import io.lockstep.api.MaintenanceGrpc;
-import io.lockstep.api.PutRequest;
 import io.lockstep.api.RangeRequest;
 import io.lockstep.api.RequestOp;
 import io.lockstep.api.TxnRequest;
@@ -39,18 +40,6 @@ class SourceFollowingTest {
         return MaintenanceGrpc.newBlockingStub(site.channel(node))
                 .withDeadlineAfter(10, TimeUnit.SECONDS)
                 .hashKV(HashKVRequest.newBuilder().setRevision(revision).build());
-    }
-
-    private static ByteString bytes(String text) {
-        return ByteString.copyFromUtf8(text);
-    }
-
-    private static PutRequest put(String key, String value, long lease) {
-        return PutRequest.newBuilder()
-                .setKey(bytes(key))
-                .setValue(bytes(value))
-                .setLease(lease)
-                .build();
     }
 
     private static long newestRevision(EmbeddedCluster site, int node) {
@@ -91,10 +80,10 @@ class SourceFollowingTest {
             long lease = LeaseGrpc.newBlockingStub(a.channel(0))
                     .leaseGrant(LeaseGrantRequest.newBuilder().setTTL(77).build())
                     .getID();
-            kv(a, 0).put(put("leased", "1", lease));
+            kv(a, 0).put(putRequest("leased", "1", lease));
             kv(a, 0).txn(TxnRequest.newBuilder()
-                    .addSuccess(RequestOp.newBuilder().setRequestPut(put("x", "1", 0)))
-                    .addSuccess(RequestOp.newBuilder().setRequestPut(put("y", "1", 0)))
+                    .addSuccess(RequestOp.newBuilder().setRequestPut(putRequest("x", "1", 0)))
+                    .addSuccess(RequestOp.newBuilder().setRequestPut(putRequest("y", "1", 0)))
                     .build());
             kv(a, 0).deleteRange(DeleteRangeRequest.newBuilder()
                     .setKey(bytes("before"))

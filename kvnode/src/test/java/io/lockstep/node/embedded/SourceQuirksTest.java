@@ -1,5 +1,6 @@
 package io.lockstep.node.embedded;
 
+import static io.lockstep.fixtures.Requests.putRequest;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -303,10 +304,7 @@ class SourceQuirksTest {
     }
 
     private static PutRequest request(String key, long lease) {
-        return PutRequest.newBuilder()
-                .setKey(ByteString.copyFromUtf8(key))
-                .setLease(lease)
-                .build();
+        return putRequest(key, "", lease);
     }
 
     private void put(String key, long lease) {

@@ -1,11 +1,11 @@
 package io.lockstep.node.embedded;
 
+import static io.lockstep.fixtures.Requests.putRequest;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import com.google.common.util.concurrent.ListenableFuture;
-import com.google.protobuf.ByteString;
 import io.grpc.Channel;
 import io.lockstep.api.AlarmRequest;
 import io.lockstep.api.ClusterGrpc;
@@ -116,11 +116,7 @@ class StandbyReadsTest {
             SiteCalls.follow(b, a.endpoints(), false);
             long lease = grant(a, TTL_SECONDS);
             long withoutKeys = grant(a, 60);
-            PutRequest leased = PutRequest.newBuilder()
-                    .setKey(ByteString.copyFromUtf8("a"))
-                    .setValue(ByteString.copyFromUtf8("1"))
-                    .setLease(lease)
-                    .build();
+            PutRequest leased = putRequest("a", "1", lease);
             Channel standby = b.channel(0);
             awaitProof(standby, Calls.kv(a.channel(0)).put(leased).getHeader().getRevision());
             assertThat(LeaseGrpc.newBlockingStub(standby)

@@ -1,5 +1,7 @@
 package io.lockstep.node.rpc;
 
+import static io.lockstep.fixtures.Requests.getRequest;
+import static io.lockstep.fixtures.Requests.putRequest;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
@@ -38,10 +40,8 @@ import org.junit.jupiter.api.Test;
 
 /** The services without a transport. */
 class RpcMethodTableTest {
-    private static final PutRequest PUT =
-            PutRequest.newBuilder().setKey(ByteString.copyFromUtf8("k")).build();
-    private static final RangeRequest GET =
-            RangeRequest.newBuilder().setKey(ByteString.copyFromUtf8("k")).build();
+    private static final PutRequest PUT = putRequest("k");
+    private static final RangeRequest GET = getRequest("k");
     private static final RangeRequest SCAN =
             GET.toBuilder().setRangeEnd(ByteString.copyFromUtf8("z")).build();
     private static final RangeRequest LOCAL_SCAN =
@@ -325,8 +325,7 @@ class RpcMethodTableTest {
 
     @Test
     void range_memberNamedCorrupt_isRefusedAndAnotherMembersIsAnswered() throws Exception {
-        RangeRequest request =
-                RangeRequest.newBuilder().setKey(ByteString.copyFromUtf8("k")).build();
+        RangeRequest request = getRequest("k");
         node.alarms = List.of(AlarmMember.newBuilder()
                 .setMemberID(FakeNode.MEMBER_ID + 1)
                 .setAlarm(AlarmType.CORRUPT)

@@ -1,5 +1,6 @@
 package io.lockstep.client.internal.lock;
 
+import static io.lockstep.fixtures.Requests.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
@@ -32,10 +33,6 @@ class AcquireRulesSimulationTest {
     private int arrivals;
     /** How many events the store would have sent to those who wait. */
     private int events;
-
-    private static ByteString bytes(String text) {
-        return ByteString.copyFromUtf8(text);
-    }
 
     private final class Participant {
         final ByteString key;

@@ -1,10 +1,10 @@
 package io.lockstep.node.boot.ports;
 
+import static io.lockstep.fixtures.Requests.putRequest;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import com.google.protobuf.ByteString;
 import io.grpc.Channel;
 import io.grpc.ManagedChannel;
 import io.grpc.netty.NettyChannelBuilder;
@@ -99,8 +99,7 @@ class ListenAddressesTest {
     }
 
     private static void put(Channel channel) {
-        PutRequest put =
-                PutRequest.newBuilder().setKey(ByteString.copyFromUtf8("k")).build();
+        PutRequest put = putRequest("k");
         await().atMost(TIMEOUT)
                 .ignoreExceptions()
                 .until(() -> KVGrpc.newBlockingStub(channel)

@@ -1,5 +1,6 @@
 package io.lockstep.node.datadir.recover;
 
+import static io.lockstep.fixtures.Requests.putRequest;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -55,10 +56,7 @@ class DamagedLogTest {
 
     private void stopOnceThereIs(String segment) {
         int bytes = segment.equals("1.segment") ? 1 : 1 << 20; // large puts could fill the first before the log moves
-        PutRequest put = PutRequest.newBuilder()
-                .setKey(ByteString.copyFromUtf8("key"))
-                .setValue(ByteString.copyFrom(new byte[bytes]))
-                .build();
+        PutRequest put = putRequest("key", ByteString.copyFrom(new byte[bytes]));
         await().atMost(Duration.ofMinutes(2))
                 .pollInterval(Duration.ofMillis(1))
                 .ignoreExceptions()
@@ -151,8 +149,7 @@ class DamagedLogTest {
     }
 
     private long put(String key) {
-        PutRequest put =
-                PutRequest.newBuilder().setKey(ByteString.copyFromUtf8(key)).build();
+        PutRequest put = putRequest(key);
         return KVGrpc.newBlockingStub(cluster.channel(0)).put(put).getHeader().getRevision();
     }
 

@@ -1,5 +1,6 @@
 package io.lockstep.node.datadir.restore;
 
+import static io.lockstep.fixtures.Requests.putRequest;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -10,7 +11,6 @@ import io.grpc.Channel;
 import io.lockstep.api.KVGrpc;
 import io.lockstep.api.KVGrpc.KVBlockingStub;
 import io.lockstep.api.MaintenanceGrpc;
-import io.lockstep.api.PutRequest;
 import io.lockstep.api.PutResponse;
 import io.lockstep.api.RangeRequest;
 import io.lockstep.api.RangeResponse;
@@ -59,10 +59,7 @@ public class BackupRestorerTest {
     }
 
     private static PutResponse put(KvNode node, String key, String value) {
-        return kv(node).put(PutRequest.newBuilder()
-                .setKey(ByteString.copyFromUtf8(key))
-                .setValue(ByteString.copyFromUtf8(value))
-                .build());
+        return kv(node).put(putRequest(key, value));
     }
 
     private static RangeResponse get(KvNode node, String key, long revision) {

@@ -1,5 +1,8 @@
 package io.lockstep.node.rpc.kv;
 
+import static io.lockstep.fixtures.Requests.bytes;
+import static io.lockstep.fixtures.Requests.getRequest;
+import static io.lockstep.fixtures.Requests.putRequest;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -37,12 +40,12 @@ class RequestValidatorTest {
     void put_wrongCombinations_refusedInEtcdsOrder() {
         PutRequest.Builder all = PutRequest.newBuilder()
                 .setIgnoreValue(true)
-                .setValue(utf8("v"))
+                .setValue(bytes("v"))
                 .setIgnoreLease(true)
                 .setLease(1);
 
         refused(NO_KEY, () -> checks.put(all.build()));
-        all.setKey(utf8("k"));
+        all.setKey(bytes("k"));
         refused("etcdserver: value is provided", () -> checks.put(all.build()));
         all.clearValue();
         refused("etcdserver: lease is provided", () -> checks.put(all.build()));
@@ -58,17 +61,11 @@ class RequestValidatorTest {
     @Test
     void write_largerThanTheLimit_refused() {
         int limit = TestLimits.DEFAULTS.requests().maxBytes();
-        int overhead = put("k", "").getSerializedSize() + 5;
-        PutRequest fits = PutRequest.newBuilder()
-                .setKey(utf8("k"))
-                .setValue(ByteString.copyFrom(new byte[limit - overhead]))
-                .build();
+        int overhead = putRequest("k", "").getSerializedSize() + 5;
+        PutRequest fits = putRequest("k", ByteString.copyFrom(new byte[limit - overhead]));
         checks.size(fits);
 
-        PutRequest tooLarge = PutRequest.newBuilder()
-                .setKey(utf8("k"))
-                .setValue(ByteString.copyFrom(new byte[limit]))
-                .build();
+        PutRequest tooLarge = putRequest("k", ByteString.copyFrom(new byte[limit]));
         refused("etcdserver: request is too large", () -> checks.size(tooLarge));
     }
 
@@ -113,7 +110,7 @@ class RequestValidatorTest {
     void txn_moreOpsThanAllowed_refusedPerList() {
         TxnRequest full = TxnRequest.newBuilder()
                 .addAllCompare(Collections.nCopies(
-                        128, Compare.newBuilder().setKey(utf8("k")).build()))
+                        128, Compare.newBuilder().setKey(bytes("k")).build()))
                 .addAllSuccess(Collections.nCopies(128, range("k")))
                 .addAllFailure(Collections.nCopies(128, range("k")))
                 .build();
@@ -262,27 +259,17 @@ class RequestValidatorTest {
     }
 
     private static RequestOp range(String key) {
-        return RequestOp.newBuilder()
-                .setRequestRange(RangeRequest.newBuilder().setKey(utf8(key)))
-                .build();
+        return RequestOp.newBuilder().setRequestRange(getRequest(key)).build();
     }
 
     private static RequestOp putOp(String key, String value) {
-        return RequestOp.newBuilder().setRequestPut(put(key, value)).build();
-    }
-
-    private static PutRequest put(String key, String value) {
-        return PutRequest.newBuilder().setKey(utf8(key)).setValue(utf8(value)).build();
+        return RequestOp.newBuilder().setRequestPut(putRequest(key, value)).build();
     }
 
     private static RequestOp del(String key, String end) {
         return RequestOp.newBuilder()
                 .setRequestDeleteRange(
-                        DeleteRangeRequest.newBuilder().setKey(utf8(key)).setRangeEnd(utf8(end)))
+                        DeleteRangeRequest.newBuilder().setKey(bytes(key)).setRangeEnd(bytes(end)))
                 .build();
-    }
-
-    private static ByteString utf8(String text) {
-        return ByteString.copyFromUtf8(text);
     }
 }

@@ -1,5 +1,7 @@
 package io.lockstep.node.rpc.port;
 
+import static io.lockstep.fixtures.Requests.getRequest;
+import static io.lockstep.fixtures.Requests.putRequest;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -41,10 +43,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** What a call meets on its way, over gRPC. */
 class CallsTest {
-    private static final PutRequest PUT =
-            PutRequest.newBuilder().setKey(ByteString.copyFromUtf8("k")).build();
-    private static final RangeRequest GET =
-            RangeRequest.newBuilder().setKey(ByteString.copyFromUtf8("k")).build();
+    private static final PutRequest PUT = putRequest("k");
+    private static final RangeRequest GET = getRequest("k");
 
     private TestPort port;
     private KVGrpc.KVBlockingStub kv;
@@ -131,18 +131,12 @@ class CallsTest {
 
     @Test
     void message_largerThanTheTransportTakes_isResourceExhausted() {
-        PutRequest huge = PutRequest.newBuilder()
-                .setKey(ByteString.copyFromUtf8("k"))
-                .setValue(ByteString.copyFrom(new byte[2 << 20]))
-                .build();
+        PutRequest huge = putRequest("k", ByteString.copyFrom(new byte[2 << 20]));
         assertThatThrownBy(() -> kv.put(huge))
                 .isInstanceOfSatisfying(
                         StatusRuntimeException.class,
                         failure -> assertThat(failure.getStatus().getCode()).isEqualTo(Status.Code.RESOURCE_EXHAUSTED));
-        PutRequest large = PutRequest.newBuilder()
-                .setKey(ByteString.copyFromUtf8("k"))
-                .setValue(ByteString.copyFrom(new byte[1600 * 1024]))
-                .build();
+        PutRequest large = putRequest("k", ByteString.copyFrom(new byte[1600 * 1024]));
         refused(Status.Code.INVALID_ARGUMENT, "etcdserver: request is too large", () -> kv.put(large));
         assertThat(port.node.proposed).isEmpty();
     }

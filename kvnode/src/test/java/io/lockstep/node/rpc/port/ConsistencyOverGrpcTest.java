@@ -1,5 +1,6 @@
 package io.lockstep.node.rpc.port;
 
+import static io.lockstep.fixtures.Requests.putRequest;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -165,10 +166,7 @@ class ConsistencyOverGrpcTest {
         assertThatThrownBy(() -> with("lockstep-max-staleness", "soon").range(range().build()))
                 .hasMessage("INVALID_ARGUMENT: lockstep: invalid consistency header: lockstep-max-staleness \"soon\""
                         + " is not a duration such as 500ms or 2s");
-        assertThatThrownBy(() -> with("lockstep-ack", "maybe")
-                        .put(PutRequest.newBuilder()
-                                .setKey(ByteString.copyFromUtf8("a"))
-                                .build()))
+        assertThatThrownBy(() -> with("lockstep-ack", "maybe").put(putRequest("a")))
                 .hasMessageContaining("lockstep-ack \"maybe\" is not one of");
         assertThat(port.node.proposed).isEmpty();
     }

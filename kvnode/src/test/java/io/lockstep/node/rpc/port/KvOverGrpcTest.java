@@ -1,12 +1,13 @@
 package io.lockstep.node.rpc.port;
 
+import static io.lockstep.fixtures.Requests.bytes;
+import static io.lockstep.fixtures.Requests.getRequest;
+import static io.lockstep.fixtures.Requests.putRequest;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.google.protobuf.ByteString;
 import io.lockstep.api.DeleteRangeRequest;
 import io.lockstep.api.DeleteRangeResponse;
 import io.lockstep.api.KVGrpc;
-import io.lockstep.api.PutRequest;
 import io.lockstep.api.PutResponse;
 import io.lockstep.api.RangeRequest;
 import io.lockstep.api.RangeResponse;
@@ -35,7 +36,7 @@ class KvOverGrpcTest {
 
     @Test
     void put_newKey_answersWithItsRevisionAndTheNodesIds() {
-        PutResponse response = kv.put(put("a", "1"));
+        PutResponse response = kv.put(putRequest("a", "1"));
 
         assertThat(response.getHeader())
                 .isEqualTo(ResponseHeader.newBuilder()
@@ -49,13 +50,13 @@ class KvOverGrpcTest {
 
     @Test
     void range_limited_answersEveryFieldAsStored() {
-        kv.put(put("a", "1"));
-        kv.put(put("b", "2"));
-        kv.put(put("a", "3"));
+        kv.put(putRequest("a", "1"));
+        kv.put(putRequest("b", "2"));
+        kv.put(putRequest("a", "3"));
 
         RangeResponse response = kv.range(RangeRequest.newBuilder()
-                .setKey(utf8("a"))
-                .setRangeEnd(utf8("z"))
+                .setKey(bytes("a"))
+                .setRangeEnd(bytes("z"))
                 .setLimit(1)
                 .build());
 
@@ -63,18 +64,18 @@ class KvOverGrpcTest {
         assertThat(response.getCount()).isEqualTo(2);
         assertThat(response.getMore()).isTrue();
         assertThat(response.getKvsList()).hasSize(1);
-        assertThat(response.getKvs(0).getValue()).isEqualTo(utf8("3"));
+        assertThat(response.getKvs(0).getValue()).isEqualTo(bytes("3"));
         assertThat(response.getKvs(0).getCreateRevision()).isEqualTo(2);
         assertThat(response.getKvs(0).getVersion()).isEqualTo(2);
     }
 
     @Test
     void range_default_awaitsTheGateAndSerializableDoesNot() {
-        kv.range(RangeRequest.newBuilder().setKey(utf8("a")).build());
+        kv.range(getRequest("a"));
         assertThat(port.node.gates).hasValue(1);
 
         kv.range(RangeRequest.newBuilder()
-                .setKey(utf8("a"))
+                .setKey(bytes("a"))
                 .setSerializable(true)
                 .build());
         assertThat(port.node.gates).hasValue(1);
@@ -82,22 +83,14 @@ class KvOverGrpcTest {
 
     @Test
     void deleteRange_prevKv_answersWhatWasThere() {
-        kv.put(put("a", "1"));
+        kv.put(putRequest("a", "1"));
         DeleteRangeResponse response = kv.deleteRange(DeleteRangeRequest.newBuilder()
-                .setKey(utf8("a"))
+                .setKey(bytes("a"))
                 .setPrevKv(true)
                 .build());
 
         assertThat(response.getDeleted()).isEqualTo(1);
-        assertThat(response.getPrevKvs(0).getValue()).isEqualTo(utf8("1"));
+        assertThat(response.getPrevKvs(0).getValue()).isEqualTo(bytes("1"));
         assertThat(response.getHeader().getRevision()).isEqualTo(3);
-    }
-
-    private static PutRequest put(String key, String value) {
-        return PutRequest.newBuilder().setKey(utf8(key)).setValue(utf8(value)).build();
-    }
-
-    private static ByteString utf8(String text) {
-        return ByteString.copyFromUtf8(text);
     }
 }

@@ -1,9 +1,9 @@
 package io.lockstep.node.rpc.port;
 
+import static io.lockstep.fixtures.Requests.putRequest;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.google.protobuf.ByteString;
 import io.lockstep.api.KVGrpc;
 import io.lockstep.api.LeaseGrantRequest;
 import io.lockstep.api.LeaseGrpc;
@@ -17,8 +17,7 @@ class LeaseCountLimitTest {
         try (TestPort port = new TestPort()) {
             port.node.leaseCount = Integer.MAX_VALUE;
             var kv = KVGrpc.newBlockingStub(port.channel());
-            PutRequest put =
-                    PutRequest.newBuilder().setKey(ByteString.copyFromUtf8("k")).build();
+            PutRequest put = putRequest("k");
 
             assertThatThrownBy(() -> LeaseGrpc.newBlockingStub(port.channel())
                             .leaseGrant(LeaseGrantRequest.getDefaultInstance()))

@@ -1,5 +1,6 @@
 package io.lockstep.node.rpc.port;
 
+import static io.lockstep.fixtures.Requests.putRequest;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -12,7 +13,6 @@ import io.grpc.ClientCall;
 import io.grpc.Metadata;
 import io.grpc.Status;
 import io.lockstep.api.KVGrpc;
-import io.lockstep.api.PutRequest;
 import io.lockstep.api.RangeRequest;
 import io.lockstep.api.RangeRequest.SortOrder;
 import io.lockstep.api.RangeRequest.SortTarget;
@@ -259,12 +259,7 @@ class LongAnswersTest {
         assertThat(held()).as("of %s bytes, in memory", ANSWER_BYTES).isBetween(1.0, 1_000_000.0);
         assertThat(kv().range(ALL.toBuilder().setLimit(1).build()).get().getCount())
                 .isEqualTo(KEYS);
-        assertThat(kv().put(PutRequest.newBuilder()
-                                .setKey(ByteString.copyFromUtf8("w"))
-                                .build())
-                        .get()
-                        .hasHeader())
-                .isTrue();
+        assertThat(kv().put(putRequest("w")).get().hasHeader()).isTrue();
 
         await().until(() -> spooler.bytes() == 0 && held() == 0);
         call.request(1);

@@ -1,5 +1,6 @@
 package io.lockstep.node.rpc.port;
 
+import static io.lockstep.fixtures.Requests.putRequest;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -42,8 +43,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** What the port does with more than it can serve, stage by stage. */
 @Tag("timing")
 class OverloadTest {
-    private static final PutRequest PUT =
-            PutRequest.newBuilder().setKey(ByteString.copyFromUtf8("k")).build();
+    private static final PutRequest PUT = putRequest("k");
     private static final RangeRequest GET = RangeRequest.newBuilder()
             .setKey(ByteString.copyFromUtf8("k"))
             .setSerializable(true)

@@ -1,9 +1,9 @@
 package io.lockstep.node.rpc.port;
 
+import static io.lockstep.fixtures.Requests.putRequest;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import com.google.protobuf.ByteString;
 import io.lockstep.api.KVGrpc;
 import io.lockstep.api.PutRequest;
 import io.lockstep.fixtures.TestCa;
@@ -35,8 +35,7 @@ class PagesOverHttp2Test {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final RpcLimits LIMITS = TestLimits.DEFAULTS;
     private static final String KEEP_ALIVE = "/v3/lease/keepalive";
-    private static final PutRequest PUT =
-            PutRequest.newBuilder().setKey(ByteString.copyFromUtf8("k")).build();
+    private static final PutRequest PUT = putRequest("k");
 
     private static Http2Headers request(String method, String path) {
         return RawHttp2.headersOf(KVGrpc.getPutMethod())

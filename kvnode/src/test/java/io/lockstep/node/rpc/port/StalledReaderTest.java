@@ -1,5 +1,6 @@
 package io.lockstep.node.rpc.port;
 
+import static io.lockstep.fixtures.Requests.getRequest;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -46,8 +47,7 @@ class StalledReaderTest {
     private static final int MEMORY_BYTES = 32 << 20;
     private static final String DROPPED = "lockstep_unread_answers_given_up_total";
     private static final String HELD = "lockstep_held_answer_bytes";
-    private static final RangeRequest GET =
-            RangeRequest.newBuilder().setKey(ByteString.copyFromUtf8("k0000")).build();
+    private static final RangeRequest GET = getRequest("k0000");
     private static final RangeRequest LIST =
             GET.toBuilder().setRangeEnd(ByteString.copyFromUtf8("l")).build();
     private static final TxnRequest TXN = TxnRequest.newBuilder()

@@ -1,15 +1,14 @@
 package io.lockstep.node.rpc.port;
 
+import static io.lockstep.fixtures.Requests.putRequest;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import com.google.protobuf.ByteString;
 import io.grpc.ManagedChannel;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.lockstep.api.KVGrpc;
-import io.lockstep.api.PutRequest;
 import io.lockstep.fixtures.TestCa;
 import io.lockstep.node.base.tls.LogLines;
 import io.lockstep.node.base.tls.PortTlsContexts;
@@ -79,9 +78,7 @@ class TlsTest {
         try {
             return KVGrpc.newBlockingStub(channel)
                     .withDeadlineAfter(60, TimeUnit.SECONDS)
-                    .put(PutRequest.newBuilder()
-                            .setKey(ByteString.copyFromUtf8("k"))
-                            .build())
+                    .put(putRequest("k"))
                     .getHeader()
                     .getRevision();
         } finally {

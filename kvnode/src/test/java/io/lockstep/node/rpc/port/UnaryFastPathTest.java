@@ -1,5 +1,6 @@
 package io.lockstep.node.rpc.port;
 
+import static io.lockstep.fixtures.Requests.putRequest;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -84,9 +85,7 @@ class UnaryFastPathTest {
     }
 
     private static PutRequest put(Object key) {
-        return PutRequest.newBuilder()
-                .setKey(ByteString.copyFromUtf8(key.toString()))
-                .build();
+        return putRequest(key.toString());
     }
 
     @AfterEach

@@ -1,5 +1,6 @@
 package io.lockstep.node.serve.upkeep;
 
+import static io.lockstep.fixtures.Requests.putRequest;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -15,7 +16,6 @@ import io.lockstep.api.AlarmRequest;
 import io.lockstep.api.AlarmType;
 import io.lockstep.api.KVGrpc;
 import io.lockstep.api.MaintenanceGrpc;
-import io.lockstep.api.PutRequest;
 import io.lockstep.api.RangeRequest;
 import io.lockstep.api.WatchCreateRequest;
 import io.lockstep.api.WatchGrpc;
@@ -65,11 +65,7 @@ class CorruptMemberTest {
     }
 
     private static void put(Channel channel, String value) {
-        kv(channel)
-                .put(PutRequest.newBuilder()
-                        .setKey(ByteString.copyFromUtf8("k"))
-                        .setValue(ByteString.copyFromUtf8(value))
-                        .build());
+        kv(channel).put(putRequest("k", value));
     }
 
     private static String get(Channel channel, boolean stale) {

@@ -1,5 +1,6 @@
 package io.lockstep.node.serve.upkeep;
 
+import static io.lockstep.fixtures.Requests.putRequest;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -85,10 +86,7 @@ class FullDiskTest {
     private PutRequest put(int bytes) {
         byte[] value = new byte[bytes];
         random.nextBytes(value);
-        return PutRequest.newBuilder()
-                .setKey(KEY)
-                .setValue(ByteString.copyFrom(value))
-                .build();
+        return putRequest(KEY, ByteString.copyFrom(value));
     }
 
     private int storedBytes() {

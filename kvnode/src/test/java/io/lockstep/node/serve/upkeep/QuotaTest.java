@@ -1,5 +1,7 @@
 package io.lockstep.node.serve.upkeep;
 
+import static io.lockstep.fixtures.Requests.getRequest;
+import static io.lockstep.fixtures.Requests.putRequest;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -16,7 +18,6 @@ import io.lockstep.api.DeleteRangeRequest;
 import io.lockstep.api.KVGrpc;
 import io.lockstep.api.MaintenanceGrpc;
 import io.lockstep.api.PutRequest;
-import io.lockstep.api.RangeRequest;
 import io.lockstep.api.StatusRequest;
 import io.lockstep.api.StatusResponse;
 import io.lockstep.node.config.Upkeep;
@@ -57,11 +58,7 @@ class QuotaTest {
     private static void put(Channel channel, String key, int bytes) {
         byte[] value = new byte[bytes];
         RANDOM.nextBytes(value); // random, because a compressible value would take no space
-        kv(channel)
-                .put(PutRequest.newBuilder()
-                        .setKey(ByteString.copyFromUtf8(key))
-                        .setValue(ByteString.copyFrom(value))
-                        .build());
+        kv(channel).put(putRequest(key, ByteString.copyFrom(value)));
     }
 
     private static int fill(Channel channel) {
@@ -98,11 +95,7 @@ class QuotaTest {
                     .setKey(ByteString.copyFromUtf8("key"))
                     .setRangeEnd(ByteString.copyFromUtf8("kez"))
                     .build());
-            long revision = kv(any).range(RangeRequest.newBuilder()
-                            .setKey(ByteString.copyFromUtf8("key0"))
-                            .build())
-                    .getHeader()
-                    .getRevision();
+            long revision = kv(any).range(getRequest("key0")).getHeader().getRevision();
             kv(any).compact(CompactionRequest.newBuilder()
                     .setRevision(revision)
                     .setPhysical(true)

@@ -1,5 +1,6 @@
 package io.lockstep.node.serve.watch;
 
+import static io.lockstep.fixtures.Requests.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
@@ -370,9 +371,5 @@ class WatchCoreTest {
 
     private static WatchCreateRequest.Builder watch(String key) {
         return WatchCreateRequest.newBuilder().setKey(bytes(key));
-    }
-
-    private static ByteString bytes(String text) {
-        return ByteString.copyFromUtf8(text);
     }
 }

@@ -1,11 +1,10 @@
 package io.lockstep.node.site.follow;
 
+import static io.lockstep.fixtures.Requests.putRequest;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import com.google.protobuf.ByteString;
 import io.lockstep.api.KVGrpc;
-import io.lockstep.api.PutRequest;
 import io.lockstep.node.base.loops.EventLoops;
 import io.lockstep.node.config.SiteAccess;
 import io.lockstep.node.embedded.EmbeddedCluster;
@@ -49,10 +48,7 @@ class WatchReplicationTest {
     }
 
     private WatchReplication followPutOf(String key, @Nullable ResyncWatchBuffer early) {
-        var unused = KVGrpc.newBlockingStub(source.channel(0))
-                .put(PutRequest.newBuilder()
-                        .setKey(ByteString.copyFromUtf8(key))
-                        .build());
+        var unused = KVGrpc.newBlockingStub(source.channel(0)).put(putRequest(key));
         ReplicationContext link = new ReplicationContext(
                 site, client, SiteRecord.getDefaultInstance(), new LeaseTtlCache(client), new WatchSilenceBackoff());
         return new WatchReplication(link, thread, early, false);

@@ -1,5 +1,6 @@
 package io.lockstep.node.site.share;
 
+import static io.lockstep.fixtures.Requests.putRequest;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -9,7 +10,6 @@ import io.grpc.StatusRuntimeException;
 import io.lockstep.api.DeleteRangeRequest;
 import io.lockstep.api.KVGrpc;
 import io.lockstep.api.MaintenanceGrpc;
-import io.lockstep.api.PutRequest;
 import io.lockstep.api.RangeRequest;
 import io.lockstep.api.StatusRequest;
 import io.lockstep.api.StatusResponse;
@@ -117,10 +117,7 @@ record TestSite(String name, Channel channel, List<String> endpoints, String pre
     }
 
     void put(String key, String value) {
-        var unused = kv().put(PutRequest.newBuilder()
-                .setKey(key(key))
-                .setValue(ByteString.copyFromUtf8(value))
-                .build());
+        var unused = kv().put(putRequest(key(key), ByteString.copyFromUtf8(value)));
     }
 
     void delete(String key) {

@@ -1,5 +1,6 @@
 package io.lockstep.node.site.source;
 
+import static io.lockstep.fixtures.Requests.putRequest;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -13,7 +14,6 @@ import io.lockstep.api.AuthRoleGrantPermissionRequest;
 import io.lockstep.api.AuthUserAddRequest;
 import io.lockstep.api.AuthUserGrantRoleRequest;
 import io.lockstep.api.KVGrpc;
-import io.lockstep.api.PutRequest;
 import io.lockstep.api.RangeRequest;
 import io.lockstep.api.auth.Permission;
 import io.lockstep.fixtures.TestCa;
@@ -58,12 +58,7 @@ class SourceClientTest {
     }
 
     private static long put(Channel channel) {
-        return KVGrpc.newBlockingStub(channel)
-                .put(PutRequest.newBuilder()
-                        .setKey(ByteString.copyFromUtf8("k"))
-                        .build())
-                .getHeader()
-                .getRevision();
+        return KVGrpc.newBlockingStub(channel).put(putRequest("k")).getHeader().getRevision();
     }
 
     @Test
@@ -107,8 +102,7 @@ class SourceClientTest {
                 ThinLink breaking = new ThinLink(SourceClient.address(source.endpoint(0)), 100_000);
                 SourceClient slow = client(List.of(thin.endpoint()), SiteAccess.NONE);
                 SourceClient cut = client(List.of(breaking.endpoint()), SiteAccess.NONE)) {
-            KVGrpc.newBlockingStub(source.channel(0))
-                    .put(PutRequest.newBuilder().setKey(key).setValue(value).build());
+            KVGrpc.newBlockingStub(source.channel(0)).put(putRequest(key, value));
             slow.newest(TIMEOUT).get();
 
             var whole = slow.download(KVGrpc.getRangeMethod(), read, silence);

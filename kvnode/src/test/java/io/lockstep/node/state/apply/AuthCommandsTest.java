@@ -1,5 +1,8 @@
 package io.lockstep.node.state.apply;
 
+import static io.lockstep.fixtures.Requests.bytes;
+import static io.lockstep.fixtures.Requests.getRequest;
+import static io.lockstep.fixtures.Requests.putRequest;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
@@ -17,7 +20,6 @@ import io.lockstep.api.DeleteRangeRequest;
 import io.lockstep.api.LeaseGrantRequest;
 import io.lockstep.api.LeaseRevokeRequest;
 import io.lockstep.api.PutRequest;
-import io.lockstep.api.RangeRequest;
 import io.lockstep.api.RequestOp;
 import io.lockstep.api.TxnRequest;
 import io.lockstep.api.auth.Permission;
@@ -55,10 +57,6 @@ class AuthCommandsTest {
         harness.close();
     }
 
-    private static ByteString bytes(String text) {
-        return ByteString.copyFromUtf8(text);
-    }
-
     private @Nullable KvError run(Command.Builder command) {
         return harness.run(command).rejection();
     }
@@ -75,7 +73,7 @@ class AuthCommandsTest {
     }
 
     private static Command.Builder put(String key) {
-        return Command.newBuilder().setPut(PutRequest.newBuilder().setKey(bytes(key)));
+        return Command.newBuilder().setPut(putRequest(key));
     }
 
     private static Command.Builder userAdd(String name) {
@@ -170,12 +168,9 @@ class AuthCommandsTest {
     @Test
     void txn_isJudgedInBothBranchesAndAllThatIsNested() {
         enable();
-        RequestOp write = RequestOp.newBuilder()
-                .setRequestPut(PutRequest.newBuilder().setKey(bytes("a")))
-                .build();
-        RequestOp secret = RequestOp.newBuilder()
-                .setRequestRange(RangeRequest.newBuilder().setKey(bytes("secret")))
-                .build();
+        RequestOp write = RequestOp.newBuilder().setRequestPut(putRequest("a")).build();
+        RequestOp secret =
+                RequestOp.newBuilder().setRequestRange(getRequest("secret")).build();
         RequestOp previous = RequestOp.newBuilder()
                 .setRequestPut(PutRequest.newBuilder().setKey(bytes("a")).setPrevKv(true))
                 .build();
@@ -215,8 +210,7 @@ class AuthCommandsTest {
                 .setLeaseGrant(LeaseGrantRequest.newBuilder().setID(7).setTTL(100));
         assertThat(as("", grant.clone())).isEqualTo(KvError.USER_EMPTY);
         assertThat(as("u", grant)).isNull();
-        PutRequest attached =
-                PutRequest.newBuilder().setKey(bytes("a")).setLease(7).build();
+        PutRequest attached = putRequest("a", "", 7);
         assertThat(as("u", Command.newBuilder().setPut(attached))).isNull();
         assertThat(as("root", Command.newBuilder().setPut(attached.toBuilder().setKey(bytes("z")))))
                 .isNull();

@@ -1,6 +1,7 @@
 package io.lockstep.node.state.apply;
 
-import static io.lockstep.node.state.apply.StateHarness.bytes;
+import static io.lockstep.fixtures.Requests.bytes;
+import static io.lockstep.fixtures.Requests.putRequest;
 import static io.lockstep.node.state.apply.StateHarness.compact;
 import static io.lockstep.node.state.apply.StateHarness.put;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -10,7 +11,6 @@ import io.lockstep.api.DeleteRangeRequest;
 import io.lockstep.api.DeleteRangeResponse;
 import io.lockstep.api.LeaseGrantRequest;
 import io.lockstep.api.LeaseRevokeRequest;
-import io.lockstep.api.PutRequest;
 import io.lockstep.api.RangeRequest;
 import io.lockstep.node.error.KvError;
 import io.lockstep.node.state.mvcc.ChangeChunk;
@@ -80,11 +80,7 @@ class LargeDeletionTest {
     }
 
     private static Command.Builder leased(String key, String value, int lease) {
-        return Command.newBuilder()
-                .setPut(PutRequest.newBuilder()
-                        .setKey(bytes(key))
-                        .setValue(bytes(value))
-                        .setLease(lease));
+        return Command.newBuilder().setPut(putRequest(key, value, lease));
     }
 
     private static String key(int number) {

@@ -1,13 +1,14 @@
 package io.lockstep.node.state.apply;
 
-import static io.lockstep.node.state.apply.StateHarness.bytes;
+import static io.lockstep.fixtures.Requests.bytes;
+import static io.lockstep.fixtures.Requests.getRequest;
+import static io.lockstep.fixtures.Requests.putRequest;
 import static io.lockstep.node.state.apply.StateHarness.compact;
 import static io.lockstep.node.state.apply.StateHarness.delete;
 import static io.lockstep.node.state.apply.StateHarness.put;
 import static io.lockstep.node.state.apply.StateHarness.txn;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.lockstep.api.PutRequest;
 import io.lockstep.api.RangeRequest;
 import io.lockstep.api.RequestOp;
 import io.lockstep.api.TxnRequest;
@@ -30,11 +31,7 @@ class MaintenanceRegressionTest {
 
     private static String value(ReplicatedState state, String key) {
         try (ReadView view = state.acquireView()) {
-            return view.range(RangeRequest.newBuilder().setKey(bytes(key)).build())
-                    .toResponse()
-                    .getKvs(0)
-                    .getValue()
-                    .toStringUtf8();
+            return view.range(getRequest(key)).toResponse().getKvs(0).getValue().toStringUtf8();
         }
     }
 
@@ -157,8 +154,7 @@ class MaintenanceRegressionTest {
                 .addSuccess(RequestOp.newBuilder()
                         .setRequestRange(
                                 RangeRequest.newBuilder().setKey(bytes("k")).setRevision(revision)))
-                .addSuccess(RequestOp.newBuilder()
-                        .setRequestPut(PutRequest.newBuilder().setKey(bytes("seen at " + revision))));
+                .addSuccess(RequestOp.newBuilder().setRequestPut(putRequest("seen at " + revision)));
     }
 
     private static ReadView.HashResult hash(ReplicatedState state) {

@@ -1,6 +1,6 @@
 package io.lockstep.node.state.apply;
 
-import static io.lockstep.node.state.apply.StateHarness.bytes;
+import static io.lockstep.fixtures.Requests.getRequest;
 import static io.lockstep.node.state.apply.StateHarness.compact;
 import static io.lockstep.node.state.apply.StateHarness.delete;
 import static io.lockstep.node.state.apply.StateHarness.framed;
@@ -46,7 +46,7 @@ class ReplicatedStateTest {
 
     private static String value(ReplicatedState state, String key) {
         try (ReadView view = state.acquireView()) {
-            var result = view.range(RangeRequest.newBuilder().setKey(bytes(key)).build());
+            var result = view.range(getRequest(key));
             return result.toResponse().getKvsCount() == 0
                     ? "absent"
                     : result.toResponse().getKvs(0).getValue().toStringUtf8();
@@ -202,9 +202,7 @@ class ReplicatedStateTest {
 
             assertThat(to.replacedAt).containsExactly(3L);
             assertThat(value(to.state, "a")).isEqualTo("2");
-            assertThat(before.range(RangeRequest.newBuilder().setKey(bytes("a")).build())
-                            .count())
-                    .isEqualTo(1);
+            assertThat(before.range(getRequest("a")).count()).isEqualTo(1);
             before.close();
             assertThat(to.state.acquireView().hashKv(0))
                     .isEqualTo(from.state.acquireView().hashKv(0));
@@ -360,7 +358,7 @@ class ReplicatedStateTest {
             ReadView alsoHeld = node.state.acquireView();
             node.nowNanos += Duration.ofSeconds(100).toNanos();
             node.state.tick();
-            RangeRequest request = RangeRequest.newBuilder().setKey(bytes("a")).build();
+            RangeRequest request = getRequest("a");
             assertThat(held.range(request).count()).isZero();
             node.run(put("a", "1"));
             node.nowNanos += Duration.ofSeconds(60).toNanos();

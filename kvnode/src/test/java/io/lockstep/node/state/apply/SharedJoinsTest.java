@@ -1,16 +1,16 @@
 package io.lockstep.node.state.apply;
 
+import static io.lockstep.fixtures.Requests.bytes;
+import static io.lockstep.fixtures.Requests.putRequest;
 import static io.lockstep.node.state.apply.SharingState.change;
 import static io.lockstep.node.state.apply.SharingState.merging;
 import static io.lockstep.node.state.apply.SharingState.settle;
-import static io.lockstep.node.state.apply.StateHarness.bytes;
 import static io.lockstep.proto.share.Join.Keys.COPY;
 import static io.lockstep.proto.share.Join.Keys.MERGE;
 import static io.lockstep.proto.share.Join.Keys.OWN;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lockstep.api.LeaseGrantRequest;
-import io.lockstep.api.PutRequest;
 import io.lockstep.proto.log.Command;
 import io.lockstep.proto.log.FollowSource;
 import io.lockstep.proto.log.SetSite;
@@ -129,8 +129,7 @@ class SharedJoinsTest extends SharingSites {
     void join_impossible_isRefusedWithTheReason() {
         a.accept(Command.newBuilder()
                 .setLeaseGrant(LeaseGrantRequest.newBuilder().setID(7).setTTL(60)));
-        a.accept(Command.newBuilder()
-                .setPut(PutRequest.newBuilder().setKey(bytes("l/it's")).setLease(7)));
+        a.accept(Command.newBuilder().setPut(putRequest("l/it's", "", 7)));
         a.join(OWN, b);
         Map<String, Command.Builder> refused = Map.of(
                 "c/x overlaps the shared prefix c/", joining("c/x", join -> {}),

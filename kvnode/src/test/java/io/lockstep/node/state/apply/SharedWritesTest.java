@@ -1,11 +1,11 @@
 package io.lockstep.node.state.apply;
 
+import static io.lockstep.fixtures.Requests.bytes;
 import static io.lockstep.node.state.apply.SharingState.PREFIX;
 import static io.lockstep.node.state.apply.SharingState.RETENTION_MILLIS;
 import static io.lockstep.node.state.apply.SharingState.age;
 import static io.lockstep.node.state.apply.SharingState.merging;
 import static io.lockstep.node.state.apply.SharingState.settle;
-import static io.lockstep.node.state.apply.StateHarness.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lockstep.api.AlarmRequest;

@@ -1,5 +1,6 @@
 package io.lockstep.node.state.apply;
 
+import static io.lockstep.fixtures.Requests.bytes;
 import static io.lockstep.proto.share.Join.Keys.OWN;
 
 import io.lockstep.api.DeleteRangeRequest;
@@ -67,8 +68,7 @@ abstract class SharingSites {
 
     static Command.Builder deleteRange(String from, String to) {
         return Command.newBuilder()
-                .setDeleteRange(DeleteRangeRequest.newBuilder()
-                        .setKey(StateHarness.bytes(from))
-                        .setRangeEnd(StateHarness.bytes(to)));
+                .setDeleteRange(
+                        DeleteRangeRequest.newBuilder().setKey(bytes(from)).setRangeEnd(bytes(to)));
     }
 }

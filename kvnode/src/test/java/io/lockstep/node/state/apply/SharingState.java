@@ -1,6 +1,6 @@
 package io.lockstep.node.state.apply;
 
-import static io.lockstep.node.state.apply.StateHarness.bytes;
+import static io.lockstep.fixtures.Requests.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;

@@ -1,11 +1,11 @@
 package io.lockstep.node.state.apply;
 
+import static io.lockstep.fixtures.Requests.putRequest;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
 import io.lockstep.api.CompactionRequest;
 import io.lockstep.api.DeleteRangeRequest;
-import io.lockstep.api.PutRequest;
 import io.lockstep.node.state.mvcc.AllChangesFilter;
 import io.lockstep.node.state.mvcc.ChangeChunk;
 import io.lockstep.node.state.mvcc.ChangeStamp;
@@ -60,10 +60,7 @@ final class StampsTest {
     }
 
     private static Command.Builder put(String key, int bytes) {
-        return Command.newBuilder()
-                .setPut(PutRequest.newBuilder()
-                        .setKey(ByteString.copyFromUtf8(key))
-                        .setValue(ByteString.copyFrom(new byte[bytes])));
+        return Command.newBuilder().setPut(putRequest(key, ByteString.copyFrom(new byte[bytes])));
     }
 
     private static List<String> stamps(ReplicatedState state, long from) {

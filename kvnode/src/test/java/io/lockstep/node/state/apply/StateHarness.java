@@ -1,10 +1,11 @@
 package io.lockstep.node.state.apply;
 
+import static io.lockstep.fixtures.Requests.bytes;
+import static io.lockstep.fixtures.Requests.putRequest;
+
 import com.google.common.collect.FluentIterable;
-import com.google.protobuf.ByteString;
 import io.lockstep.api.CompactionRequest;
 import io.lockstep.api.DeleteRangeRequest;
-import io.lockstep.api.PutRequest;
 import io.lockstep.api.TxnRequest;
 import io.lockstep.node.state.auth.AuthEvent;
 import io.lockstep.node.state.lease.Lease;
@@ -199,13 +200,8 @@ final class StateHarness implements AutoCloseable {
         state.close();
     }
 
-    static ByteString bytes(String text) {
-        return ByteString.copyFromUtf8(text);
-    }
-
     static Command.Builder put(String key, String value) {
-        return Command.newBuilder()
-                .setPut(PutRequest.newBuilder().setKey(bytes(key)).setValue(bytes(value)));
+        return Command.newBuilder().setPut(putRequest(key, value));
     }
 
     static Command.Builder delete(String key) {

@@ -1,6 +1,7 @@
 package io.lockstep.node.state.apply;
 
-import static io.lockstep.node.state.apply.StateHarness.bytes;
+import static io.lockstep.fixtures.Requests.bytes;
+import static io.lockstep.fixtures.Requests.putRequest;
 import static io.lockstep.node.state.apply.StateHarness.compact;
 import static io.lockstep.node.state.apply.StateHarness.delete;
 import static io.lockstep.node.state.apply.StateHarness.put;
@@ -15,7 +16,6 @@ import io.lockstep.api.AuthUserAddRequest;
 import io.lockstep.api.AuthUserGrantRoleRequest;
 import io.lockstep.api.DeleteRangeRequest;
 import io.lockstep.api.LeaseGrantRequest;
-import io.lockstep.api.PutRequest;
 import io.lockstep.api.auth.Permission;
 import io.lockstep.api.mvcc.Event;
 import io.lockstep.api.mvcc.KeyValue;
@@ -183,11 +183,7 @@ class StateLayoutTest {
     private static void execute(StateHarness node) {
         node.run(Command.newBuilder()
                 .setLeaseGrant(LeaseGrantRequest.newBuilder().setID(7).setTTL(60)));
-        node.run(Command.newBuilder()
-                .setPut(PutRequest.newBuilder()
-                        .setKey(bytes("leased"))
-                        .setValue(bytes("v"))
-                        .setLease(7)));
+        node.run(Command.newBuilder().setPut(putRequest("leased", "v", 7)));
         node.run(Command.newBuilder().setRenewLeases(RenewLeases.newBuilder().addLeases(7)));
         for (int version = 1; version <= 17; version++) {
             node.run(put("often", "v" + version));

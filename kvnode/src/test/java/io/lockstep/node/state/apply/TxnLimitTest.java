@@ -1,10 +1,10 @@
 package io.lockstep.node.state.apply;
 
-import static io.lockstep.node.state.apply.StateHarness.bytes;
+import static io.lockstep.fixtures.Requests.bytes;
+import static io.lockstep.fixtures.Requests.putRequest;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lockstep.api.Compare;
-import io.lockstep.api.PutRequest;
 import io.lockstep.api.RangeRequest;
 import io.lockstep.api.RequestOp;
 import io.lockstep.api.TxnRequest;
@@ -36,7 +36,7 @@ class TxnLimitTest {
     }
 
     private static RequestOp.Builder put(String key) {
-        return RequestOp.newBuilder().setRequestPut(PutRequest.newBuilder().setKey(bytes(key)));
+        return RequestOp.newBuilder().setRequestPut(putRequest(key));
     }
 
     private static TxnRequest.Builder comparing(int ranges) {

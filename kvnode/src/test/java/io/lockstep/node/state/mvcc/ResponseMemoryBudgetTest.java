@@ -1,5 +1,6 @@
 package io.lockstep.node.state.mvcc;
 
+import static io.lockstep.fixtures.Requests.getRequest;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -136,8 +137,7 @@ class ResponseMemoryBudgetTest {
 
     @Test
     void pointsOfOneAnswer_areCounted() {
-        RangeRequest one =
-                RangeRequest.newBuilder().setKey(ByteString.copyFromUtf8("k00")).build();
+        RangeRequest one = getRequest("k00");
         ResponseMemoryBudget budget = budget(KEYS * VALUE_BYTES, new AtomicLong());
         assertThatThrownBy(() -> {
                     for (int i = 0; i < 2 * KEYS; i++) {

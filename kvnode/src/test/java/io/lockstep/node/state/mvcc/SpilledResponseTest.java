@@ -1,5 +1,6 @@
 package io.lockstep.node.state.mvcc;
 
+import static io.lockstep.fixtures.Requests.getRequest;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -114,8 +115,7 @@ class SpilledResponseTest {
         }
         RangeRequest count = all().setCountOnly(true).build();
         assertThat(written(count)).isEqualTo(held(count));
-        RangeRequest point =
-                RangeRequest.newBuilder().setKey(ByteString.copyFromUtf8("k7")).build();
+        RangeRequest point = getRequest("k7");
         assertThat(written(point)).isEqualTo(held(point));
     }
 

@@ -1,5 +1,6 @@
 package io.lockstep.node.rpc.http.json;
 
+import static io.lockstep.fixtures.Requests.getRequest;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
@@ -44,7 +45,7 @@ class ChunkedJsonPrinterTest {
             try (StoredKeys keys = new StoredKeys(temp.resolve(Integer.toString(valueBytes)), 30, valueBytes)) {
                 ReadView view = keys.view();
                 RequestOp none = RequestOp.newBuilder()
-                        .setRequestRange(RangeRequest.newBuilder().setKey(ByteString.copyFromUtf8("absent")))
+                        .setRequestRange(getRequest("absent"))
                         .build();
                 TxnRequest txn = TxnRequest.newBuilder()
                         .addSuccess(ALL)

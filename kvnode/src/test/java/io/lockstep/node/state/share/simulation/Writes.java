@@ -1,5 +1,7 @@
 package io.lockstep.node.state.share.simulation;
 
+import static io.lockstep.fixtures.Requests.putRequest;
+
 import io.lockstep.api.DeleteRangeRequest;
 import io.lockstep.api.PutRequest;
 import io.lockstep.api.RequestOp;
@@ -14,10 +16,7 @@ final class Writes {
     private Writes() {}
 
     static RequestOp put(String key, String value) {
-        return RequestOp.newBuilder()
-                .setRequestPut(
-                        PutRequest.newBuilder().setKey(MemoryStore.bytes(key)).setValue(MemoryStore.bytes(value)))
-                .build();
+        return RequestOp.newBuilder().setRequestPut(putRequest(key, value)).build();
     }
 
     /** An empty end stands for the single key. */
