@@ -163,7 +163,8 @@ public final class FakeNode
 
     public LargeResponseSpooler spooler = noLongAnswers();
 
-    public volatile MemberHeaps heaps = new MemberHeaps(new MemberHeaps.Heap("self", 448 << 20, true), List.of());
+    public volatile MemberHeaps heaps =
+            new MemberHeaps(new MemberHeaps.Heap("self", 448 << 20, 8L << 30, true), List.of());
 
     /** What views carry. */
     public volatile Permissions permissions = Permissions.NONE;

@@ -73,7 +73,11 @@ final class MemberProcess implements AutoCloseable {
 
     /** The heap shrinks less than the inputs, since classes and buffers take 10 MiB of it, and more in a whole node. */
     private static List<String> scaledDown(boolean startsNodes) {
-        return List.of(startsNodes ? "-Xmx64m" : "-Xmx24m", "-Dlockstep.memory.storageMiB=16", "-XX:+UseSerialGC");
+        return List.of(
+                startsNodes ? "-Xmx64m" : "-Xmx24m",
+                "-Dlockstep.memory.limitMiB=" + LIMIT_MIB,
+                "-Dlockstep.memory.storageMiB=16",
+                "-XX:+UseSerialGC");
     }
 
     static ProcessBuilder java(List<String> options, Class<?> main, List<String> arguments) {

@@ -7,11 +7,14 @@ import java.util.List;
  * {@link ResidentTable}. The limits are checked before a command is proposed, so members need not agree on them.
  */
 public record MemberHeaps(Heap own, List<Heap> others) {
-    /** @param reported false if the member has never been heard from, so that the size is only assumed */
-    public record Heap(String member, long bytes, boolean reported) {
+    /**
+     * @param limitBytes the member's memory limit
+     * @param reported false if the member has never been heard from, so that the sizes are only assumed
+     */
+    public record Heap(String member, long bytes, long limitBytes, boolean reported) {
         /** A member that has never been heard from may have the smallest supported size. */
         public static Heap assumed(String member) {
-            return new Heap(member, MemoryPlan.SMALLEST.heapBytes(), false);
+            return new Heap(member, MemoryPlan.SMALLEST.heapBytes(), MemoryPlan.SMALLEST.limitBytes(), false);
         }
 
         /** Names the member and its size, for an error message. */

@@ -11,6 +11,7 @@ import io.lockstep.node.raft.RaftGroup;
 import io.lockstep.node.raft.SnapshotCoordinator;
 import io.lockstep.node.serve.members.MemberHeapExchange;
 import io.lockstep.node.serve.members.MemberHeapFile;
+import io.lockstep.node.serve.members.MemberMemory;
 import io.lockstep.node.serve.propose.Proposer;
 import io.lockstep.node.serve.upkeep.AutoCompaction;
 import io.lockstep.node.serve.upkeep.EarlySnapshotTrigger;
@@ -90,9 +91,10 @@ final class MaintenanceTasks implements AutoCloseable {
     }
 
     private MemberHeapExchange exchangeHeaps(StorageStage storage, RaftGroup group) {
+        MemoryPlan plan = MemoryPlan.ofThisProcess();
         MemberHeapExchange exchange = new MemberHeapExchange(
                 storage.identity.memberId(),
-                MemoryPlan.ofThisProcess().heapBytes(),
+                new MemberMemory(plan.heapBytes(), plan.limitBytes()),
                 group.messenger(),
                 new MemberHeapFile(
                         DataDirEntry.MEMBER_HEAPS.in(storage.directory), () -> group.durableTerm() > 0, thread));

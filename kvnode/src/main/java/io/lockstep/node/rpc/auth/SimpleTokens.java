@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class SimpleTokens implements AuthTokenProvider {
     /** Above this number the user with the most tokens loses its least recently used one. Each takes 220 bytes. */
-    static final int MAX_TOKENS = (int) MemoryPlan.ofThisProcess().scaled(100_000);
+    static final int MAX_TOKENS = MemoryPlan.ofThisProcess().reduced(100_000);
 
     private static final int LETTERS = 24;
     private static final String ALPHABET = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz";

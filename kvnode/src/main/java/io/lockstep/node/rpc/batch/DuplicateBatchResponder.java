@@ -16,7 +16,7 @@ import java.util.function.Consumer;
 
 /** Rebuilds the response to a batch that an earlier attempt has executed. Runs on the read pool. */
 final class DuplicateBatchResponder implements ReadExecutor.Body<BatchResponse> {
-    private static final long MAX_BYTES = MemoryPlan.ofThisProcess().scaled(64L << 20);
+    private static final long MAX_BYTES = MemoryPlan.ofThisProcess().reduced(64 << 20);
 
     /** The memory of a pair in addition to its bytes. */
     private static final int PAIR_BYTES = 100;

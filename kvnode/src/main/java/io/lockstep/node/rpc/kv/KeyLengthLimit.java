@@ -18,8 +18,8 @@ import java.util.stream.Stream;
 final class KeyLengthLimit {
     private static final int MAX_KEY_BYTES = 64 << 10;
 
-    /** The heap under a memory limit of 1 GiB. */
-    private static final long UNLIMITED_FROM_HEAP_BYTES = 384 << 20;
+    /** The memory limit counts, and not the heap, because RocksDB takes native memory. */
+    private static final long UNLIMITED_FROM_BYTES = 1 << 30;
 
     private final Supplier<MemberHeaps> heaps;
 
@@ -55,11 +55,12 @@ final class KeyLengthLimit {
         MemberHeaps all = heaps.get();
         for (MemberHeaps.Heap heap :
                 Stream.concat(Stream.of(all.own()), all.others().stream()).toList()) {
-            if (heap.reported() && heap.bytes() < UNLIMITED_FROM_HEAP_BYTES) {
+            if (heap.reported() && heap.limitBytes() < UNLIMITED_FROM_BYTES) {
                 throw new KvException.Rejected(
                         KvError.KEY_TOO_LONG,
-                        "it has " + key.size() + " bytes, and " + heap.describe() + " takes " + MAX_KEY_BYTES
-                                + "; use a shorter key, or " + heap.advice());
+                        "it has " + key.size() + " bytes, and member " + heap.member() + " with its memory limit of "
+                                + (heap.limitBytes() >> 20) + " MiB takes " + MAX_KEY_BYTES
+                                + "; use a shorter key, or restart that member with a limit of 1 GiB");
             }
         }
     }

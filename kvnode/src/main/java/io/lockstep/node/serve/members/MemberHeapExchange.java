@@ -1,6 +1,5 @@
 package io.lockstep.node.serve.members;
 
-import com.google.common.primitives.Longs;
 import com.google.protobuf.ByteString;
 import io.lockstep.node.base.admission.MemberHeaps;
 import io.lockstep.node.raft.PeerMessenger;
@@ -30,11 +29,11 @@ public final class MemberHeapExchange {
     private static final Pattern SILENT_RELEASES = Pattern.compile("0\\.[1-6]\\..*");
 
     private final long selfId;
-    private final long ownBytes;
+    private final MemberMemory own;
     private final PeerMessenger messenger;
     private final MemberHeapFile file;
 
-    private final Map<Long, Long> reported;
+    private final Map<Long, MemberMemory> reported;
     /** The members that have confirmed this process's size. */
     private final Set<Long> informed = new HashSet<>();
 
@@ -45,9 +44,9 @@ public final class MemberHeapExchange {
     /** Written under the lock, read by the threads that admit calls. */
     private volatile MemberHeaps heaps;
 
-    public MemberHeapExchange(long selfId, long ownBytes, PeerMessenger messenger, MemberHeapFile file) {
+    public MemberHeapExchange(long selfId, MemberMemory own, PeerMessenger messenger, MemberHeapFile file) {
         this.selfId = selfId;
-        this.ownBytes = ownBytes;
+        this.own = own;
         this.messenger = messenger;
         this.file = file;
         this.reported = file.read();
@@ -61,14 +60,14 @@ public final class MemberHeapExchange {
     /** Notes another member's size, and answers with this member's. */
     public CompletableFuture<ByteString> answer(long fromMemberId, ByteString size) {
         note(fromMemberId, size);
-        return CompletableFuture.completedFuture(ownSize());
+        return CompletableFuture.completedFuture(own.encode());
     }
 
     public void onTick(long nowNanos, List<MemberRecord> current) {
         update(current);
         for (long member : due(nowNanos)) {
             var unused = messenger
-                    .call(member, KIND, ownSize(), ROUND.multipliedBy(5))
+                    .call(member, KIND, own.encode(), ROUND.multipliedBy(5))
                     .thenAccept(size -> onAnswer(member, size));
         }
     }
@@ -103,16 +102,10 @@ public final class MemberHeapExchange {
     }
 
     private synchronized void note(long member, ByteString size) {
-        if (size.size() >= Long.BYTES) {
-            long bytes = size.asReadOnlyByteBuffer().getLong();
-            Long before = reported.put(member, bytes);
-            unsaved |= before == null || before != bytes;
+        MemberMemory.decode(size).ifPresent(memory -> {
+            unsaved |= !memory.equals(reported.put(member, memory));
             heaps = collect();
-        }
-    }
-
-    private ByteString ownSize() {
-        return ByteString.copyFrom(Longs.toByteArray(ownBytes));
+        });
     }
 
     private Stream<MemberRecord> reportingPeers() {
@@ -124,13 +117,13 @@ public final class MemberHeapExchange {
 
     private MemberHeaps collect() {
         return new MemberHeaps(
-                new MemberHeaps.Heap(nameOf(selfId), ownBytes, true),
+                own.reportedBy(nameOf(selfId)),
                 reportingPeers().map(member -> heapOf(member.getMemberId())).toList());
     }
 
     private MemberHeaps.Heap heapOf(long id) {
-        Long bytes = reported.get(id);
-        return bytes == null ? MemberHeaps.Heap.assumed(nameOf(id)) : new MemberHeaps.Heap(nameOf(id), bytes, true);
+        MemberMemory memory = reported.get(id);
+        return memory == null ? MemberHeaps.Heap.assumed(nameOf(id)) : memory.reportedBy(nameOf(id));
     }
 
     private String nameOf(long id) {

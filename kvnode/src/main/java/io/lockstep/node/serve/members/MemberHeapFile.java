@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -14,7 +15,7 @@ import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Keeps the other members' heap sizes across restarts: a line for each, with its id in hexadecimal and its bytes. */
+/** Keeps the other members' sizes across restarts: a line for each, with its hexadecimal id, its heap and its limit. */
 public final class MemberHeapFile {
     private static final Logger LOG = LoggerFactory.getLogger(MemberHeapFile.class);
 
@@ -31,14 +32,14 @@ public final class MemberHeapFile {
         this.thread = thread;
     }
 
-    Map<Long, Long> read() {
-        Map<Long, Long> heaps = new HashMap<>();
+    Map<Long, MemberMemory> read() {
+        Map<Long, MemberMemory> heaps = new HashMap<>();
         try {
             for (String line : Files.exists(file) ? Files.readAllLines(file) : List.<String>of()) {
-                int blank = Math.max(0, line.indexOf(' '));
+                String[] fields = Arrays.copyOf(line.split(" "), 3);
                 heaps.put(
-                        Long.parseUnsignedLong(line.substring(0, blank), 16),
-                        Long.parseLong(line.substring(blank + 1)));
+                        Long.parseUnsignedLong(fields[0], 16),
+                        new MemberMemory(Long.parseLong(fields[1]), Long.parseLong(fields[2])));
             }
         } catch (IOException | NumberFormatException e) {
             LOG.warn(
@@ -50,7 +51,7 @@ public final class MemberHeapFile {
     }
 
     /** Starts to replace the file in the background. Returns false if the caller must try again later. */
-    boolean tryWrite(Map<Long, Long> heaps) {
+    boolean tryWrite(Map<Long, MemberMemory> heaps) {
         if (writing || !mayWrite.getAsBoolean()) {
             return false;
         }
@@ -59,10 +60,10 @@ public final class MemberHeapFile {
         return true;
     }
 
-    private void write(Map<Long, Long> heaps) {
+    private void write(Map<Long, MemberMemory> heaps) {
         StringBuilder text = new StringBuilder();
-        heaps.forEach((id, bytes) ->
-                text.append(Long.toHexString(id)).append(' ').append(bytes).append('\n'));
+        heaps.forEach((id, memory) ->
+                text.append(Long.toHexString(id) + " " + memory.heapBytes() + " " + memory.limitBytes() + "\n"));
         try {
             DurableFiles.write(file, text.toString().getBytes(StandardCharsets.UTF_8));
         } catch (IOException e) {

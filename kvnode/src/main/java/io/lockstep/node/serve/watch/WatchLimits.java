@@ -29,11 +29,11 @@ public record WatchLimits(
     /** Large enough for little overhead, and small enough to buffer for thousands of clients that are not reading. */
     private static final int MESSAGE_BYTES = 64 << 10;
 
-    private static final long REVISION_BYTES = 64 << 20;
+    private static final int REVISION_BYTES = 64 << 20;
 
     public static WatchLimits of(int maxMessageBytes, Duration progressInterval) {
         // A revision's events take up to three times their size. One put and the value before it must always fit.
-        long affordable = Math.max(MemoryPlan.ofThisProcess().scaled(REVISION_BYTES), 3L * maxMessageBytes);
+        long affordable = Math.max(MemoryPlan.ofThisProcess().reduced(REVISION_BYTES), 3L * maxMessageBytes);
         long revisionBytes = Math.min(REVISION_BYTES, affordable);
         return new WatchLimits(
                 revisionBytes / 2,

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 
 class LeaseSharesTest {
     private final LeaseCountLimit limit = new LeaseCountLimit(
-            () -> new MemberHeaps(new MemberHeaps.Heap("self", 1600 * 512, true), List.of()), () -> 0);
+            () -> new MemberHeaps(new MemberHeaps.Heap("self", 1600 * 512, 8L << 30, true), List.of()), () -> 0);
 
     /** Returns the number of leases at which the user is rejected. */
     private int leak(String user, int leases) {

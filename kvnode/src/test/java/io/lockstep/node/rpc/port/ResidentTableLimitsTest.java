@@ -40,7 +40,8 @@ class ResidentTableLimitsTest {
     @BeforeEach
     void start() throws IOException {
         port = new TestPort();
-        port.node.heaps = new MemberHeaps(port.node.heaps.own(), List.of(new MemberHeaps.Heap("tiny", 1 << 20, true)));
+        port.node.heaps =
+                new MemberHeaps(port.node.heaps.own(), List.of(new MemberHeaps.Heap("tiny", 1 << 20, 8L << 30, true)));
         port.node.silent = true;
     }
 
@@ -66,7 +67,18 @@ class ResidentTableLimitsTest {
     }
 
     @Test
+    void keys_withASmallHeapOnALargeMachine_areNotLimited() {
+        var unused = KVGrpc.newFutureStub(port.channel())
+                .put(PutRequest.newBuilder()
+                        .setKey(ByteString.copyFrom(new byte[65_537]))
+                        .build());
+        awaitProposals(1);
+    }
+
+    @Test
     void keys_alsoInNestedTransactions_areLimitedByTheSmallestMember() {
+        port.node.heaps = new MemberHeaps(
+                port.node.heaps.own(), List.of(new MemberHeaps.Heap("tiny", 448 << 20, 512 << 20, true)));
         TxnRequest.Builder txn = TxnRequest.newBuilder();
         PutRequest.Builder put = txn.addSuccessBuilder()
                 .getRequestTxnBuilder()
@@ -79,7 +91,8 @@ class ResidentTableLimitsTest {
         port.node.silent = false;
         put.setKey(ByteString.copyFrom(new byte[65_537]));
         assertThatThrownBy(() -> KVGrpc.newBlockingStub(port.channel()).txn(txn.build()))
-                .hasMessageContainingAll(KvError.KEY_TOO_LONG.text(), "65537 bytes, and member tiny", ADVICE);
+                .hasMessageContainingAll(
+                        KvError.KEY_TOO_LONG.text(), "65537 bytes, and member tiny", "a limit of 1 GiB");
     }
 
     @Test

@@ -41,7 +41,10 @@ class MemberHeapExchangeTest {
 
     private void start(long id, long heapMebibytes) {
         MemberHeapFile file = new MemberHeapFile(temp.resolve("heaps" + id), () -> true, Runnable::run);
-        running.put(id, new MemberHeapExchange(id, heapMebibytes << 20, new Messenger(id), file));
+        running.put(
+                id,
+                new MemberHeapExchange(
+                        id, new MemberMemory(heapMebibytes << 20, heapMebibytes << 21), new Messenger(id), file));
         tick();
     }
 
@@ -63,6 +66,7 @@ class MemberHeapExchangeTest {
         running.remove(2L);
         start(1, 4096);
         assertThat(smallest(5_000_000)).isEqualTo("member n2 with its heap of 1024 MiB");
+        assertThat(running.get(1L).heaps().others().get(0).limitBytes()).isEqualTo(2048L << 20);
 
         start(2, 2048);
         assertThat(smallest(0)).isEqualTo("member n2 with its heap of 2048 MiB");

@@ -14,8 +14,8 @@ final class StandbyCapacityTest {
         return new StandbyCapacity(
                 () -> leases,
                 () -> new MemberHeaps(
-                        new MemberHeaps.Heap("large", 4L << 30, true),
-                        List.of(new MemberHeaps.Heap("small", MemoryPlan.SMALLEST.heapBytes(), true))));
+                        new MemberHeaps.Heap("large", 4L << 30, 8L << 30, true),
+                        List.of(new MemberHeaps.Heap("small", MemoryPlan.SMALLEST.heapBytes(), 8L << 30, true))));
     }
 
     @Test

@@ -1,0 +1,30 @@
+package io.lockstep.node.serve.members;
+
+import com.google.protobuf.ByteString;
+import io.lockstep.node.base.admission.MemberHeaps;
+import java.nio.ByteBuffer;
+import java.util.Optional;
+
+/** The sizes that a member reports to the others: its heap and its memory limit. */
+public record MemberMemory(long heapBytes, long limitBytes) {
+    private static final int ENCODED_BYTES = 2 * Long.BYTES;
+
+    /** Ignores what follows the known sizes, so that a later release can report more. */
+    static Optional<MemberMemory> decode(ByteString message) {
+        ByteBuffer sizes = message.asReadOnlyByteBuffer();
+        return sizes.remaining() < ENCODED_BYTES
+                ? Optional.empty()
+                : Optional.of(new MemberMemory(sizes.getLong(), sizes.getLong()));
+    }
+
+    ByteString encode() {
+        return ByteString.copyFrom(ByteBuffer.allocate(ENCODED_BYTES)
+                .putLong(heapBytes)
+                .putLong(limitBytes)
+                .flip());
+    }
+
+    MemberHeaps.Heap reportedBy(String member) {
+        return new MemberHeaps.Heap(member, heapBytes, limitBytes, true);
+    }
+}
