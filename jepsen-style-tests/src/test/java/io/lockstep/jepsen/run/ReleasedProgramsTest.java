@@ -22,15 +22,16 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.provider.EnumSource;
-import org.junit.jupiter.params.provider.EnumSource.Mode;
+import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Programs that were compiled against a release run unchanged with today's client, and both clients work side by side. */
@@ -54,7 +55,7 @@ final class ReleasedProgramsTest {
 
     @BeforeAll
     static void start() throws IOException, URISyntaxException {
-        for (Release release : Release.values()) {
+        for (Release release : releases()) {
             PROGRAMS.put(release, new ReleasedPrograms(release, temp.resolve(release.version)));
         }
         node = startNode("node");
@@ -66,6 +67,23 @@ final class ReleasedProgramsTest {
                 .build();
         keys = client.keys();
         keys.put("ready", "yes");
+    }
+
+    /** Building a release takes a minute, so those in the middle need {@code -Psoak}. */
+    static List<Release> releases() {
+        return Boolean.getBoolean("lockstep.soak")
+                ? List.of(Release.values())
+                : List.of(Release.V0_1_0, Release.LATEST);
+    }
+
+    /** 0.1.0 has no counters and no queues. */
+    static Stream<Release> releasesAfterTheFirst() {
+        return releases().stream().skip(1);
+    }
+
+    /** The tour of a release that is not built runs with the latest one instead. */
+    private static ReleasedPrograms toursOf(Release release) {
+        return PROGRAMS.getOrDefault(release, PROGRAMS.get(Release.LATEST));
     }
 
     private static KvNode startNode(String name) {
@@ -90,7 +108,7 @@ final class ReleasedProgramsTest {
     }
 
     @ParameterizedTest
-    @EnumSource
+    @MethodSource("releases")
     void classPath_ofARelease_hasOneProtobuf(Release release) throws IOException {
         assertThat(Release.urls(release.classPath()))
                 .filteredOn(jar -> jar.getPath().matches(".*/protobuf-java-[0-9.]+jar"))
@@ -98,7 +116,7 @@ final class ReleasedProgramsTest {
     }
 
     @ParameterizedTest
-    @EnumSource
+    @MethodSource("releases")
     void sources_withTodaysClient_stillCompile(Release release, @TempDir Path classes) throws IOException {
         PROGRAMS.get(release).compileWithTodaysClient(classes);
 
@@ -106,7 +124,7 @@ final class ReleasedProgramsTest {
     }
 
     @ParameterizedTest
-    @EnumSource
+    @MethodSource("releases")
     void examples_withTodaysClient_keepTheirInvariants(Release release) throws ReflectiveOperationException {
         for (String example : List.of("shop", "bank", "leaderboard", "document")) {
             StringWriter printed = new StringWriter();
@@ -132,7 +150,7 @@ final class ReleasedProgramsTest {
         "V0_6_0, SixthTour, granted for: 600"
     })
     void tour_withTodaysClient_seesWhatItSawWithItsOwn(Release release, String tour, String oneLine) {
-        ReleasedPrograms programs = PROGRAMS.get(release);
+        ReleasedPrograms programs = toursOf(release);
 
         Object then = programs.callWithItsClient(tour + ".run", endpoint, release + tour + "-then/");
         Object today = programs.callWithTodaysClient(tour + ".run", endpoint, release + tour + "-today/");
@@ -144,7 +162,7 @@ final class ReleasedProgramsTest {
     @ParameterizedTest
     @CsvSource({"V0_3_0, ThirdTour, merged at the peer: pen+tea", "V0_4_0, FourthTour, rule at the peer: NEWEST"})
     void sharing_withTodaysClient_seesWhatItSawWithItsOwn(Release release, String tour, String oneLine) {
-        ReleasedPrograms programs = PROGRAMS.get(release);
+        ReleasedPrograms programs = toursOf(release);
         try (KvNode other = startNode(tour)) {
             Object then = programs.callWithItsClient(tour + ".share", endpoint, endpointOf(other), tour + "-then/");
             Object today =
@@ -156,7 +174,7 @@ final class ReleasedProgramsTest {
     }
 
     @ParameterizedTest
-    @EnumSource
+    @MethodSource("releases")
     void lock_ofAReleasedClientAndTodaysMutex_excludeEachOther(Release release) {
         ReleasedPrograms programs = PROGRAMS.get(release);
         String name = "lock-" + release;
@@ -179,6 +197,8 @@ final class ReleasedProgramsTest {
                 .isEqualTo(true);
     }
 
+    @Tag("soak")
+    @EnabledIfSystemProperty(named = "lockstep.soak", matches = "true")
     @ParameterizedTest
     @ValueSource(strings = {"mutex", "campaign", "read", "write", "permit"})
     void recipe_ofTheThirdRelease_andTodaysRecipes_excludeEachOtherWhereThatReleaseLooks(String old) {
@@ -205,9 +225,8 @@ final class ReleasedProgramsTest {
         }
     }
 
-    /** 0.1.0 has no counters and no queues. */
     @ParameterizedTest
-    @EnumSource(mode = Mode.EXCLUDE, names = "V0_1_0")
+    @MethodSource("releasesAfterTheFirst")
     void counter_ofAReleasedClientAndTodays_isTheSame(Release release) {
         ReleasedPrograms programs = PROGRAMS.get(release);
         String name = "visits-" + release;
@@ -219,7 +238,7 @@ final class ReleasedProgramsTest {
     }
 
     @ParameterizedTest
-    @EnumSource(mode = Mode.EXCLUDE, names = "V0_1_0")
+    @MethodSource("releasesAfterTheFirst")
     void queue_ofAReleasedClientAndTodays_givesEachItemToOneOfThemInOrder(Release release) {
         ReleasedPrograms programs = PROGRAMS.get(release);
         WorkQueue queue = keys.queue("jobs");
