@@ -3,6 +3,7 @@ package released;
 import io.lockstep.client.*;
 import io.lockstep.proto.history.RevisionAtRequest;
 import io.lockstep.proto.history.RevisionAtResponse;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -10,7 +11,7 @@ import java.util.List;
 public final class FifthTour {
     public static List<String> run(String endpoint, String prefix) {
         List<String> seen = new ArrayList<>();
-        try (KvClient client = KvClient.builder().endpoints(endpoint).build()) {
+        try (KvClient client = KvClient.builder().endpoints(endpoint).timeout(Duration.ofSeconds(60)).build()) {
             Keyspace keys = client.keys().withPrefix(prefix);
             keys.put("cart", "tea");
             Change put = keys.history("cart").get(0);

@@ -11,7 +11,7 @@ import java.util.List;
 public final class SixthTour {
     public static List<String> run(String endpoint, String prefix) {
         List<String> seen = new ArrayList<>();
-        try (KvClient client = KvClient.builder().endpoints(endpoint).build();
+        try (KvClient client = KvClient.builder().endpoints(endpoint).timeout(Duration.ofSeconds(60)).build();
                 Lease lease = client.keys().openLease(Duration.ofMinutes(10))) {
             Keyspace keys = client.keys().withPrefix(prefix);
             keys.put("cart", "tea");

@@ -79,21 +79,19 @@ final class S3ArchiveTest {
     }
 
     private void awaitArchived(long millis) {
-        assertThat(Wait.<Boolean>poll(
-                        Duration.ofMinutes(2),
-                        200,
-                        () -> {
-                            try (ArchiveReader archive = ArchiveReader.in(open(S3Server.BUCKET))) {
-                                return archive.planner()
-                                                .plan(RestoreTarget.LATEST, "", note -> {})
-                                                .range()
-                                                .endMillis()
-                                        >= millis;
-                            } catch (IOException notYet) {
-                                return false;
-                            }
-                        },
-                        done -> done))
-                .isTrue();
+        assertThat(Wait.<String>poll(Duration.ofMinutes(2), 200, () -> whyNotArchived(millis), String::isEmpty))
+                .isEmpty();
+    }
+
+    private String whyNotArchived(long millis) {
+        try (ArchiveReader archive = ArchiveReader.in(open(S3Server.BUCKET))) {
+            long endMillis = archive.planner()
+                    .plan(RestoreTarget.LATEST, "", note -> {})
+                    .range()
+                    .endMillis();
+            return endMillis >= millis ? "" : "it ends " + (millis - endMillis) + " ms too early";
+        } catch (IOException notYet) {
+            return notYet.toString();
+        }
     }
 }
