@@ -300,6 +300,23 @@ final class KeyToolsTest {
     }
 
     @Test
+    void history_withARevisionTooLargeForAWatch_failsAndSaysWhereToContinue() {
+        String longKey = "huge/" + "k".repeat(90_000);
+        for (int i = 0; i < 800; i++) {
+            put(longKey + i, "");
+        }
+        long deletion =
+                client.delete(KeyRange.prefix("huge/")).join().getHeader().getRevision();
+        put("huge/later", "v");
+
+        assertThat(kv.run("history", "huge/", "--prefix", "--since", "" + deletion)
+                        .err())
+                .contains("the history is incomplete", "start at revision " + (deletion + 1));
+        assertThat(out(kv.run("history", "huge/", "--prefix", "--since", "" + (deletion + 1))))
+                .contains("huge/later");
+    }
+
+    @Test
     void history_ofAKey_reachesAcrossDeletionsAndBackToTheCompaction() {
         assertThat(kv.run("history", "life").err()).contains("has no history");
         String first = put("life", "one") + "\tPUT\tone\n";

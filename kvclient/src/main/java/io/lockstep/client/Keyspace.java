@@ -131,7 +131,8 @@ public final class Keyspace {
     /**
      * Passes the changes of these keys to the action, oldest first, without holding them in memory. If a single key
      * existed at the last compaction, its history begins with the version of that time. The call fails with
-     * {@code OUT_OF_RANGE} if the history is compacted while it is read.
+     * {@code OUT_OF_RANGE} if the history is compacted while it is read, and with {@code RESOURCE_EXHAUSTED} if one
+     * revision is too large for a watch.
      *
      * @param fromRevision the first revision; 0 for the oldest that is left
      * @param toRevision the last revision; 0 for the newest, linearizably

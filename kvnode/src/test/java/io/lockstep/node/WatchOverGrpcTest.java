@@ -182,7 +182,8 @@ class WatchOverGrpcTest {
         watch.create(key("big/").setRangeEnd(bytes("big0")));
         watch.create(key("big/").setRangeEnd(bytes("big0")).setPrevKv(true));
         watch.create(key("big/42").setPrevKv(true));
-        await().until(() -> watch.answers.size() == 3);
+        watch.create(key("big/79").setPrevKv(true)); // its key is read after the memory has run out
+        await().until(() -> watch.answers.size() == 4);
 
         DeleteRangeResponse deleted = kv().deleteRange(DeleteRangeRequest.newBuilder()
                 .setKey(bytes("big/"))
@@ -191,7 +192,7 @@ class WatchOverGrpcTest {
         put("big/42", "again");
 
         assertThat(deleted.getDeleted()).isEqualTo(70);
-        await().until(() -> watch.events().size() == 70 + 1 + 1 + 1);
+        await().until(() -> watch.events().size() == 70 + 1 + 1 + 1 + 1);
         assertThat(watch.answers)
                 .filteredOn(WatchResponse::getCanceled)
                 .singleElement()
@@ -203,7 +204,7 @@ class WatchOverGrpcTest {
         assertThat(watch.events())
                 .filteredOn(Event::hasPrevKv)
                 .extracting(event -> event.getPrevKv().getValue())
-                .containsExactly(megabyte);
+                .containsExactly(megabyte, megabyte);
     }
 
     @Test

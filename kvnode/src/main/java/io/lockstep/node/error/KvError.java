@@ -75,6 +75,7 @@ public enum KvError {
     TOO_MANY_LEASES(Code.RESOURCE_EXHAUSTED, "lockstep: too many leases"),
     TOO_MANY_USERS(Code.RESOURCE_EXHAUSTED, "lockstep: too many users, roles and permissions"),
     KEY_TOO_LONG(Code.INVALID_ARGUMENT, "lockstep: the key is too long for the smallest member"),
+    REVISION_TOO_LARGE(Code.RESOURCE_EXHAUSTED, "lockstep: the revision is too large for a watch"),
     TOO_MANY_ALARMS(Code.RESOURCE_EXHAUSTED, "lockstep: too many alarms"),
     LEASE_LIST_TOO_LONG(
             Code.INVALID_ARGUMENT, "lockstep: the list of this lease's keys takes more than 64 MiB: ask without keys"),

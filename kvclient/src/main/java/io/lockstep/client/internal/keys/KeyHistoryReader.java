@@ -26,6 +26,8 @@ import java.util.function.Consumer;
 public final class KeyHistoryReader {
     private static final long ASK_EVERY_MILLIS = 100;
 
+    private static final String REVISION_TOO_LARGE = "lockstep: the revision is too large for a watch";
+
     /** A server sends nothing while it searches its history. */
     private static final Duration SEARCH_TIME = Duration.ofSeconds(60);
 
@@ -115,6 +117,9 @@ public final class KeyHistoryReader {
                     throw caller.refusal(
                             Status.Code.FAILED_PRECONDITION,
                             "the changes can't be watched: " + answer.getCancelReason());
+                } else if (answer.getCancelReason().equals(REVISION_TOO_LARGE)) {
+                    requireUnwanted(answer.getCompactRevision() - 1);
+                    return 0;
                 } else if (answer.getCompactRevision() > 0 || isEnd(answer)) {
                     return answer.getCompactRevision();
                 } else if (answer.getEventsCount() > 0) {
@@ -127,6 +132,16 @@ public final class KeyHistoryReader {
         }
         throw caller.refusal(
                 Status.Code.DEADLINE_EXCEEDED, "the cluster has sent no change for " + maxSilence.toSeconds() + " s");
+    }
+
+    private void requireUnwanted(long largeRevision) {
+        if (largeRevision <= newest) {
+            throw caller.refusal(
+                    Status.Code.RESOURCE_EXHAUSTED,
+                    "revision " + largeRevision
+                            + " changed more of these keys than the member can list: choose fewer keys, or start at revision "
+                            + (largeRevision + 1));
+        }
     }
 
     /** Passes the response's changes to the reader, and returns whether the history is complete. */

@@ -1,6 +1,7 @@
 package io.lockstep.node.serve.watch;
 
 import com.google.protobuf.ByteString;
+import io.lockstep.node.error.KvError;
 import io.lockstep.node.error.KvException;
 import io.lockstep.node.state.mvcc.ChangeChunk;
 import io.lockstep.node.state.mvcc.ChangeHistory;
@@ -10,11 +11,16 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One read of history, shared by all watchers that can use it. The watch thread hands it to the reading thread, and
  * gets it back when the read is done. Meanwhile no other thread may add these watchers to an index or remove them from
  * one.
+ *
+ * <p>The events of the first revision may exceed the memory limit. A watcher is cancelled for that only if all that was
+ * read is its own. Any other watcher that does not fit is deferred to a later read, which does not mix watchers with
+ * and without previous values. Such a read serves or cancels the watchers of its first key, so the retries end.
  */
 final class CatchUpRead implements ChangeHistory.ChangeFilter {
     private final long from;
@@ -24,6 +30,14 @@ final class CatchUpRead implements ChangeHistory.ChangeFilter {
     private final WatcherIndex index = new WatcherIndex();
     /** The interests whose events of the first revision exceed the memory limit. */
     private final Set<Interest> overwhelmed = new HashSet<>();
+
+    /** The interests whose events did not fit next to those of others. */
+    private final Set<Interest> deferred = new HashSet<>();
+
+    /** The first key that was read. A revision is read in key order. */
+    private @Nullable ByteString firstKey;
+
+    private boolean hasReadPrevious;
 
     private record Interest(WatchRange range, boolean previous, boolean needsFirstRevision) {}
 
@@ -52,6 +66,11 @@ final class CatchUpRead implements ChangeHistory.ChangeFilter {
          */
         long oldestFor(Watcher watcher) {
             return asked.isOverwhelmed(watcher) ? Math.max(asked.from + 1, compactRevision) : compactRevision;
+        }
+
+        /** Tells a reader of the history, who asks for stamps, that nothing is compacted. Others get no reason, as in etcd. */
+        String reasonFor(Watcher watcher) {
+            return watcher.stamps && asked.isOverwhelmed(watcher) ? KvError.REVISION_TOO_LARGE.text() : "";
         }
     }
 
@@ -84,6 +103,10 @@ final class CatchUpRead implements ChangeHistory.ChangeFilter {
                 wanted[0] = watcher.previous ? Part.WITH_PREVIOUS : Part.CHANGE;
             }
         });
+        if (firstKey == null && wanted[0] != Part.NOTHING) {
+            firstKey = key;
+        }
+        hasReadPrevious |= wanted[0] == Part.WITH_PREVIOUS;
         return wanted[0];
     }
 
@@ -96,16 +119,20 @@ final class CatchUpRead implements ChangeHistory.ChangeFilter {
         boolean previous = of(revision, key) == Part.WITH_PREVIOUS;
         forEachDue(revision, key, watcher -> {
             if (watcher.previous == previous) {
-                overwhelmed.add(interestOf(watcher));
+                (needsAllThatWasRead(watcher) ? overwhelmed : deferred).add(interestOf(watcher));
             }
         });
+    }
+
+    private boolean needsAllThatWasRead(Watcher watcher) {
+        return firstKey != null && watcher.range.contains(firstKey) && watcher.previous == hasReadPrevious;
     }
 
     private void forEachDue(long revision, ByteString key, Consumer<Watcher> action) {
         index.forEachOf(
                 key,
                 list -> list.forEach(watcher -> {
-                    if (watcher.next <= revision && !isOverwhelmed(watcher)) {
+                    if (watcher.next <= revision && !isOverwhelmed(watcher) && !isDeferred(watcher)) {
                         action.accept(watcher);
                     }
                 }));
@@ -121,8 +148,13 @@ final class CatchUpRead implements ChangeHistory.ChangeFilter {
     }
 
     /** Returns whether the watcher's events of the first revision did not fit into memory. */
-    private boolean isOverwhelmed(Watcher watcher) {
+    boolean isOverwhelmed(Watcher watcher) {
         return !overwhelmed.isEmpty() && overwhelmed.contains(interestOf(watcher));
+    }
+
+    /** Returns whether the watcher needs another read, because others have used up the memory of this one. */
+    boolean isDeferred(Watcher watcher) {
+        return !deferred.isEmpty() && deferred.contains(interestOf(watcher));
     }
 
     /** Returns the changes that were applied during the read. Watch thread only. */

@@ -317,7 +317,7 @@ final class WatchCore {
         if (reading != null) {
             return null;
         }
-        long from = Long.MAX_VALUE;
+
         List<Watcher> group = new ArrayList<>();
         for (Iterator<Watcher> all = unsynced.iterator(); all.hasNext(); ) {
             Watcher watcher = all.next();
@@ -327,10 +327,7 @@ final class WatchCore {
                 watcher.stream.blocked.add(watcher);
                 continue;
             }
-            if (group.isEmpty()) {
-                from = watcher.next;
-            }
-            if (watcher.next >= from) {
+            if (group.isEmpty() || canShareRead(group.get(0), watcher)) {
                 watcher.state = Watcher.State.READING;
                 group.add(watcher);
                 all.remove();
@@ -340,8 +337,14 @@ final class WatchCore {
             return null;
         }
         reading = new CatchUpRead(
-                from, group, new CatchUpBuffer(limits.maxRecentChanges(), limits.maxRecentBytes(), syncedTo));
+                group.get(0).next,
+                group,
+                new CatchUpBuffer(limits.maxRecentChanges(), limits.maxRecentBytes(), syncedTo));
         return reading;
+    }
+
+    private static boolean canShareRead(Watcher first, Watcher other) {
+        return other.next >= first.next && (!first.deferred || other.previous == first.previous);
     }
 
     /** Delivers the result of the read that {@link #nextCatchUp} returned. */
@@ -358,9 +361,10 @@ final class WatchCore {
                 continue;
             }
             long oldest = found.oldestFor(watcher);
+            watcher.deferred = found.asked().isDeferred(watcher);
             if (watcher.next < oldest) {
-                compacted(watcher, oldest);
-            } else if (watcher.next > to + 1) {
+                compacted(watcher, oldest, found.reasonFor(watcher));
+            } else if (watcher.next > to + 1 || watcher.deferred) {
                 // The read did not get this far. These watchers are next, so that a long replay can't starve them.
                 place(watcher);
             } else {
@@ -382,12 +386,13 @@ final class WatchCore {
         }
     }
 
-    private void compacted(Watcher watcher, long compactRevision) {
+    private void compacted(Watcher watcher, long compactRevision, String reason) {
         remove(watcher);
         watcher.stream.send(
                 WatchResponse.newBuilder()
                         .setWatchId(watcher.id)
                         .setCanceled(true)
+                        .setCancelReason(reason)
                         .setCompactRevision(compactRevision),
                 0);
     }

@@ -34,6 +34,9 @@ final class Watcher {
     State state = State.UNSYNCED;
     /** The first revision that the watcher has not received. While it is synced, only its own events advance this. */
     long next;
+    /** Whether its last read of history had no memory left for it: see {@link CatchUpRead}. */
+    boolean deferred;
+
     /** The time of the next progress notification, if the client asked for them; 0 if it is not scheduled yet. */
     long progressDueNanos;
     /** The watcher's position in its {@link WatcherList}. */
