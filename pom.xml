@@ -83,9 +83,14 @@
     <!-- They also set this, to the name that Java derives from the jar's file name: programs may already require that. -->
     <module.name>lockstep.internal</module.name>
 
-    <!-- What "mvn verify" leaves out, by JUnit tags. The profiles "clusters", "full" and "soak" add it again. -->
-    <excludedGroups>(cluster | timing) &amp; !core,tools,full,soak,${without.histories}</excludedGroups>
+    <!-- What "mvn test" leaves out, by JUnit tags. The profiles "clusters", "full" and "soak" add it again. -->
+    <excludedGroups>cluster,timing,slow,tools,full,soak,${without.checks},${without.histories}</excludedGroups>
+    <without.checks>checks</without.checks>
     <without.histories>published</without.histories>
+    <!-- "mvn verify" adds the tests with the tag "core" in this phase. Those profiles run them with all others instead. -->
+    <core.tests.phase>integration-test</core.tests.phase>
+    <!-- The share of their seeds that the simulations run. -->
+    <seeds.percent>10</seeds.percent>
     <!-- Soak tests also need this system property, because an IDE may ignore excludedGroups. -->
     <lockstep.soak>false</lockstep.soak>
     <!-- With -am, most modules lack the test that -Dtest names. -->
@@ -337,10 +342,24 @@
               <!-- Two JVMs can't write one file. -->
               <jqwik.database>target/jqwik-database-${surefire.forkNumber}</jqwik.database>
               <lockstep.soak>${lockstep.soak}</lockstep.soak>
+              <seeds.percent>${seeds.percent}</seeds.percent>
             </systemPropertyVariables>
             <trimStackTrace>false</trimStackTrace>
             <redirectTestOutputToFile>true</redirectTestOutputToFile>
           </configuration>
+          <executions>
+            <execution>
+              <id>core</id>
+              <phase>${core.tests.phase}</phase>
+              <goals>
+                <goal>test</goal>
+              </goals>
+              <configuration>
+                <groups>core</groups>
+                <excludedGroups>full,soak</excludedGroups>
+              </configuration>
+            </execution>
+          </executions>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
@@ -567,6 +586,8 @@
       <id>clusters</id>
       <properties>
         <excludedGroups>full,soak,${without.histories}</excludedGroups>
+        <core.tests.phase>none</core.tests.phase>
+        <seeds.percent>100</seeds.percent>
       </properties>
     </profile>
     <!-- All of those, and the tests that need root, other programs or the git history, run several sites, or take long.
@@ -580,6 +601,8 @@
       </activation>
       <properties>
         <excludedGroups>soak,${without.histories}</excludedGroups>
+        <core.tests.phase>none</core.tests.phase>
+        <seeds.percent>100</seeds.percent>
       </properties>
     </profile>
     <!-- All of those, and every workload under every group of faults: some hours. It comes after "full", so it wins. -->
@@ -588,6 +611,8 @@
       <properties>
         <lockstep.soak>true</lockstep.soak>
         <excludedGroups>${without.histories}</excludedGroups>
+        <core.tests.phase>none</core.tests.phase>
+        <seeds.percent>100</seeds.percent>
       </properties>
     </profile>
     <!-- Adds the tests that compare the checkers with the histories that other projects publish. -->
@@ -602,18 +627,23 @@
         <without.histories>nothing</without.histories>
       </properties>
     </profile>
-    <!-- The formatter, the linter, the null check and the rules for dependencies. The linter triples the time of a compilation. -->
+    <!-- One application as a user's project, with Spring Boot 4 and with 3.5. -->
+    <profile>
+      <id>samples</id>
+      <modules>
+        <module>kvclient/spring-boot-starter/sample</module>
+        <module>kvclient/spring-boot-starter/sample/boot-3.xml</module>
+      </modules>
+    </profile>
+    <!-- The formatter, the linter, the null check, and the rules for dependencies, packages, the API and the manual. With the linter,
+         a compilation takes several times as long. -->
     <profile>
       <id>checks</id>
       <properties>
         <spotless.check.skip>false</spotless.check.skip>
         <enforcer.skip>false</enforcer.skip>
+        <without.checks>nothing</without.checks>
       </properties>
-      <!-- One application as a user's project, with Spring Boot 4 and with 3.5. -->
-      <modules>
-        <module>kvclient/spring-boot-starter/sample</module>
-        <module>kvclient/spring-boot-starter/sample/boot-3.xml</module>
-      </modules>
       <build>
         <pluginManagement>
           <plugins>

@@ -240,6 +240,7 @@ final class CommandUsageTest {
                 "version",
                 "completion"
             })
+    @Tag("slow")
     void help_ofEveryCommand_hasExamples(String command) {
         KvRun.Result result = run(("help " + command).split(" "));
 

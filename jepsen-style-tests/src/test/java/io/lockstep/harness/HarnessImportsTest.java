@@ -7,8 +7,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("checks")
 final class HarnessImportsTest {
     @Test
     void harness_usesNeitherTheFaultTestsNorTheLab() throws IOException {

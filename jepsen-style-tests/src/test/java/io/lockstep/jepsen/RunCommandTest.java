@@ -5,11 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.lockstep.harness.process.Shell;
 import io.lockstep.jepsen.nemesis.FaultKind;
 import io.lockstep.jepsen.run.ProgramOptions;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import picocli.CommandLine;
 
+@Tag("tools")
 final class RunCommandTest {
     @Test
     void again_readByAShell_givesTheSameTestWithTheProgramsWordsUnchanged() {

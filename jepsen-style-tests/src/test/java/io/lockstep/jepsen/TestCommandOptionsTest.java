@@ -6,9 +6,11 @@ import io.lockstep.jepsen.nemesis.FaultKind;
 import io.lockstep.jepsen.workload.WorkloadCatalog;
 import java.util.Arrays;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import picocli.CommandLine.Model.CommandSpec;
 
+@Tag("tools")
 final class TestCommandOptionsTest {
     @Test
     void help_explainsEveryWorkload() {

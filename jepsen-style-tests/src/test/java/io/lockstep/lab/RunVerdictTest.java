@@ -17,6 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What the lab says about made-up runs that went wrong, as they do on an overloaded machine. */
+@Tag("tools")
 final class RunVerdictTest {
     private static final long SECOND = 1_000_000_000L;
 

@@ -19,9 +19,11 @@ import java.util.stream.Stream;
 import javax.lang.model.element.Modifier;
 import javax.tools.JavaCompiler;
 import javax.tools.ToolProvider;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The published documentation is whole: the build checks that what is written is sound, this that something is written. */
+@Tag("checks")
 final class DocumentationTest {
     private static final Path SOURCES = Path.of("src/main/java");
     private static final Path INTERNAL = SOURCES.resolve("io/lockstep/client/internal");

@@ -25,10 +25,12 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
 
 /** Who may import whom: the table of docs/internals/packages.md, and what keeps replicated code deterministic (I12). */
+@Tag("checks")
 class ImportRulesTest {
     private static final String BASE = "io.lockstep.node";
 

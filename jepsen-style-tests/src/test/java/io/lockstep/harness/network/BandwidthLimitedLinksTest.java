@@ -10,8 +10,10 @@ import java.net.Socket;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("tools")
 class BandwidthLimitedLinksTest {
     private static final int BYTES = 300_000;
     private static final int BYTES_PER_SECOND = 200_000;

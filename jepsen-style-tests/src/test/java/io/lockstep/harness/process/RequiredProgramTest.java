@@ -14,11 +14,13 @@ import java.util.TreeSet;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
+@Tag("tools")
 class RequiredProgramTest {
     /** The first word of a command, or the first after the host that nsenter runs it on. */
     private static final Pattern STARTED = Pattern.compile(

@@ -18,10 +18,12 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 @Timeout(30)
+@Tag("tools")
 final class ErrorClassifierTest {
     private static final Action WRITE = new Action.Write("k", "v");
     private static final Action READ = new Action.Read("k", Consistency.LINEARIZABLE);

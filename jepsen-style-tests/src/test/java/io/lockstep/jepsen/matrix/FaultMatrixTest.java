@@ -14,8 +14,10 @@ import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("tools")
 final class FaultMatrixTest {
     private static final Set<Group> ALL = EnumSet.complementOf(EnumSet.of(Group.COPIES));
 

@@ -4,8 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lockstep.harness.cluster.ProblemList;
 import java.io.IOException;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("tools")
 final class CombinedFaultTest {
     private static final Fault HEALTHY = Fault.of(() -> ProblemList.of(""), () -> ProblemList.NONE);
 

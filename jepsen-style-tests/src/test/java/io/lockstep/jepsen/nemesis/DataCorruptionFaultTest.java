@@ -18,6 +18,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@Tag("tools")
 class DataCorruptionFaultTest {
     @Test
     void filesIn_whileTheNodeDeletesThem_listsThemAll(@TempDir Path data) throws IOException {

@@ -7,8 +7,10 @@ import java.time.Duration;
 import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("tools")
 final class FaultScheduleTest {
     private static final List<FaultKind> ALL =
             Arrays.stream(FaultKind.values()).filter(kind -> !kind.hitsCopy()).toList();

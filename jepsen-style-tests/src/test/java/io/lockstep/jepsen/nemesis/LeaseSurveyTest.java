@@ -4,8 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lockstep.jepsen.nemesis.LeaseSurvey.LeasedKey;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("tools")
 final class LeaseSurveyTest {
     private static final LeasedKey PLAIN = new LeasedKey("leader", 0xa1, 1);
 

@@ -13,9 +13,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.zip.GZIPOutputStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@Tag("tools")
 final class ParticipantHistoryTest {
     private static final CheckerTolerances LEEWAY = new CheckerTolerances(
             List.of(new RequestedCompaction(3, 7)), false, 0.25, List.of(new CheckerTolerances.FaultInterval(1, 2)));

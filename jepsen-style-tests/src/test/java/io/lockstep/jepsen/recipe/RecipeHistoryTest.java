@@ -9,8 +9,10 @@ import io.lockstep.jepsen.check.Verdict;
 import io.lockstep.jepsen.history.KeyVersion;
 import io.lockstep.jepsen.history.Outcome;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("tools")
 final class RecipeHistoryTest {
     private static final EventLog LOG = new EventLog(
             List.of(

@@ -8,8 +8,10 @@ import io.lockstep.jepsen.history.HistoryRecorder;
 import io.lockstep.jepsen.history.Operation;
 import io.lockstep.jepsen.history.Outcome;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("tools")
 final class ClientStopConditionTest {
     private static final long PLANNED_END = 1_000;
     private static final long OVERTIME = ClientStopCondition.MAX_OVERTIME.toNanos();

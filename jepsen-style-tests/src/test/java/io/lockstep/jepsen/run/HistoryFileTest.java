@@ -25,9 +25,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@Tag("tools")
 final class HistoryFileTest {
     private static final KeyVersion VERSION = new KeyVersion("k \"\u00e9", "v\n", 2, 3, 2);
 

@@ -23,6 +23,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@Tag("tools")
 final class HtmlReportTest {
     private static final long SECOND = 1_000_000_000L;
     private static final String MARKUP = "</script><script>console.log(1)</script><!--<script>";

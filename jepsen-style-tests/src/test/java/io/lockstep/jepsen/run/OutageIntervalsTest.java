@@ -7,8 +7,10 @@ import io.lockstep.jepsen.nemesis.FaultRecord;
 import io.lockstep.jepsen.participant.CheckerTolerances.FaultInterval;
 import java.util.List;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("tools")
 final class OutageIntervalsTest {
     private static final long SECOND = 1_000_000_000;
 

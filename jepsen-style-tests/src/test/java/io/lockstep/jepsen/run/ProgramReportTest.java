@@ -12,12 +12,14 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalInt;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
+@Tag("tools")
 final class ProgramReportTest {
     private static final FaultRecord PAUSE =
             new FaultRecord(FaultKind.PAUSE_COPY, List.of(1), 2_000_000_000L, 5_000_000_000L, 0, true, "copy 1", "");

@@ -8,8 +8,10 @@ import io.lockstep.jepsen.nemesis.FaultKind;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("tools")
 final class TestOptionsTest {
     private static final LockstepServer SERVER =
             new LockstepServer(List.of("java", LockstepServer.MAIN_CLASS), List.of("--quota=1"), "");

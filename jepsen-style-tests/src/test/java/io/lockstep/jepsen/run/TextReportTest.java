@@ -7,8 +7,10 @@ import io.lockstep.jepsen.check.EventLog;
 import io.lockstep.jepsen.check.RevisionOrderChecker;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("tools")
 final class TextReportTest {
     @Test
     void verdicts_certificate_keepsItsNameAndSaysWhatItChecks() {

@@ -11,9 +11,11 @@ import io.lockstep.jepsen.history.Outcome;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Jepsen's checkers do not run here, so these tests check that the files have the format that they read. */
+@Tag("tools")
 final class EdnHistoryWriterTest {
 
     private static Operation operation(

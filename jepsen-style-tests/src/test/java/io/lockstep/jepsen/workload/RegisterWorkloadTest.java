@@ -12,8 +12,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.SplittableRandom;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("tools")
 final class RegisterWorkloadTest {
     private final Workload workload = new RegisterWorkload(10, true);
     private final SplittableRandom random = new SplittableRandom(1);

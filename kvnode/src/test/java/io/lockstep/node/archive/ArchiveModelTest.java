@@ -2,6 +2,7 @@ package io.lockstep.node.archive;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.lockstep.fixtures.Seeds;
 import io.lockstep.node.archive.ModelStore.Stored;
 import io.lockstep.node.archive.ModelStore.Write;
 import io.lockstep.node.archive.plan.PlanRefusedException;
@@ -36,7 +37,7 @@ final class ArchiveModelTest {
 
     @Test
     void hundredsOfLives_keepThePromise() {
-        live(Long.getLong("archive.firstSeed", 0), Integer.getInteger("archive.seeds", 500));
+        live(Long.getLong("archive.firstSeed", 0), Integer.getInteger("archive.seeds", Seeds.scaled(500)));
     }
 
     @Test

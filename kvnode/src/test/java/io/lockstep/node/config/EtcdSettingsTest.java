@@ -16,6 +16,7 @@ import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -114,6 +115,7 @@ class EtcdSettingsTest {
     }
 
     @Test
+    @Tag("slow")
     void everyRow_asFlagVariableAndLine_meetsTheSameFate() {
         for (EtcdSettings.Row row : EtcdSettings.rows()) {
             for (String name : row.names()) {

@@ -16,9 +16,11 @@ import io.lockstep.jepsen.recipe.QueueUser;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Each test starts with a right history of each recipe. */
+@Tag("tools")
 final class ManagedRecipeHistoryTest {
     private final List<EventLog.Change> log = new ArrayList<>();
     private final List<LockOrPermitHold> holds = new ArrayList<>();

@@ -7,8 +7,10 @@ import io.lockstep.jepsen.history.KeyVersion;
 import io.lockstep.jepsen.history.Outcome;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("tools")
 class NumberedWriteHistoryTest {
     private static final List<NumberedWriteRecord> TWO = List.of(sent(1, Outcome.OK, "0"), sent(2, Outcome.OK, "1"));
 

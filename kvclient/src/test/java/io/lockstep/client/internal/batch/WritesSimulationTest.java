@@ -2,6 +2,7 @@ package io.lockstep.client.internal.batch;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.lockstep.fixtures.Seeds;
 import io.lockstep.node.error.KvException;
 import io.lockstep.node.rpc.batch.RequestIdCodec;
 import io.lockstep.proto.log.Command;
@@ -25,7 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
  * W1 to W5. {@code -Dwrites.seeds=N} runs more seeds; they share one store, so a failure needs all seeds before it.
  */
 class WritesSimulationTest {
-    private static final int SEEDS = Integer.getInteger("writes.seeds", 60);
+    private static final int SEEDS = Integer.getInteger("writes.seeds", Seeds.scaled(60));
     private static final int STEPS = 400;
     private static final String USER = "ann";
 
@@ -85,15 +86,17 @@ class WritesSimulationTest {
             System.out.println(
                     SEEDS + " seeds: " + counts + ", evicted=" + store.writers().evicted());
         }
-        assertThat(counts)
-                .containsKeys(
-                        "repeated",
-                        "rejected",
-                        "ended early",
-                        "snapshots",
-                        "SEQUENCE_PASSED",
-                        "TICKET_EXPIRED",
-                        "WRITER_OF_OTHER_USER");
+        if (Seeds.areFull()) {
+            assertThat(counts)
+                    .containsKeys(
+                            "repeated",
+                            "rejected",
+                            "ended early",
+                            "snapshots",
+                            "SEQUENCE_PASSED",
+                            "TICKET_EXPIRED",
+                            "WRITER_OF_OTHER_USER");
+        }
     }
 
     private void run(int seed) {

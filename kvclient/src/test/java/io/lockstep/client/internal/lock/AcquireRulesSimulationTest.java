@@ -7,6 +7,7 @@ import com.google.protobuf.ByteString;
 import io.lockstep.client.KeyRange;
 import io.lockstep.client.Op;
 import io.lockstep.client.Txn;
+import io.lockstep.fixtures.Seeds;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -142,7 +143,7 @@ class AcquireRulesSimulationTest {
     @ParameterizedTest
     @ValueSource(ints = {1, 2, 3, 8})
     void permits_areHeldByTheOldest_andNeverByMoreThanThereAre(int permits) {
-        for (int seed = 0; seed < 50; seed++) {
+        for (int seed = 0; seed < Seeds.scaled(50); seed++) {
             Random random = new Random(seed);
             Runnable arrive = () -> new Participant("permit", bytes("" + permits), permits(permits), false);
             for (int i = 0; i < STEPS; i++) {
@@ -195,7 +196,7 @@ class AcquireRulesSimulationTest {
 
     @Test
     void recipes_onOneName_excludeEachOther_andNobodyIsForgotten() {
-        for (int seed = 0; seed < 100; seed++) {
+        for (int seed = 0; seed < Seeds.scaled(100); seed++) {
             Random random = new Random(seed);
             Map<Participant, Recipe> recipes = new HashMap<>();
             Runnable arrive = () -> {
@@ -227,7 +228,7 @@ class AcquireRulesSimulationTest {
     @ParameterizedTest
     @ValueSource(ints = {10, 50, 90})
     void writer_isNeverNextToOthers_andNobodyOvertakesIt(int percentOfWriters) {
-        for (int seed = 0; seed < 50; seed++) {
+        for (int seed = 0; seed < Seeds.scaled(50); seed++) {
             Random random = new Random(seed);
             Runnable arrive = () -> {
                 boolean writes = random.nextInt(100) < percentOfWriters;
@@ -254,7 +255,7 @@ class AcquireRulesSimulationTest {
     @ValueSource(ints = {1, 2, 3, 5})
     void barrier_letsInOneFullGroupAfterTheOther(int size) {
         BarrierRule barrier = new BarrierRule(NAME, size);
-        for (int seed = 0; seed < 50; seed++) {
+        for (int seed = 0; seed < Seeds.scaled(50); seed++) {
             Random random = new Random(seed);
             Set<Participant> group = new HashSet<>();
             Set<Participant> wereEnough = new HashSet<>();

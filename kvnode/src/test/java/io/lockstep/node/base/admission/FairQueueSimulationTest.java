@@ -4,6 +4,7 @@ import static io.lockstep.node.base.admission.TestAdmission.GREEDY;
 import static io.lockstep.node.base.admission.TestAdmission.MODEST;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.lockstep.fixtures.Seeds;
 import io.lockstep.node.base.admission.Claim.State;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -58,7 +59,7 @@ class FairQueueSimulationTest {
     }
 
     static LongStream seeds() {
-        return LongStream.rangeClosed(1, Long.getLong("admission.seeds", 5));
+        return LongStream.rangeClosed(1, Long.getLong("admission.seeds", Seeds.scaled(5)));
     }
 
     /** The clock overflows during each run. */

@@ -27,6 +27,7 @@ import org.bouncycastle.cert.jcajce.JcaX509CertificateConverter;
 import org.bouncycastle.cert.jcajce.JcaX509v3CertificateBuilder;
 import org.bouncycastle.operator.jcajce.JcaContentSignerBuilder;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -84,6 +85,7 @@ class KeyMaterialTest {
     }
 
     @Test
+    @Tag("slow")
     void context_thatTheJdkRefuses_namesTheFilesAndTheFirstCause() throws Exception {
         TestCa.Issued own = new TestCa("root").issue("port");
         SslContextBuilder twice = SslContextBuilder.forServer(own.key(), own.certificate(), own.certificate());
@@ -96,6 +98,7 @@ class KeyMaterialTest {
     /** As {@code openssl genrsa -traditional}, cfssl and kubeadm write it. */
     @ParameterizedTest
     @ValueSource(ints = {1024, 2048})
+    @Tag("slow")
     void rsaKey_ofPkcs1_isRead(int bits) throws Exception {
         KeyPair pair = pair("RSA", bits);
         TestCa.write(certificate, TestCa.pem(selfSigned(pair, "SHA256withRSA")));

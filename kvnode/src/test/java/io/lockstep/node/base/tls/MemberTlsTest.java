@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Optional;
 import org.bouncycastle.asn1.x509.KeyPurposeId;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -72,6 +73,7 @@ class MemberTlsTest {
     }
 
     @Test
+    @Tag("slow")
     void allowedNames_countInBothDirections() throws Exception {
         TlsRules rules = new TlsRules(TlsProtocols.ALL, Optional.empty(), List.of("member"), List.of());
         MemberTls member = member(files("member"), rules);
@@ -83,6 +85,7 @@ class MemberTlsTest {
     }
 
     @Test
+    @Tag("slow")
     void revokedMember_isRefusedInBothDirections() throws Exception {
         MemberTls revoked = member(files("revoked"), TlsRules.NONE);
         Path list = Files.write(

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import ch.qos.logback.classic.spi.LoggingEvent;
 import ch.qos.logback.core.spi.FilterReply;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class RepeatedLogFilterTest {
@@ -15,6 +16,7 @@ class RepeatedLogFilterTest {
     private long nowMillis = 1_000_000;
 
     @Test
+    @Tag("slow")
     void lineOfALibrary_twiceASecondForADay_appearsATenfoldNotAHundredThousandfold() {
         long before = nowMillis;
         int shown = 0;

@@ -17,6 +17,7 @@ import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -112,6 +113,7 @@ class BackupFileTest {
     }
 
     @Test
+    @Tag("slow")
     void check_anyByteChanged_isRefusedWithOneLine() throws IOException {
         for (int at = 0; at < whole.length; at += at < 300 ? 1 : 1 + RANDOM.nextInt(700)) {
             byte[] damaged = whole.clone();

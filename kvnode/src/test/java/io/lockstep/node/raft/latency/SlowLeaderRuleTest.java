@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class SlowLeaderRuleTest {
@@ -23,6 +24,7 @@ class SlowLeaderRuleTest {
     }
 
     @Test
+    @Tag("slow")
     void leader_inTheSmallerRegion_handsOverToTheMajority() {
         SimulatedLatencies five = new SimulatedLatencies(5);
         five.roundTripMillis = (from, to) -> (from < 2) == (to < 2) ? 1 : 150;
@@ -55,6 +57,7 @@ class SlowLeaderRuleTest {
     }
 
     @Test
+    @Tag("slow")
     void leader_whenAllBecomeSlowAtOnce_stays() {
         Random random = new Random(1);
         cluster.roundTripMillis = (from, to) -> 150 + random.nextInt(300);
@@ -90,6 +93,7 @@ class SlowLeaderRuleTest {
     }
 
     @Test
+    @Tag("slow")
     void leader_behindALossyLink_handsOverUnlessAllLosePackets() {
         Random random = new Random(1);
         for (int percent : List.of(30, 15, 8, 4)) {

@@ -26,6 +26,7 @@ import java.util.concurrent.TimeoutException;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -78,6 +79,7 @@ class GuardedLogStorageTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"append", "cut tail", "cut tail to a lower term", "cut head", "install", "reset"})
+    @Tag("slow")
     void oneFile_lostOrRolledBackAfterAChange_neverYieldsAnotherLastEntry(String change) throws Exception {
         append(1, 10);
         log.appendEntries(LongStream.rangeClosed(11, 30)

@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -206,6 +207,7 @@ class LogFormatMigrationTest {
     }
 
     @Test
+    @Tag("slow")
     void lag_ofFewButLargeEntries_endsAtItsBytes() throws Exception {
         lag = 10_000;
         kill();

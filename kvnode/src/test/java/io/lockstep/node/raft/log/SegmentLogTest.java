@@ -19,6 +19,7 @@ import java.util.Random;
 import java.util.TreeMap;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -63,6 +64,7 @@ class SegmentLogTest {
     }
 
     @Test
+    @Tag("slow")
     void randomChanges_withRestartsThatBringDeletedFilesBack_matchAModel() throws IOException {
         Random random = new Random(1);
         NavigableMap<Long, LogEntry> model = new TreeMap<>();

@@ -7,6 +7,7 @@ import com.alipay.sofa.jraft.entity.EnumOutter.EntryType;
 import com.alipay.sofa.jraft.entity.LogEntry;
 import com.alipay.sofa.jraft.entity.LogId;
 import com.alipay.sofa.jraft.option.RaftOptions;
+import io.lockstep.fixtures.Seeds;
 import io.lockstep.node.raft.RaftMetrics;
 import io.lockstep.node.raft.RaftStartException;
 import io.lockstep.node.state.storage.TornWalTailRepair;
@@ -131,7 +132,7 @@ class TornAppendTest {
     @ValueSource(ints = {100, 2000, 40_000})
     void tornAppend_ofAnyShape_isDroppedWholeOrKeptWhole(int bytes) throws Exception {
         interruptAppendOf(3, bytes);
-        for (int seed = 0; seed < 40; seed++) {
+        for (int seed = 0; seed < Seeds.scaled(40); seed++) {
             Random random = new Random(seed);
             byte[] torn = torn(random);
             Files.write(wal, torn);
@@ -165,7 +166,7 @@ class TornAppendTest {
     @Test
     void damageBeforeALaterAppend_whateverTheMarkSays_isRefused() throws Exception {
         interruptAppendOf(1, 2000);
-        for (int seed = 0; seed < 40; seed++) {
+        for (int seed = 0; seed < Seeds.scaled(40); seed++) {
             Random random = new Random(seed);
             byte[] damaged = after.clone();
             int from = random.nextInt(before.length - SECTOR);

@@ -27,6 +27,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class SnapshotServiceTest {
@@ -60,6 +61,7 @@ class SnapshotServiceTest {
     }
 
     @Test
+    @Tag("slow")
     void backup_readByAClientThatTakesOnePieceAtATime_continuesToItsEnd() throws Exception {
         ExecutorService readPool = Executors.newSingleThreadExecutor();
         try {

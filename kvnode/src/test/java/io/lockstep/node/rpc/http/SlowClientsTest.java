@@ -16,6 +16,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Clients that hold memory and never get on: what each bound does to them, and that others don't notice. */
@@ -44,6 +45,7 @@ class SlowClientsTest {
     }
 
     @Test
+    @Tag("slow")
     void unfinishedBodies_moreThanThereIsMemoryFor_endTheOldest() throws Exception {
         port = new TestPort(TestPort.LIMITS, LIMITS);
         String half = "POST /v3/kv/put HTTP/1.1\r\nHost: x\r\nContent-Length: 500000\r\n\r\n" + "a".repeat(PIECE);
@@ -59,6 +61,7 @@ class SlowClientsTest {
     }
 
     @Test
+    @Tag("slow")
     void unfinishedBodies_thatComeAllAtOnce_areEndedAsWell() throws Exception {
         port = new TestPort(TestPort.LIMITS, LIMITS);
         String half = "POST /v3/kv/put HTTP/1.1\r\nHost: x\r\nContent-Length: 500000\r\n\r\n" + "a".repeat(PIECE);
@@ -128,6 +131,7 @@ class SlowClientsTest {
     }
 
     @Test
+    @Tag("slow")
     void answersNeverRead_moreThanThereIsMemoryFor_endTheOldest() throws Exception {
         port = new TestPort(TestPort.LIMITS, LIMITS);
         String value = Base64.getEncoder().encodeToString(new byte[400_000]);

@@ -182,6 +182,7 @@ class LongAnswersTest {
     }
 
     @Test
+    @Tag("slow")
     void rangeAsJson_isAnsweredInChunksAndTheConnectionContinues() throws Exception {
         start(10, Duration.ofSeconds(60));
         String path = "/v3/kv/range";
@@ -269,6 +270,7 @@ class LongAnswersTest {
     }
 
     @Test
+    @Tag("slow")
     void stalledClient_thatFillsTheDisk_makesSpaceForAnother() throws Exception {
         start(10, Duration.ofHours(1));
         try (Socket unused = slowHttp("HTTP/1.1", "HTTP/1.1 200 OK")) {

@@ -27,6 +27,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -78,6 +79,7 @@ class PagesOverHttp2Test {
     }
 
     @Test
+    @Tag("slow")
     void proxy_thatOffersBothProtocols_getsHttp2ForGrpcAndTheGateway(@TempDir Path folder) throws Exception {
         TestCa ca = new TestCa("ca");
         ClientTls tls = new ClientTls(folder.resolve("crt"), folder.resolve("key"), Optional.empty());
@@ -136,6 +138,7 @@ class PagesOverHttp2Test {
     }
 
     @Test
+    @Tag("slow")
     void stream_whoseClientReadsLate_losesNothing() throws Exception {
         int objects = 8_000;
         try (TestPort port = new TestPort(LIMITS, new EchoStream().table());
@@ -180,6 +183,7 @@ class PagesOverHttp2Test {
     }
 
     @Test
+    @Tag("slow")
     void streams_beyondTheLimitOfAllConnections_areRefusedUntilOneEnds() throws Exception {
         Http2Headers version = request("GET", "/version");
         try (TestPort port = new TestPort(LIMITS, within(Duration.ofHours(1)));

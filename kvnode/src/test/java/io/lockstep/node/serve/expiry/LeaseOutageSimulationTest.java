@@ -2,6 +2,7 @@ package io.lockstep.node.serve.expiry;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.lockstep.fixtures.Seeds;
 import io.lockstep.node.error.KvError;
 import io.lockstep.node.error.KvException;
 import io.lockstep.node.serve.propose.ReplicatedLog.Leadership;
@@ -52,7 +53,7 @@ class LeaseOutageSimulationTest {
     private int ended;
 
     static LongStream seeds() {
-        return LongStream.rangeClosed(1, Long.getLong("leases.seeds", 20));
+        return LongStream.rangeClosed(1, Long.getLong("leases.seeds", Seeds.scaled(20)));
     }
 
     @ParameterizedTest

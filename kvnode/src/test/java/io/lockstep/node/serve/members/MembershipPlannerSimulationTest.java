@@ -2,6 +2,7 @@ package io.lockstep.node.serve.members;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.lockstep.fixtures.Seeds;
 import io.lockstep.node.raft.MemberChange;
 import io.lockstep.node.raft.PeerAddress;
 import io.lockstep.node.raft.RaftMembers;
@@ -34,7 +35,7 @@ class MembershipPlannerSimulationTest {
     @ParameterizedTest
     @ValueSource(longs = {0, 1_000, 2_000, 3_000})
     void leaderLostAnywhere_theConfigurationComesToTheList(long firstSeed) {
-        for (long seed = firstSeed; seed < firstSeed + 250; seed++) {
+        for (long seed = firstSeed; seed < firstSeed + Seeds.scaled(250); seed++) {
             run(new Random(seed));
         }
     }

@@ -3,6 +3,7 @@ package io.lockstep.node.serve.propose;
 import static io.lockstep.node.serve.propose.QueueDriver.HERE;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.lockstep.fixtures.Seeds;
 import io.lockstep.node.error.KvError;
 import io.lockstep.node.error.KvException;
 import io.lockstep.node.serve.propose.PendingCall.Attempt;
@@ -62,7 +63,7 @@ class SendQueueSimulationTest {
     private Random random;
 
     static LongStream seeds() {
-        return LongStream.rangeClosed(1, 100);
+        return LongStream.rangeClosed(1, Seeds.scaled(100));
     }
 
     @ParameterizedTest

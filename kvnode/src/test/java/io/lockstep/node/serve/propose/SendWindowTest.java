@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.lockstep.node.serve.propose.ProposalBatch.InFlight;
 import io.lockstep.node.serve.propose.SimulatedLog.Outcome;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -126,6 +127,7 @@ class SendWindowTest {
 
     @ParameterizedTest
     @ValueSource(ints = {10, 150, 300})
+    @Tag("slow")
     void opensFrom_slowLog_holdsWhatComesBackInARound(int roundTripMillis) {
         log.roundTripMillis = roundTripMillis;
         log.bytesPerSecond = 1_250_000;

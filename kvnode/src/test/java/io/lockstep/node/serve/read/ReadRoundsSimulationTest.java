@@ -2,12 +2,14 @@ package io.lockstep.node.serve.read;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.lockstep.fixtures.Seeds;
 import io.lockstep.node.error.KvError;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import java.util.stream.LongStream;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * Reads on a node that lags, in a cluster whose leader changes and whose answers are slow, fail, get lost, or come after their round
@@ -34,8 +36,12 @@ class ReadRoundsSimulationTest {
     private int overtaking;
     private boolean far;
 
+    static LongStream seeds() {
+        return LongStream.rangeClosed(1, Seeds.scaled(12));
+    }
+
     @ParameterizedTest
-    @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12})
+    @MethodSource("seeds")
     void randomSteps_noReadIsStaleOrForgotten(long seed) {
         random = new Random(seed);
         far = seed > 8;

@@ -2,6 +2,7 @@ package io.lockstep.node.serve.read;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.lockstep.fixtures.Seeds;
 import io.lockstep.node.error.KvError;
 import io.lockstep.proto.site.SiteRecord;
 import io.lockstep.proto.site.SiteRecord.Role;
@@ -10,8 +11,9 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.stream.LongStream;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * Two sites that take over from each other, and a member of the first that lags. After each step: nobody has read keys that lack a write
@@ -48,8 +50,12 @@ class ReadsAcrossSitesSimulationTest {
     /** Whether all rounds are long, so that they overlap. */
     private boolean far;
 
+    static LongStream seeds() {
+        return LongStream.rangeClosed(1, Seeds.scaled(8));
+    }
+
     @ParameterizedTest
-    @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8})
+    @MethodSource("seeds")
     void randomSteps_noReadMissesWhatEitherSiteAcknowledged(long seed) {
         random = new Random(seed);
         far = seed % 2 == 0;

@@ -14,6 +14,7 @@ import java.util.Random;
 import java.util.TreeSet;
 import java.util.function.IntFunction;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** All keys are read once, and those that etcd has to count for it are few. */
@@ -66,11 +67,13 @@ class KeyspacePaginatorTest {
     }
 
     @Test
+    @Tag("slow")
     void numbersInFolders_areCountedAFewTimes() {
         requireFewCounted(i -> "/app/" + i % 10 + "/item/" + i);
     }
 
     @Test
+    @Tag("slow")
     void manyFoldersOfOneKindAndFewOfOthers_areCountedAFewTimes() {
         Random random = new Random(1);
         requireFewCounted(i -> "/registry/" + (i % 9 == 0 ? "leases" : i % 5 == 0 ? "pods" : "events") + "/ns"

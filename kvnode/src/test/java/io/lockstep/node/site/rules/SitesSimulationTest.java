@@ -2,6 +2,7 @@ package io.lockstep.node.site.rules;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.lockstep.fixtures.Seeds;
 import io.lockstep.node.error.KvException;
 import io.lockstep.node.site.rules.SimulatedStore.Change;
 import io.lockstep.node.site.rules.SiteState.Software;
@@ -24,7 +25,7 @@ import org.junit.jupiter.api.Test;
  * The invariants T1 to T5 are listed in docs/internals/invariants.md. {@code -Dsites.seeds=100000} runs more seeds.
  */
 class SitesSimulationTest {
-    private static final int SEEDS = Integer.getInteger("sites.seeds", 600);
+    private static final int SEEDS = Integer.getInteger("sites.seeds", Seeds.scaled(600));
     private static final int FIRST_SEED = Integer.getInteger("sites.firstSeed", 1);
     private static final int STEPS = 200;
     private static final long LEASE_MILLIS = 4_000;
@@ -41,9 +42,12 @@ class SitesSimulationTest {
             }
         }
         System.out.println(SEEDS + " seeds, " + (long) SEEDS * STEPS + " steps; carried out: " + done);
-        assertThat(done)
-                .containsKeys("abort", "detach", "follow --force", "promote", "restore --follow", "set back", "switch");
-        assertThat(done).containsKeys("advice: forget", "advice: promote", "advice: switch");
+        if (Seeds.areFull()) {
+            assertThat(done)
+                    .containsKeys(
+                            "abort", "detach", "follow --force", "promote", "restore --follow", "set back", "switch");
+            assertThat(done).containsKeys("advice: forget", "advice: promote", "advice: switch");
+        }
     }
 
     private static final class Run {

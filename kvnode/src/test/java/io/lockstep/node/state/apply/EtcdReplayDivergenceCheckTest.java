@@ -28,6 +28,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -146,6 +147,7 @@ class EtcdReplayDivergenceCheckTest {
     }
 
     @Test
+    @Tag("slow")
     void lease_beyondOurLimits_endsInTheLog() {
         state.grant(LeaseGrantRequest.newBuilder().setID(7).setTTL(60).build());
         KeyValue.Builder large = KeyValue.newBuilder()

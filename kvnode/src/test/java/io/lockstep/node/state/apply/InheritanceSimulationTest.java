@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lockstep.api.mvcc.Event;
 import io.lockstep.api.mvcc.KeyValue;
+import io.lockstep.fixtures.Seeds;
 import io.lockstep.node.state.mvcc.AllChangesFilter;
 import io.lockstep.node.state.mvcc.ChangeChunk;
 import io.lockstep.node.state.mvcc.KeyChange;
@@ -35,7 +36,7 @@ import org.junit.jupiter.api.io.TempDir;
  * test knows which writes have left a, and which value each writer has replaced (invariant S11).
  */
 class InheritanceSimulationTest {
-    private static final int SEEDS = Integer.getInteger("inheritance.seeds", 30);
+    private static final int SEEDS = Integer.getInteger("inheritance.seeds", Seeds.scaled(30));
     private static final ChangeChunk.Limit ONE_REVISION = new ChangeChunk.Limit(1, 1 << 20, 64 << 20);
 
     @TempDir

@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The pages that sites exchange: their bounds, and those that are late, malformed or refused. */
@@ -118,6 +119,7 @@ class SharedPagesTest extends SharingSites {
     }
 
     @Test
+    @Tag("slow")
     void page_deletesLargeValues_isMergedInParts() {
         for (int i = 0; i < 20; i++) {
             a.put("c/" + i, "v".repeat(1 << 20));

@@ -31,6 +31,7 @@ import java.util.List;
 import java.util.function.IntSupplier;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Writes below a shared prefix, and the conflicts that they cause. */
@@ -256,6 +257,7 @@ class SharedWritesTest extends SharingSites {
     }
 
     @Test
+    @Tag("slow")
     void row_ofTheLargestValues_stillFitsAPage() {
         int largest = (4 << 20) - "c/k".length();
         assertThat(a.refusal(StateHarness.put("c/k", "v".repeat(largest + 1)))).endsWith("split the value");

@@ -34,6 +34,7 @@ import java.util.SplittableRandom;
 import java.util.concurrent.FutureTask;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -70,6 +71,7 @@ class SpilledCommandsTest {
 
     @ParameterizedTest
     @ValueSource(ints = {300, 20_000})
+    @Tag("slow")
     void randomCommands_inPieces_haveTheSameResultsAndRows(int pieceBytes) throws IOException {
         try (StateHarness small = open("small", pieceBytes);
                 StateHarness large = open("large", Long.MAX_VALUE)) {

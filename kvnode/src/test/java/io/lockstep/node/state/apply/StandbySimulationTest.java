@@ -11,6 +11,7 @@ import io.lockstep.api.RangeRequest;
 import io.lockstep.api.RangeResponse;
 import io.lockstep.api.mvcc.Event;
 import io.lockstep.api.mvcc.KeyValue;
+import io.lockstep.fixtures.Seeds;
 import io.lockstep.node.error.KvError;
 import io.lockstep.node.state.lease.Lease;
 import io.lockstep.node.state.mvcc.ReadView;
@@ -30,10 +31,11 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * A standby gets the revisions of its source one by one, or a copy when it is too far behind. Whatever its readers see is what the source had
@@ -65,8 +67,12 @@ class StandbySimulationTest {
     private int copies;
     private int undone;
 
+    static LongStream seeds() {
+        return LongStream.rangeClosed(1, Seeds.scaled(6));
+    }
+
     @ParameterizedTest
-    @ValueSource(longs = {1, 2, 3, 4, 5, 6})
+    @MethodSource("seeds")
     void standby_byFollowingAndCopies_hasWhatItsSourceHadAtEachRevision(long seed) throws IOException {
         random = new RandomCommands(seed);
         StateLimits limits = StateHarness.limits(2_000, 1 + random.below(12), 1 + random.below(20));

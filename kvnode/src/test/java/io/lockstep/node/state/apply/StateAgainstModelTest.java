@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
 import io.lockstep.api.RangeRequest;
+import io.lockstep.fixtures.Seeds;
 import io.lockstep.node.error.KvException;
 import io.lockstep.node.state.lease.Lease;
 import io.lockstep.node.state.mvcc.RangeResult;
@@ -15,9 +16,10 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * The real state against the naive model: the same answers, errors and revisions for random commands; the same reads at
@@ -47,8 +49,12 @@ class StateAgainstModelTest {
     private long proposed;
     private int checkedResults;
 
+    static LongStream seeds() {
+        return LongStream.rangeClosed(1, Seeds.scaled(12));
+    }
+
     @ParameterizedTest
-    @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12})
+    @MethodSource("seeds")
     void randomHistory_withCrashesCompactionAndInstalls_agreesWithTheModel(long seed) throws Exception {
         random = new RandomCommands(seed);
         limits = StateHarness.limits(2_000, 1 + random.below(12), 1 + random.below(20));

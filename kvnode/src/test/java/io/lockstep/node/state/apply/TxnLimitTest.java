@@ -14,6 +14,7 @@ import io.lockstep.node.state.mvcc.ResponseMemoryBudget;
 import io.lockstep.proto.log.Command;
 import java.nio.file.Path;
 import java.time.Duration;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -66,6 +67,7 @@ class TxnLimitTest {
     }
 
     @Test
+    @Tag("slow")
     void comparisons_ofMoreKeysThanAllowed_areRefusedAndNothingIsWritten() {
         try (StateHarness node = withKeys()) {
             CommandResult allowed = node.run(StateHarness.txn(comparing(WALKS_OF_A_MILLION)));
@@ -83,6 +85,7 @@ class TxnLimitTest {
     }
 
     @Test
+    @Tag("slow")
     void comparisons_ofMoreBytesThanAllowed_areRefused() {
         try (StateHarness node = new StateHarness(temp.resolve("state"))) {
             int valueBytes = 8 << 20;
@@ -98,6 +101,7 @@ class TxnLimitTest {
     }
 
     @Test
+    @Tag("slow")
     void ranges_thatTakeTooLong_areNotAnsweredAndTheWritesStand() {
         try (StateHarness node = withKeys()) {
             node.nanosALook = Duration.ofMillis(90).toNanos();
@@ -115,6 +119,7 @@ class TxnLimitTest {
     }
 
     @Test
+    @Tag("slow")
     void ranges_thatTakeTooLong_afterNoChange_failDefinitely() {
         try (StateHarness node = withKeys()) {
             node.nanosALook = Duration.ofMillis(90).toNanos();
@@ -148,6 +153,7 @@ class TxnLimitTest {
     }
 
     @Test
+    @Tag("slow")
     void ranges_thatTakeTooMuchMemory_areNotAnsweredAndLaterOnesAre() {
         try (StateHarness node = new StateHarness(temp.resolve("state"))) {
             int valueBytes = 8 << 20;

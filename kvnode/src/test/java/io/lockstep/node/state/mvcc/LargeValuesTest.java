@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -62,6 +63,7 @@ class LargeValuesTest {
     }
 
     @Test
+    @Tag("slow")
     void randomChanges_readTheSameAsWithoutStubs_andLeaveNoValueBehind(@TempDir Path other) {
         try (WrittenStore inline = new WrittenStore(other)) {
             for (int seed = 1; seed <= 400; seed++) {

@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -27,6 +28,7 @@ class PairBufferTest {
 
     @ParameterizedTest
     @ValueSource(ints = {7, 127, 4_096, 128 << 10})
+    @Tag("slow")
     void copy_ofAnySizesLimitAndRevision_hasTheBytesOfTheUsualAnswer(int bufferBytes) {
         Random random = new Random(bufferBytes);
         try (WrittenStore store = new WrittenStore(temp)) {

@@ -16,6 +16,7 @@ import java.util.SplittableRandom;
 import java.util.TreeSet;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -106,6 +107,7 @@ class RangeCountIndexTest {
     }
 
     @Test
+    @Tag("slow")
     void count_afterAnyChanges_isThatOfTheKeys_alsoWhenReadAgain() {
         for (int round = 0; round < 300; round++) {
             boolean grows = round / 50 % 2 == 0;

@@ -20,6 +20,7 @@ import java.util.Random;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -118,6 +119,7 @@ final class RevisionAtTimeSearchTest {
 
     @ParameterizedTest
     @ValueSource(ints = {300, 3 * ClockRegressionIndex.MAX_REGRESSIONS})
+    @Tag("slow")
     void anyStamps_giveWhatReadingEachWould_alsoIfTheFallsAreTooManyToList(int count) {
         Random random = new Random(count);
         long[] stamps = LongStream.range(0, count)

@@ -26,6 +26,7 @@ import java.nio.file.Path;
 import java.util.Random;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -91,6 +92,7 @@ class SpilledResponseTest {
     }
 
     @Test
+    @Tag("slow")
     void range_ofEveryOrderLimitAndRevision_isWrittenAsItIsHeld() throws Exception {
         for (SortTarget target : SortTarget.values()) {
             for (SortOrder order : SortOrder.values()) {

@@ -15,6 +15,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 final class RowCacheTest {
@@ -98,6 +99,7 @@ final class RowCacheTest {
     }
 
     @Test
+    @Tag("slow")
     void randomRows_ofAllSizes_areNeverWrong() {
         Random random = new Random(1);
         for (int maxBytes : new int[] {SOME_ROWS, 1 << 20}) {

@@ -13,6 +13,7 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -82,6 +83,7 @@ final class TombstoneRangesTest {
 
     /** Deletes and refills random ranges, and scans old snapshots as well as the newest state. */
     @Test
+    @Tag("slow")
     void walk_ofAnySnapshot_afterAnyHistory_hasAllKeys_andNoOthers() {
         SplittableRandom random = new SplittableRandom(1);
         List<Moment> moments = new ArrayList<>();
@@ -147,6 +149,7 @@ final class TombstoneRangesTest {
 
     /** Simulates an endless queue that runs empty again and again. */
     @Test
+    @Tag("slow")
     void queue_thatIsMostlyEmpty_staysOneRange() {
         for (int number = 0; number < MANY * 4; number++) {
             put(number, number + 1);

@@ -3,6 +3,7 @@ package io.lockstep.node.state.share.simulation;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.lockstep.fixtures.Seeds;
 import io.lockstep.node.state.storage.Database;
 import io.lockstep.node.state.storage.StorageMemory;
 import io.lockstep.proto.share.Join;
@@ -21,7 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
  * seeds, {@code -Dsharing.firstSeed} other ones, and {@code -Dsharing.lines} prints more of a failed history.
  */
 class SharingSimulationTest {
-    private static final int SEEDS = Integer.getInteger("sharing.seeds", 300);
+    private static final int SEEDS = Integer.getInteger("sharing.seeds", Seeds.scaled(300));
     private static final int DISK_SEEDS = Integer.getInteger("sharing.diskSeeds", 4);
     private static final int FIRST_SEED = Integer.getInteger("sharing.firstSeed", 1);
     private static final int LINES = Integer.getInteger("sharing.lines", 40);
@@ -31,10 +32,13 @@ class SharingSimulationTest {
 
     @Test
     void sites_underRandomWritesAndFaults_keepTheirInvariants() {
-        assertThat(simulate(SEEDS, false))
-                .containsKeys("resolve", "refused as late", "rejoin COPY", "rejoin MERGE", "expel", "accept clock")
-                .containsKeys("many own keys", "forgotten deletions", "dropped by newest", "dropped old deletions")
-                .containsKeys("noticed set-backs", "harmless set-backs");
+        Map<String, Long> done = simulate(SEEDS, false);
+        if (Seeds.areFull()) {
+            assertThat(done)
+                    .containsKeys("resolve", "refused as late", "rejoin COPY", "rejoin MERGE", "expel", "accept clock")
+                    .containsKeys("many own keys", "forgotten deletions", "dropped by newest", "dropped old deletions")
+                    .containsKeys("noticed set-backs", "harmless set-backs");
+        }
     }
 
     @Test
